@@ -43,14 +43,13 @@ from bot.notifications.draft_reminders import DraftReminders
 from bot.notifications.notifier import Notifier
 from bot.notifications.time_warnings import TimeWarnings
 from bot.notifications.weekly_overview import WeeklyOverview
+from bot.state.attempts import NodeAttempts
 from bot.state.erased_people import ErasedPeople
 from bot.state.restored_backups import across_restores, find_cluster, report_sign_outs
-from bot.state.standby.draft_keeper import DraftKeeper
 from bot.state.standby.keeper import RecordKeeper, position
 from bot.state.standby.lease import WAIT_SECONDS, Grant, Lease
 from bot.state.standby.restoring import SealedChats, recover_drafts
 from bot.state.standby.seals import Seal
-from bot.state.standby.shared_drafts import SharedDrafts
 from bot.state.state_lock import only_one
 from bot.state.store import BotStore
 
@@ -137,6 +136,8 @@ async def run_adapter(
     work.append(approvals.run(chats))
     resumes = not (active_only or adapter.capabilities.draws_forms)
     work.append(TimeWarnings(client, store, engine).run(resumes=resumes))
+    if engine.attempts:
+        work.append(engine.attempts.run())
     if with_alerts:
         work.append(Alerts(client, engine, store, calendar, chats).run())
     if absences is not None:
@@ -244,12 +245,15 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 look_ups=frozenset(name for name, each in classroom.registry.commands.items() if each.aside),
             )
             adapter.on_saved = store.keep_download
+            attempts = NodeAttempts(classroom.client, store, classroom.registry, adapter, time.time)
             await run_adapter(
                 adapter,
                 classroom,
                 store,
                 erased=erased,
                 active_only=True,
+                # A script expects no question about a draft from another device.
+                with_engine=attempts.attach if at_terminal else lambda engine: None,
                 with_alerts=True,
                 keeper=RecordKeeper(
                     classroom.client,
@@ -308,20 +312,17 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     settings.file_bytes_max,
                     partial(_report_name, lease, config.ways.telegram_bot),
                 )
-                copies = DraftKeeper(client, store, classroom.registry.commands)
-                drafts = SharedDrafts(client, store, classroom.registry, adapter, copies, time.time)
-                async with copies.running():
-                    await run_adapter(
-                        adapter,
-                        classroom,
-                        store,
-                        erased=erased,
-                        with_alerts=True,
-                        absences=adapter.absences.report,
-                        with_engine=drafts.attach,
-                        keeper=RecordKeeper(client, store, chats.describe),
-                        after_another=grant.after_another,
-                    )
+                await run_adapter(
+                    adapter,
+                    classroom,
+                    store,
+                    erased=erased,
+                    with_alerts=True,
+                    absences=adapter.absences.report,
+                    with_engine=NodeAttempts(client, store, classroom.registry, adapter, time.time).attach,
+                    keeper=RecordKeeper(client, store, chats.describe),
+                    after_another=grant.after_another,
+                )
 
             async def serve() -> None:
                 erased = await forget_erased(classroom, store, state)

@@ -9,12 +9,17 @@ from typing import cast
 from PIL import ExifTags, Image, ImageOps, UnidentifiedImageError
 
 READABLE = ("PNG", "JPEG", "GIF", "WEBP", "BMP", "TIFF")
+_HEIF_BRANDS = (b"ftyphei", b"ftyphev", b"ftypmif1", b"ftypmsf1")
 
 
 def opened_picture(content: bytes) -> Image.Image | None:
     """Returns None if the file is no picture."""
+    if is_heif := content.startswith(_HEIF_BRANDS, 4):
+        from pillow_heif import register_heif_opener  # noqa: PLC0415 -- it is large, and rarely needed
+
+        register_heif_opener(thumbnails=False, depth_images=False, aux_images=False, decode_threads=1)
     try:
-        return Image.open(io.BytesIO(content), formats=READABLE)
+        return Image.open(io.BytesIO(content), formats=["HEIF"] if is_heif else READABLE)
     except UnidentifiedImageError:
         return None
 

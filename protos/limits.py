@@ -169,7 +169,12 @@ ACCOUNT_PROOFS_MAX: Final = 1_000
 CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
 DRAFTS_BYTES_MAX: Final = 200_000
-"""The document with all drafts of a student."""
+"""The entries of one draft without the content of files, or the document of 0.6.0 with all drafts."""
+OPEN_DRAFTS_MAX: Final = 16
+DRAFT_ENTRIES_MAX: Final = 500
+PHOTOS_MAX: Final = 50
+"""They are handed in as one file."""
+ANSWER_PLACES_MAX: Final = 500
 DRAFT_FILE_BYTES_MAX: Final = 256 * 1024
 """A file that is sent together with the drafts. It is one chunk."""
 DRAFTS_KEPT_MS: Final = 180 * 86_400_000

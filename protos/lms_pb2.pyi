@@ -3026,6 +3026,7 @@ class Submission(_message.Message):
     ARRIVED_AT_FIELD_NUMBER: _builtins.int
     DISCLOSED_AT_FIELD_NUMBER: _builtins.int
     ESSAY_ATTEMPT_FIELD_NUMBER: _builtins.int
+    ANSWER_PLACES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -3105,6 +3106,10 @@ class Submission(_message.Message):
         Students do not get it for held work.
         """
 
+    @_builtins.property
+    def answer_places(self) -> _containers.RepeatedCompositeFieldContainer[Global___AnswerPlace]:
+        """In the order of the files."""
+
     def __init__(
         self,
         *,
@@ -3138,10 +3143,11 @@ class Submission(_message.Message):
         arrived_at: _timestamp_pb2.Timestamp | None = ...,
         disclosed_at: _timestamp_pb2.Timestamp | None = ...,
         essay_attempt: Global___EssayAttempt | None = ...,
+        answer_places: _abc.Iterable[Global___AnswerPlace] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6006,6 +6012,8 @@ class NewSubmission(_message.Message):
     SENT_AT_FIELD_NUMBER: _builtins.int
     ONLY_TIME_FIELD_NUMBER: _builtins.int
     SHORTER_FILES_FIELD_NUMBER: _builtins.int
+    DRAFT_FIELD_NUMBER: _builtins.int
+    ANSWER_PLACES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     text: _builtins.str
     only_time: _builtins.bool
@@ -6034,6 +6042,12 @@ class NewSubmission(_message.Message):
     def shorter_files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """With `only_time`: the names and digests of what remains of a file if the student removes pages. They need no upload."""
 
+    @_builtins.property
+    def draft(self) -> Global___DraftChange:
+        """Applied if the work is stored: it removes the entries that are handed in."""
+
+    @_builtins.property
+    def answer_places(self) -> _containers.RepeatedCompositeFieldContainer[Global___AnswerPlace]: ...
     def __init__(
         self,
         *,
@@ -6045,14 +6059,43 @@ class NewSubmission(_message.Message):
         sent_at: _timestamp_pb2.Timestamp | None = ...,
         only_time: _builtins.bool = ...,
         shorter_files: _abc.Iterable[Global___File] | None = ...,
+        draft: Global___DraftChange | None = ...,
+        answer_places: _abc.Iterable[Global___AnswerPlace] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["sent_at", b"sent_at", "shown", b"shown"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["draft", b"draft", "sent_at", b"sent_at", "shown", b"shown"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "only_time", b"only_time", "sent_at", b"sent_at", "shorter_files", b"shorter_files", "shown", b"shown", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "assignment_id", b"assignment_id", "draft", b"draft", "files", b"files", "members", b"members", "only_time", b"only_time", "sent_at", b"sent_at", "shorter_files", b"shorter_files", "shown", b"shown", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewSubmission: _TypeAlias = NewSubmission  # noqa: Y015
+
+@_typing.final
+class AnswerPlace(_message.Message):
+    """Where the student says that the answer to a criterion of the rubric is."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CRITERION_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
+    criterion: _builtins.str
+    @_builtins.property
+    def place(self) -> Global___MarkPlace:
+        """`sha256` names a file of the submission. The nodes do not check that it has the page."""
+
+    def __init__(
+        self,
+        *,
+        criterion: _builtins.str = ...,
+        place: Global___MarkPlace | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["criterion", b"criterion", "place", b"place"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AnswerPlace: _TypeAlias = AnswerPlace  # noqa: Y015
 
 @_typing.final
 class NewSentTimeAcceptance(_message.Message):
@@ -10470,8 +10513,278 @@ class SaveChatsResponse(_message.Message):
 Global___SaveChatsResponse: _TypeAlias = SaveChatsResponse  # noqa: Y015
 
 @_typing.final
+class Draft(_message.Message):
+    """An attempt at a hand-in. Only its student can read it. It is deleted 180 days after its last change."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    CARD_FIELD_NUMBER: _builtins.int
+    key: _builtins.str
+    """Chosen by the client, like the keys of entries: at most 32 characters."""
+    assignment_id: _builtins.str
+    """Empty until the student has chosen one. Never that of a quiz."""
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___DraftEntry]:
+        """In the order of sending, unless the student has chosen another. None if the draft has ended."""
+
+    @_builtins.property
+    def card(self) -> Global___DraftCard: ...
+    def __init__(
+        self,
+        *,
+        key: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        entries: _abc.Iterable[Global___DraftEntry] | None = ...,
+        card: Global___DraftCard | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["card", b"card"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "card", b"card", "entries", b"entries", "key", b"key"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Draft: _TypeAlias = Draft  # noqa: Y015
+
+@_typing.final
+class DraftEntry(_message.Message):
+    """A file, or a part of the text."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    FILE_FIELD_NUMBER: _builtins.int
+    PHOTO_FIELD_NUMBER: _builtins.int
+    TURNS_FIELD_NUMBER: _builtins.int
+    ANSWER_PLACES_FIELD_NUMBER: _builtins.int
+    SENT_MS_FIELD_NUMBER: _builtins.int
+    TYPED_MS_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    MESSAGE_ID_FIELD_NUMBER: _builtins.int
+    HANDLE_FIELD_NUMBER: _builtins.int
+    key: _builtins.str
+    text: _builtins.str
+    photo: _builtins.bool
+    """It becomes a page of one PDF."""
+    turns: _builtins.int
+    """Quarter turns, clockwise."""
+    sent_ms: _builtins.int
+    """When the chat service got it, and when the student says that they sent it. Neither decides lateness."""
+    typed_ms: _builtins.int
+    service: _builtins.str
+    """The chat service, and its ids of the message and the file."""
+    message_id: _builtins.str
+    handle: _builtins.str
+    @_builtins.property
+    def file(self) -> Global___File:
+        """Its digest is empty until the student has uploaded it. Download has it with `own_data`."""
+
+    @_builtins.property
+    def answer_places(self) -> _containers.RepeatedCompositeFieldContainer[Global___AnswerPlace]:
+        """Within this file."""
+
+    def __init__(
+        self,
+        *,
+        key: _builtins.str = ...,
+        text: _builtins.str = ...,
+        file: Global___File | None = ...,
+        photo: _builtins.bool = ...,
+        turns: _builtins.int = ...,
+        answer_places: _abc.Iterable[Global___AnswerPlace] | None = ...,
+        sent_ms: _builtins.int = ...,
+        typed_ms: _builtins.int = ...,
+        service: _builtins.str = ...,
+        message_id: _builtins.str = ...,
+        handle: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["file", b"file"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "file", b"file", "handle", b"handle", "key", b"key", "message_id", b"message_id", "photo", b"photo", "sent_ms", b"sent_ms", "service", b"service", "text", b"text", "turns", b"turns", "typed_ms", b"typed_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DraftEntry: _TypeAlias = DraftEntry  # noqa: Y015
+
+@_typing.final
+class DraftCard(_message.Message):
+    """What another bot needs to continue the request that hands a draft in. The nodes only store it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    WORK_DIGEST_FIELD_NUMBER: _builtins.int
+    EFFECTS_DIGEST_FIELD_NUMBER: _builtins.int
+    FIRST_SENT_MS_FIELD_NUMBER: _builtins.int
+    MADE_MS_FIELD_NUMBER: _builtins.int
+    PRESSED_MS_FIELD_NUMBER: _builtins.int
+    REFUSED_FIELD_NUMBER: _builtins.int
+    LAST_INPUT_FIELD_NUMBER: _builtins.int
+    OPEN_IN_FIELD_NUMBER: _builtins.int
+    OPEN_UNTIL_MS_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.str
+    work_digest: _builtins.str
+    """The work that `request_id` is for."""
+    effects_digest: _builtins.int
+    first_sent_ms: _builtins.int
+    made_ms: _builtins.int
+    pressed_ms: _builtins.int
+    """The first press, if the student had to check the work again, and the refused request with digests of its parts."""
+    refused: _builtins.str
+    last_input: _builtins.str
+    """Identifies the last message that has added to the draft."""
+    open_in: _builtins.str
+    """Identifies the chat whose next message is added to it, until `open_until_ms`."""
+    open_until_ms: _builtins.int
+    def __init__(
+        self,
+        *,
+        request_id: _builtins.str = ...,
+        work_digest: _builtins.str = ...,
+        effects_digest: _builtins.int = ...,
+        first_sent_ms: _builtins.int = ...,
+        made_ms: _builtins.int = ...,
+        pressed_ms: _builtins.int = ...,
+        refused: _builtins.str = ...,
+        last_input: _builtins.str = ...,
+        open_in: _builtins.str = ...,
+        open_until_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["effects_digest", b"effects_digest", "first_sent_ms", b"first_sent_ms", "last_input", b"last_input", "made_ms", b"made_ms", "open_in", b"open_in", "open_until_ms", b"open_until_ms", "pressed_ms", b"pressed_ms", "refused", b"refused", "request_id", b"request_id", "work_digest", b"work_digest"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DraftCard: _TypeAlias = DraftCard  # noqa: Y015
+
+@_typing.final
+class DraftChange(_message.Message):
+    """Entries that it does not name stay as they are, so two devices can change one draft."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    REMOVED_FIELD_NUMBER: _builtins.int
+    ORDER_FIELD_NUMBER: _builtins.int
+    CARD_FIELD_NUMBER: _builtins.int
+    SEEN_INDEX_FIELD_NUMBER: _builtins.int
+    NEW_FILE_FIELD_NUMBER: _builtins.int
+    key: _builtins.str
+    """An unknown key begins a draft."""
+    assignment_id: _builtins.str
+    seen_index: _builtins.int
+    """OwnDrafts.index when the client last read this draft; 0 if it never has."""
+    new_file: _builtins.bytes
+    """Only for ChangeDraft: content of at most 256 KiB that is stored first, as by Upload."""
+    @_builtins.property
+    def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___DraftEntry]:
+        """Each replaces the entry with its key, unless that was removed after `seen_index`."""
+
+    @_builtins.property
+    def removed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The keys of entries. The draft ends with its last one."""
+
+    @_builtins.property
+    def order(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The keys of entries in their new order. Later entries follow them."""
+
+    @_builtins.property
+    def card(self) -> Global___DraftCard: ...
+    def __init__(
+        self,
+        *,
+        key: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        entries: _abc.Iterable[Global___DraftEntry] | None = ...,
+        removed: _abc.Iterable[_builtins.str] | None = ...,
+        order: _abc.Iterable[_builtins.str] | None = ...,
+        card: Global___DraftCard | None = ...,
+        seen_index: _builtins.int = ...,
+        new_file: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["card", b"card"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "card", b"card", "entries", b"entries", "key", b"key", "new_file", b"new_file", "order", b"order", "removed", b"removed", "seen_index", b"seen_index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DraftChange: _TypeAlias = DraftChange  # noqa: Y015
+
+@_typing.final
+class OwnDrafts(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DRAFTS_FIELD_NUMBER: _builtins.int
+    INDEX_FIELD_NUMBER: _builtins.int
+    index: _builtins.int
+    """The last log entry that they include."""
+    @_builtins.property
+    def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___Draft]:
+        """All open ones, and the three that have ended last."""
+
+    def __init__(
+        self,
+        *,
+        drafts: _abc.Iterable[Global___Draft] | None = ...,
+        index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "index", b"index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___OwnDrafts: _TypeAlias = OwnDrafts  # noqa: Y015
+
+@_typing.final
+class ChangeDraftRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHANGE_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def change(self) -> Global___DraftChange: ...
+    def __init__(
+        self,
+        *,
+        change: Global___DraftChange | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeDraftRequest: _TypeAlias = ChangeDraftRequest  # noqa: Y015
+
+@_typing.final
+class ChangeDraftResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    OWN_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def own(self) -> Global___OwnDrafts: ...
+    def __init__(
+        self,
+        *,
+        own: Global___OwnDrafts | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["own", b"own"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["own", b"own"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeDraftResponse: _TypeAlias = ChangeDraftResponse  # noqa: Y015
+
+@_typing.final
 class SavedDrafts(_message.Message):
-    """The work that a student has collected in a chat and not handed in. Nobody else can read it. It is deleted 180 days after its last change."""
+    """The document in which a bot of 0.6.0 keeps a student's drafts. Nobody else can read it. It is deleted 180 days after its last change."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -10566,19 +10879,23 @@ class GetDraftsResponse(_message.Message):
 
     DRAFTS_FIELD_NUMBER: _builtins.int
     STORAGE_KEY_FIELD_NUMBER: _builtins.int
+    OWN_FIELD_NUMBER: _builtins.int
     storage_key: _builtins.bytes
     """32 bytes with which a client encrypts what the caller has not sent yet. They change with the cluster's secret."""
     @_builtins.property
     def drafts(self) -> Global___SavedDrafts: ...
+    @_builtins.property
+    def own(self) -> Global___OwnDrafts: ...
     def __init__(
         self,
         *,
         drafts: Global___SavedDrafts | None = ...,
         storage_key: _builtins.bytes = ...,
+        own: Global___OwnDrafts | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "own", b"own"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "storage_key", b"storage_key"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "own", b"own", "storage_key", b"storage_key"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -119,6 +119,11 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.SaveDraftsRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.SaveDraftsResponse.FromString,
                 _registered_method=True)
+        self.ChangeDraft = channel.unary_unary(
+                '/lms.v1.LmsService/ChangeDraft',
+                request_serializer=protos_dot_lms__pb2.ChangeDraftRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.ChangeDraftResponse.FromString,
+                _registered_method=True)
         self.GetDrafts = channel.unary_unary(
                 '/lms.v1.LmsService/GetDrafts',
                 request_serializer=protos_dot_lms__pb2.GetDraftsRequest.SerializeToString,
@@ -264,7 +269,14 @@ class LmsServiceServicer:
         raise NotImplementedError('Method not implemented!')
 
     def SaveDrafts(self, request, context):
-        """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent.
+        """For bots of 0.6.0. Replaces the caller's document if the version is the next one, and returns what is stored then. For students. Idempotent.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ChangeDraft(self, request, context):
+        """Changes one of the caller's drafts, and returns all of them. For students. Idempotent.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -399,6 +411,11 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.SaveDrafts,
                     request_deserializer=protos_dot_lms__pb2.SaveDraftsRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.SaveDraftsResponse.SerializeToString,
+            ),
+            'ChangeDraft': grpc.unary_unary_rpc_method_handler(
+                    servicer.ChangeDraft,
+                    request_deserializer=protos_dot_lms__pb2.ChangeDraftRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.ChangeDraftResponse.SerializeToString,
             ),
             'GetDrafts': grpc.unary_unary_rpc_method_handler(
                     servicer.GetDrafts,
@@ -890,6 +907,33 @@ class LmsService:
             '/lms.v1.LmsService/SaveDrafts',
             protos_dot_lms__pb2.SaveDraftsRequest.SerializeToString,
             protos_dot_lms__pb2.SaveDraftsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ChangeDraft(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/ChangeDraft',
+            protos_dot_lms__pb2.ChangeDraftRequest.SerializeToString,
+            protos_dot_lms__pb2.ChangeDraftResponse.FromString,
             options,
             channel_credentials,
             insecure,

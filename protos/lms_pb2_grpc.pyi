@@ -65,7 +65,9 @@ class LmsServiceStub:
     FindChats: _grpc.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
     SaveDrafts: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveDraftsRequest, _lms_pb2.SaveDraftsResponse]
-    """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    """For bots of 0.6.0. Replaces the caller's document if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    ChangeDraft: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ChangeDraftRequest, _lms_pb2.ChangeDraftResponse]
+    """Changes one of the caller's drafts, and returns all of them. For students. Idempotent."""
     GetDrafts: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetDraftsRequest, _lms_pb2.GetDraftsResponse]
     """Returns the caller's own drafts."""
     HoldLease: _grpc.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]
@@ -113,7 +115,9 @@ class LmsServiceAsyncStub(LmsServiceStub):
     FindChats: _aio.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]  # type: ignore[assignment]
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
     SaveDrafts: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveDraftsRequest, _lms_pb2.SaveDraftsResponse]  # type: ignore[assignment]
-    """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    """For bots of 0.6.0. Replaces the caller's document if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    ChangeDraft: _aio.UnaryUnaryMultiCallable[_lms_pb2.ChangeDraftRequest, _lms_pb2.ChangeDraftResponse]  # type: ignore[assignment]
+    """Changes one of the caller's drafts, and returns all of them. For students. Idempotent."""
     GetDrafts: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetDraftsRequest, _lms_pb2.GetDraftsResponse]  # type: ignore[assignment]
     """Returns the caller's own drafts."""
     HoldLease: _aio.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]  # type: ignore[assignment]
@@ -260,7 +264,15 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _lms_pb2.SaveDraftsRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.SaveDraftsResponse, _abc.Awaitable[_lms_pb2.SaveDraftsResponse]]:
-        """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+        """For bots of 0.6.0. Replaces the caller's document if the version is the next one, and returns what is stored then. For students. Idempotent."""
+
+    @_abc_1.abstractmethod
+    def ChangeDraft(
+        self,
+        request: _lms_pb2.ChangeDraftRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.ChangeDraftResponse, _abc.Awaitable[_lms_pb2.ChangeDraftResponse]]:
+        """Changes one of the caller's drafts, and returns all of them. For students. Idempotent."""
 
     @_abc_1.abstractmethod
     def GetDrafts(

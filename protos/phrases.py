@@ -44,6 +44,7 @@ ACTIONS = {
     "ask_to_join": "ask to join",
     "change_assignment": "change assignments",
     "change_comment": "change comments",
+    "change_draft": "change a draft",
     "change_runner": "add or remove a runner",
     "change_schedule": "move or cancel what is scheduled",
     "change_staff": "change what assistants may do",

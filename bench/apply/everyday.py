@@ -27,7 +27,7 @@ from lms_cluster.api.auth import digest
 from lms_cluster.classroom.autograding.queue import waiting_runs
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
-from protos.limits import CHATS_AT_ONCE, DRAFTS_BYTES_MAX, LINK_CODES_MAX
+from protos.limits import CHATS_AT_ONCE, DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, LINK_CODES_MAX
 from protos.runner_pb2 import Environment
 from protos.tutor_pb2 import ShortAnswerSlot
 from storage.state.blobs import CHUNK_BYTES_MAX
@@ -88,6 +88,8 @@ def _chats(course: LocalCourse, size: Size) -> None:
     files = [digest(str(number)).hex() for number in range(100)]
     drafts = lms.SavedDrafts(version=1, document="x" * DRAFTS_BYTES_MAX, files=files)
     course.send(size.usernames[0], save_drafts=drafts)
+    entries = [lms.DraftEntry(key=str(at), file=lms.File(sha256=files[0])) for at in range(DRAFT_ENTRIES_MAX)]
+    course.send(size.usernames[0], change_draft=lms.DraftChange(key="draft", entries=entries))
     course.send(CLUSTER, hold_lease=log.HoldLease(key_sha256=digest("bot"), holder=b"first"))
 
 

@@ -57,31 +57,27 @@ class ChatCalls(Calls):
             if not request.page_token:
                 return found
 
-    async def saved_drafts(self) -> lms_pb2.SavedDrafts:
-        """The user's own."""
-        return (await self._get_drafts()).drafts
-
-    def recent_drafts(self) -> lms_pb2.SavedDrafts | None:
-        """What the nodes have last returned, without a call. It may be outdated."""
-        return self._nodes.drafts.get(self._token)
-
     async def storage_key(self) -> bytes:
         """Encrypts what the user has not sent yet."""
-        return (await self._get_drafts()).storage_key
+        return (await self.drafts()).storage_key
 
-    async def _get_drafts(self) -> lms_pb2.GetDraftsResponse:
+    async def drafts(self) -> lms_pb2.GetDraftsResponse:
         request = lms_pb2.GetDraftsRequest()
-        response = await self._call(lambda stub: stub.GetDrafts, request, CHATS_SECONDS, self._bearer)
-        self._nodes.drafts.keep(self._token, response.drafts)
-        return response
+        return await self._call(lambda stub: stub.GetDrafts, request, CHATS_SECONDS, self._bearer)
+
+    async def change_draft(self, change: lms_pb2.DraftChange) -> lms_pb2.OwnDrafts:
+        request = lms_pb2.ChangeDraftRequest(change=change)
+        response = await self._call(
+            lambda stub: stub.ChangeDraft, request, CHATS_SECONDS, self._bearer, writes=True
+        )
+        return response.own
 
     async def save_drafts(self, drafts: lms_pb2.SavedDrafts) -> lms_pb2.SavedDrafts:
-        """Returns what the nodes have afterwards."""
+        """Replaces the document of 0.6.0, and returns what the nodes have afterwards."""
         request = lms_pb2.SaveDraftsRequest(drafts=drafts)
         response = await self._call(
             lambda stub: stub.SaveDrafts, request, CHATS_SECONDS, self._bearer, writes=True
         )
-        self._nodes.drafts.keep(self._token, response.drafts)
         return response.drafts
 
     async def hold_lease(self, request: lms_pb2.HoldLeaseRequest) -> lms_pb2.HoldLeaseResponse:

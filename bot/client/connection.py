@@ -27,7 +27,6 @@ from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
-from bot.client.recent_drafts import RecentDrafts
 from bot.client.types import (
     FETCHED_PAGES_MAX,
     Part,
@@ -240,7 +239,6 @@ class Nodes:
         self.certificate = certificate
         self.streams = 0
         """The number of open event streams."""
-        self.drafts = RecentDrafts()
         self.versions = NodeVersions(self.addresses)
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""

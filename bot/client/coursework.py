@@ -22,6 +22,7 @@ from bot.client.types import (
 )
 from bot.client.uploads import UploadCalls
 from bot.client.values import (
+    AnswerPlace,
     AssignmentEffects,
     AssignmentRules,
     Extension,
@@ -231,6 +232,9 @@ class CourseworkCalls(UploadCalls):
         files: tuple[File, ...],
         sent_at: datetime | None = None,
         shorter_files: Sequence[File] = (),
+        *,
+        answer_places: Sequence[AnswerPlace] = (),
+        draft: lms_pb2.DraftChange | None = None,
     ) -> Receipt[Submission]:
         new = lms_pb2.NewSubmission(
             assignment_id=assignment_id,
@@ -238,6 +242,8 @@ class CourseworkCalls(UploadCalls):
             files=map(to_file, files),
             sent_at=to_timestamp(sent_at),
             shorter_files=map(to_file, shorter_files),
+            answer_places=[to_message(lms_pb2.AnswerPlace, each) for each in answer_places],
+            draft=draft,
         )
         response = await self._post(post_request(request_id, new, "submission"))
         run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None

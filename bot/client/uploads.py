@@ -65,9 +65,7 @@ class UploadCalls(DownloadCalls):
         if REHEARSING.get():
             return File(name=name, media_type=media_type)
         file = await described(name, media_type, content)
-        if (drafts := self._nodes.drafts.get(self._token)) and file.sha256 in drafts.files:
-            return file
-        # A hand-in can begin while the draft's copy is still sending the same file.
+        # A hand-in can begin while the same file is still being sent for its draft.
         running = self._nodes.running_uploads.setdefault((self._token, file.sha256), RunningUpload())
         with _showing_progress(file, running):
             async with running.lock:

@@ -29,6 +29,7 @@ __all__ = [
     "Admission",
     "Announcement",
     "AnswerPart",
+    "AnswerPlace",
     "AssignmentChange",
     "AssignmentEffects",
     "AssignmentRules",
@@ -46,6 +47,9 @@ __all__ = [
     "CourseTotal",
     "Deduction",
     "Division",
+    "Draft",
+    "DraftCard",
+    "DraftEntry",
     "EarlierFile",
     "EmbeddedFile",
     "Erasure",
@@ -88,6 +92,7 @@ __all__ = [
     "OpenQuestion",
     "Origin",
     "Outdated",
+    "OwnDrafts",
     "Piece",
     "PiecePart",
     "Placement",
@@ -213,6 +218,12 @@ class AnswerPart:
     hint: bool = False
     short_answer: str = ""
     citation_count: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AnswerPlace:
+    criterion: str = ""
+    place: MarkPlace | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -442,6 +453,43 @@ class Division:
     evenly: bool = False
     shares: tuple[Share, ...] = ()
     unassigned: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Draft:
+    key: str = ""
+    assignment_id: str = ""
+    entries: tuple[DraftEntry, ...] = ()
+    card: DraftCard | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DraftCard:
+    request_id: str = ""
+    work_digest: str = ""
+    effects_digest: int = 0
+    first_sent_ms: int = 0
+    made_ms: int = 0
+    pressed_ms: int = 0
+    refused: str = ""
+    last_input: str = ""
+    open_in: str = ""
+    open_until_ms: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DraftEntry:
+    key: str = ""
+    text: str = ""
+    file: File | None = None
+    photo: bool = False
+    turns: int = 0
+    answer_places: tuple[AnswerPlace, ...] = ()
+    sent_ms: int = 0
+    typed_ms: int = 0
+    service: str = ""
+    message_id: str = ""
+    handle: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -872,6 +920,12 @@ class Origin:
 class Outdated(Enum):
     WITHDRAWN = "withdrawn"
     REPLACED = "replaced"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OwnDrafts:
+    drafts: tuple[Draft, ...] = ()
+    index: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1320,6 +1374,7 @@ class Submission:
     arrived_at: datetime | None = None
     disclosed_at: datetime | None = None
     essay_attempt: EssayAttempt | None = None
+    answer_places: tuple[AnswerPlace, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

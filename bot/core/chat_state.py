@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
-from typing import Any, Protocol
+from typing import Any, Protocol, TypeVar
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
@@ -210,6 +210,25 @@ class Dialog:
 
 
 @dataclass(frozen=True, slots=True)
+class StoredDraft:
+    """What the nodes had of a draft when the chat last heard from them. It moves with its draft: without
+    that, it means that the user has deleted it."""
+
+    origin: str
+    username: str
+    index: int = 0
+    """lms.v1.OwnDrafts.index."""
+    item: str = ""
+    entries: dict[str, str] = field(default_factory=dict)
+    """A digest of each by its key, in their order."""
+    card: str = ""
+    """A digest of what this chat has last sent about its request."""
+
+
+_Owned = TypeVar("_Owned", Dialog, StoredDraft)
+
+
+@dataclass(frozen=True, slots=True)
 class Prompt:
     """What a line without a command has answered for some time (bot.core.prompts). It has ids and digests,
     but no names or texts."""
@@ -256,8 +275,7 @@ class ChatState:
     """The dialog that was open when the session ended. It continues when the same user signs in again."""
     drafts: tuple[Dialog, ...] = ()
     """What was collected and not confirmed yet (bot.core.drafts), the newest last."""
-    dropped_parts: tuple[str, ...] = ()
-    """The keys of the latest texts and files that have left a draft. No copy of it may bring them back."""
+    stored_drafts: tuple[StoredDraft, ...] = ()
     repeatable: tuple[Dialog, ...] = ()
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
     with other prepared input. Also the other meanings of plain messages."""
@@ -304,7 +322,7 @@ class ChatState:
     moved_at: float = 0.0
     """When this bot took the chat over from another, until the user's next message (bot.core.moves)."""
     has_lost_draft: bool = False
-    """The chat had a draft before a move. Unless its copy is found, the user is still to be told."""
+    """The chat had a draft before a move. Unless the nodes have one, the user is still to be told."""
     lost_role: str = ""
     """The name of the Role whose session a restore has ended, until the chat is told."""
     handled: tuple[str, ...] = ()
@@ -400,7 +418,7 @@ def with_username(state: ChatState, username: str) -> ChatState:
     """The state after the user was renamed. Open dialogs and buttons still belong to them, and those of the
     chat's earlier users do not. Without a session, all are theirs."""
 
-    def renamed(dialog: Dialog) -> Dialog:
+    def renamed(dialog: _Owned) -> _Owned:
         return replace(dialog, username=username) if state.username in {"", dialog.username} else dialog
 
     return replace(
@@ -409,6 +427,7 @@ def with_username(state: ChatState, username: str) -> ChatState:
         dialog=state.dialog and renamed(state.dialog),
         waiting=state.waiting and renamed(state.waiting),
         drafts=tuple(map(renamed, state.drafts)),
+        stored_drafts=tuple(map(renamed, state.stored_drafts)),
         repeatable=tuple(map(renamed, state.repeatable)),
     )
 

@@ -9,6 +9,7 @@ import secrets
 import time
 import unicodedata
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import count
@@ -31,7 +32,7 @@ from bot.core.dates import Calendar
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
-from bot.core.file_content import part_of
+from bot.core.file_content import collected, part_of
 from bot.core.file_links import with_links_for_large_files
 from bot.core.i18n import AnyText, _, megabytes
 from bot.core.known_passwords import KnownPasswords
@@ -48,6 +49,7 @@ from bot.core.messages import (
     Refused,
     Reply,
     Role,
+    StoredFile,
     StreamedReply,
     file_too_large,
     web_link,
@@ -81,40 +83,31 @@ BACKOFF_SECONDS_MIN = 1.0
 BACKOFF_SECONDS_MAX = 10.0
 
 
-class DraftCopies(Protocol):
-    """The copies by which other bots continue a chat's drafts. The methods are called in the chat's turn."""
+class Attempts(Protocol):
+    """Keeps a chat's drafts in the nodes. All methods but `run` are called in the chat's turn."""
+
+    async def run(self) -> None:
+        """Repeats the calls that have failed, until it is cancelled."""
+        ...
 
     async def before(self, incoming: Incoming) -> None:
-        """Prepares the chat's drafts for the message."""
+        """Refreshes the chat's drafts, if the message can concern them."""
         ...
 
-    async def save_locally(self, chat: str, state: ChatState) -> None:
-        """Returns when the bot's own disk has the state."""
+    async def save(self, chat: str, state: ChatState) -> tuple[ChatState, bool]:
+        """Returns the new state, and whether the nodes have every part of the user's drafts."""
         ...
 
-    async def save(self, chat: str, state: ChatState) -> bool:
-        """Returns whether the cluster has every part of the user's drafts."""
-        ...
-
-    def after(self, chat: str) -> None:
-        """A message may have changed the drafts."""
+    async def after(self, chat: str) -> None:
+        """Sends the changes that no reply had to wait for."""
         ...
 
     async def refresh(self, chat: str) -> None:
-        """Gives the chat all drafts of its user."""
+        """Sends the chat's changes, and gives it the drafts as the nodes have them."""
         ...
 
-    async def begun_elsewhere(self, state: ChatState, *, reads: bool) -> Sequence[Dialog]:
-        """Returns the user's drafts that the chat lacks, as many as leave room for a new one. Without
-        `reads`, it asks the nodes only if the copy that was seen last has such a draft."""
-        ...
-
-    def is_in_other_service(self, state: ChatState, draft: Dialog) -> bool:
-        """Returns whether the copy that was seen last has another chat service's draft for the same item."""
-        ...
-
-    async def download(self, state: ChatState, file: FileRef) -> Content | None:
-        """A file that another bot has received; None if that has not saved it. Raises LmsError."""
+    async def with_others(self, chat: str, state: ChatState) -> ChatState:
+        """Adds the user's drafts that the chat lacks, as many as leave room for a new one."""
         ...
 
 
@@ -194,11 +187,12 @@ class ChatConversation:
         self.before_sign_in: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
         self._file_bytes_max: int | None = None
         self.expire_file: Callable[[FileRef], None] = lambda file: None
-        self.draft_copies: DraftCopies | None = None
+        self.attempts: Attempts | None = None
         self.before_reply: Callable[[], Awaitable[str]] | None = None
         """Returns a line for the reply, or nothing."""
         self._before = self.state
         self._send_once_calls = 0
+        self._has_read_drafts = False
         self._menu: frozenset[Role] | None = None
 
     @property
@@ -418,23 +412,41 @@ class ChatConversation:
         return await asyncio.to_thread(part_of, content, 0, FILE_BYTES_MAX)
 
     async def content_of(self, file: FileRef) -> Content:
+        if file.sha256:
+            if self.has_history and not file.is_elsewhere:  # the bot's own disk has the upload
+                with suppress(FileUnavailable):
+                    if len(content := await self.adapter.fetch(file)) == file.size:
+                        return content
+            return await collected(self.lms.read(StoredFile("", file.sha256)))
+        if file.is_elsewhere:  # the error names no file, so the draft keeps it
+            raise FileUnavailable(
+                _(
+                    "{name} is not stored yet. Wait a moment, hand in where you sent it, or remove it and send it again.",
+                    name=file.name,
+                )
+            )
         try:
             return await self.adapter.fetch(file)
         except FileUnavailable as unavailable:
-            if self.draft_copies and (content := await self.draft_copies.download(self.state, file)):
-                return content
             raise FileUnavailable(str(unavailable), file) from unavailable
 
-    async def copy_drafts(self) -> bool:
-        """Returns False if another bot could not continue the drafts, although it should."""
-        if self.draft_copies is None:
+    async def read_drafts(self) -> None:
+        """A chat that had a draft or was collecting one has read them before this message."""
+        opened = self._before.dialog
+        if (
+            self.attempts
+            and self.role is Role.STUDENT
+            and not (self._has_read_drafts or self.drafts or (opened and opened.origin))
+        ):
+            self._has_read_drafts = True
+            self.state = await self.attempts.with_others(self.incoming.chat, self.state)
+
+    async def store_drafts(self) -> bool:
+        """Returns False if another device could not continue the drafts, although it should."""
+        if self.attempts is None:
             return True
-        known = {each.origin for each in self._before.drafts}
-        if new := [each for each in self.drafts if each.origin not in known]:
-            # After a crash, a chat without a draft would not read the copy, and would add the message again.
-            with_new = replace(self._before, drafts=(*self._before.drafts, *new))
-            await self.draft_copies.save_locally(self.incoming.chat, with_new)
-        return await self.draft_copies.save(self.incoming.chat, self.state)
+        self.state, is_stored = await self.attempts.save(self.incoming.chat, self.state)
+        return is_stored
 
     @property
     def _running(self) -> Dialog:

@@ -48,7 +48,7 @@ _NO_QUORUM = N_(
     "The course servers are not available right now. Nothing was saved. Please try again in a moment; "
     "/status shows their state."
 )
-_NOT_COPIED = N_(
+_NOT_STORED = N_(
     "The course servers could not store all of your drafts yet. Keep your own copy until you have a receipt."
 )
 _FORMATTED_PASSWORD = N_(
@@ -164,7 +164,8 @@ class DialogRunner:
                 dialog = replace(dialog, doubtful=doubtful)
                 await self._ask_first(dialog, unknown_options.question(command, dialog), error)
                 return
-            await self._drafts.add_from_other_chats(dialog)
+            if dialog.origin and not dialog.timing.first_sent:
+                await self._conversation.read_drafts()
             dialog, left_out = self._drafts.continue_earlier(command, dialog, self._now)
             error = error or left_out
             self._conversation.running = dialog
@@ -542,7 +543,7 @@ class DialogRunner:
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
         rows = (*card.buttons, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
-        card = self._drafts.with_other_service(_with_unused(card, dialog), dialog)
+        card = _with_unused(card, dialog)
         if dialog.resumed:
             card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:
@@ -554,15 +555,16 @@ class DialogRunner:
         await self._open(replace(dialog, asking="").with_shown(refusals=0), replace(card, buttons=rows))
 
     async def _open(self, dialog: Dialog, reply: Reply) -> None:
-        """Shows a question or a card. That acknowledges the parts of a draft, so they are copied first."""
+        """Shows a question or a card. That acknowledges the parts of a draft, so they are stored first."""
         if dialog.origin and (sources := steps.source_messages(dialog)):
             incoming = self._conversation.incoming
             if incoming.message and incoming.message in sources:
                 dialog = replace(dialog, last_input=steps.input_id(incoming))
             await self._report_deleted_draft(dialog)
             self._store(dialog)
-            if not await self._conversation.copy_drafts():
-                reply = replace(reply, brief=None).with_line(str(_NOT_COPIED))
+            if not await self._conversation.store_drafts():
+                reply = replace(reply, brief=None).with_line(str(_NOT_STORED))
+            dialog = self._conversation.state.dialog or dialog
         self._store(await self._show(self.forms.noted_in(dialog, reply), reply))
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
@@ -643,7 +645,7 @@ class DialogRunner:
         if isinstance(reply, Reply) and reply.next_message:
             await self.suspended.drop()
         reply = with_term(reply, self._conversation.state)
-        self._drafts.discard(dialog)
+        self._drafts.finish(dialog)
         had_card = dialog.confirmed and dialog.request_id != self._without_card
         for line in () if had_card and self._conversation.incoming.private else not_acted_on(dialog.unused):
             if isinstance(reply, Reply) and not reply.poll:

@@ -1,7 +1,7 @@
 """Ties a decision about a draft to the work that the user has seen.
 
 Another tab, device or bot can change a draft while its card is on the screen. So each button that hands in or
-deletes work names the version of the draft: a digest of its content, which is the same in every copy.
+deletes work names the version of the draft: a digest of its content, which is the same on every device.
 """
 
 from __future__ import annotations
@@ -21,7 +21,11 @@ _VERSION = re.compile(r":#([0-9a-f]{10})")
 
 def version_of(draft: Dialog) -> str:
     words = sorted(each for each in draft.words.items() if each[0] != PREPARED)
-    return sha256(ascii((words, [file.handle for file in draft.files])).encode()).hexdigest()[:10]
+    files = [
+        (each.handle, each.turns, each.answers) if each.turns or each.answers else each.handle
+        for each in draft.files
+    ]
+    return sha256(ascii((words, files)).encode()).hexdigest()[:10]
 
 
 def with_version(button: Button, dialog: Dialog) -> Button:

@@ -1,22 +1,23 @@
 """Drafts: what a command has collected (Command.collects) and the user has not confirmed yet.
 
-A chat's state contains a copy of each draft, also of the open dialog's. So it outlives the dialog, another
+A chat's state contains each draft, also that of the open dialog. So it outlives the dialog, another
 command and a restart, and the buttons of its card keep working.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.chat_state import OUT_OF_SIGHT, ChatState, Dialog, TextPart
-from bot.core.command import Arg, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
-from bot.core.messages import Button, FileRef, Incoming, Reply
+from bot.core.messages import ELSEWHERE, Button, FileRef, Incoming, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import label, units
 
@@ -29,7 +30,6 @@ DELETABLE_SECONDS = 47 * 3600.0
 BUTTON_CHARACTERS_MAX = 24
 EDITABLE_UNITS_MAX = 4_000
 """A longer text may have come in several messages, of which one was edited."""
-DROPPED_PARTS_MAX = 200
 
 LAST_FILE = "file"
 OLDER_FILE = "older"
@@ -68,33 +68,16 @@ class Drafts:
     def discard(self, dialog: Dialog) -> None:
         self._set(self._others(dialog))
 
+    def finish(self, dialog: Dialog) -> None:
+        """The nodes have ended the draft together with its hand-in."""
+        stored = tuple(each for each in self._state.stored_drafts if each.origin != dialog.origin)
+        self._conversation.state = replace(self._state, drafts=self._others(dialog), stored_drafts=stored)
+
     def _others(self, dialog: Dialog) -> tuple[Dialog, ...]:
         return tuple(each for each in self._state.drafts if each.origin != dialog.origin)
 
     def _set(self, drafts: tuple[Dialog, ...]) -> None:
-        self._conversation.state = with_drafts(self._state, drafts)
-
-    async def add_from_other_chats(self, dialog: Dialog) -> None:
-        """The chat gets the drafts of the user's other devices. Otherwise each device would hand in only its
-        own half of the work. Only a dialog's first step asks the nodes, and only if the chat has no draft:
-        with one, it has read the copy before this message."""
-        copies, opened = self._conversation.draft_copies, self._conversation.dialog_before
-        if copies and dialog.origin and not dialog.timing.first_sent:
-            is_first = opened is None or opened.origin != dialog.origin
-            found = await copies.begun_elsewhere(self._state, reads=is_first and not self._state.own_drafts)
-            self._set((*self._state.drafts, *(each for each in found if each.origin != dialog.origin)))
-
-    def with_other_service(self, card: Reply, dialog: Dialog) -> Reply:
-        """Adds a warning if a part of the work is in a draft that this chat cannot continue."""
-        copies = self._conversation.draft_copies
-        if not (copies and dialog.origin and copies.is_in_other_service(self._state, dialog)):
-            return card
-        return card.with_line(
-            _(
-                "Note: you have one draft for this in Telegram and one in the browser. Only the one on this "
-                "card is handed in, so send the missing parts here."
-            )
-        )
+        self._conversation.state = replace(self._state, drafts=drafts)
 
     def to_ask_about(self, command: Command, dialog: Dialog) -> Dialog | None:
         """Another draft for the same item, which only the user may join with this one."""
@@ -118,7 +101,11 @@ class Drafts:
         """Whether `dialog` continues the earlier draft without a question."""
         if item_of(command, earlier) not in ({}, item_of(command, dialog)):
             return False
-        if dialog.joins == earlier.origin or not (dialog.files or dialog.texts):
+        incoming = self._conversation.incoming
+        is_from_its_card = (
+            incoming.files and incoming.pressed_on and incoming.pressed_on == earlier.shown.card
+        )
+        if is_from_its_card or dialog.joins == earlier.origin or not (dialog.files or dialog.texts):
             return True
         is_repeated = _content(command, dialog) == _content(command, earlier)
         return is_repeated or (dialog not in self and self._is_in_progress(earlier, now))
@@ -179,23 +166,21 @@ class Drafts:
         return self._conversation.state
 
 
-def part_key(draft: Dialog, message: str, file: FileRef | None = None) -> str:
-    """Identifies the text or a file of a message in every copy of the draft, and reveals nothing of it."""
-    return sha256(ascii((draft.origin, message, file and file.handle)).encode()).hexdigest()[:12]
+def keys_of(parts: Iterable[tuple[str, str]]) -> list[str]:
+    """Identifies parts on every device. Each is a message with a text, or with the handle of a file."""
+    keys, seen = [], Counter[str]()
+    for message, content in parts:
+        seen[part := ascii((message.rpartition(ELSEWHERE)[2], content))] += 1
+        keys.append(sha256(f"{part} {seen[part]}".encode()).hexdigest()[:12])
+    return keys
 
 
-def part_keys(*drafts: Dialog) -> list[str]:
-    texts = [part_key(draft, part.message) for draft in drafts for part in draft.texts]
-    return texts + [part_key(draft, file.message, file) for draft in drafts for file in draft.files]
+def file_keys(draft: Dialog) -> list[str]:
+    return keys_of((file.message, f"\0{file.handle}") for file in draft.files)
 
 
-def with_drafts(state: ChatState, drafts: tuple[Dialog, ...]) -> ChatState:
-    """The state with these drafts instead of its own. It notes the parts that are gone."""
-    if drafts == state.drafts:
-        return state
-    kept = set(part_keys(*drafts))
-    dropped = [key for key in (*state.dropped_parts, *part_keys(*state.drafts)) if key not in kept]
-    return replace(state, drafts=drafts, dropped_parts=tuple(dropped[-DROPPED_PARTS_MAX:]))
+def with_files(draft: Dialog, files: Iterable[FileRef]) -> Dialog:
+    return _with_request_id(replace(draft, files=tuple(files), confirmed=False, resumed=False), draft)
 
 
 def recent_draft(state: ChatState, now: float) -> Dialog | None:
@@ -251,7 +236,7 @@ def with_edited_files(draft: Dialog, edit: Incoming) -> Dialog | None:
     which."""
     old = [file for file in draft.files if file.message == edit.message]
     new = [replace(parser.safe_file(file), message=edit.message) for file in edit.files]
-    if not new or (old and set(old) <= set(new)):
+    if not new or (old and {file.handle for file in old} <= {file.handle for file in new}):
         return draft
     if len(old) != len(new):
         return None
@@ -267,24 +252,24 @@ def with_edited_text(command: Command, draft: Dialog, edit: Incoming, text: str)
         return None
     message, text = edit.message, steps.with_indentation(command, arg, text, edit)
     edited = steps.without(draft, arg)
-    for source, paragraph in paragraphs(draft, arg):
+    for source, paragraph in paragraphs(draft, arg.name):
         if source == message and units(paragraph) > EDITABLE_UNITS_MAX:
             return None
         edited = steps.append_paragraph(edited, arg, text if source == message else paragraph, source)
     return _with_request_id(edited, draft)
 
 
-def paragraphs(draft: Dialog, arg: Arg) -> Iterator[tuple[str, str]]:
+def paragraphs(draft: Dialog, name: str) -> Iterator[tuple[str, str]]:
     """The message and the text of each part of the draft's text."""
     begin = 0
     for part in draft.texts:
-        yield part.message, draft.words[arg.name][begin : part.end].lstrip("\n")
+        yield part.message, draft.words[name][begin : part.end].lstrip("\n")
         begin = part.end
 
 
 def texts_of(command: Command, draft: Dialog) -> list[tuple[str, str]]:
     arg = steps.text_arg(command)
-    return list(paragraphs(draft, arg)) if arg else []
+    return list(paragraphs(draft, arg.name)) if arg else []
 
 
 def with_texts(command: Command, draft: Dialog, texts: list[tuple[str, str]]) -> Dialog:
@@ -327,7 +312,7 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
     dated = replace(earlier, timing=earlier.timing.with_messages_of(later.timing))
     joined, error = steps.with_unused(dated, later.unused), ""
     if text is not None:
-        for message, paragraph in paragraphs(later, text):
+        for message, paragraph in paragraphs(later, text.name):
             if f"\n\n{paragraph}\n\n" not in f"\n\n{earlier.words.get(text.name, '')}\n\n":
                 joined = steps.append_paragraph(joined, text, paragraph, message)
     new = [file for file in later.files if file not in earlier.files]

@@ -30,7 +30,7 @@ from bot.core.chat_state import (
     with_username,
 )
 from bot.core.context import PAST_TERM, SHARED_READS, using
-from bot.core.conversation import ChatConversation, DraftCopies
+from bot.core.conversation import Attempts, ChatConversation
 from bot.core.dialog import input_id, is_on_card
 from bot.core.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.dialog_runner import DialogRunner
@@ -83,7 +83,7 @@ class Engine:
         self.on_time_limit: Callable[[str, int], None] = lambda chat, left_ms: None
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
-        self.draft_copies: DraftCopies | None = None
+        self.attempts: Attempts | None = None
         self.before_sign_in: Callable[[], Awaitable[None]] = partial(asyncio.sleep, 0)
         """Raises LmsError while no chat may get a session."""
         self.expire_file: Callable[[FileRef], None] = lambda file: None
@@ -108,8 +108,8 @@ class Engine:
             await self._reject(incoming)
             return
         async with self.turn(incoming.chat):
-            if self.draft_copies:
-                await self.draft_copies.before(incoming)
+            if self.attempts:
+                await self.attempts.before(incoming)
             await self._handle(incoming)
 
     async def act(self, incoming: Incoming, call: ActionCall) -> ActionOutcome:
@@ -181,7 +181,7 @@ class Engine:
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
-        conversation.draft_copies = self.draft_copies
+        conversation.attempts = self.attempts
         conversation.before_sign_in, conversation.expire_file = self.before_sign_in, self.expire_file
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
@@ -213,13 +213,13 @@ class Engine:
         await self._follow_drafts(incoming, before, after)
 
     async def _follow_drafts(self, incoming: Incoming, before: ChatState, after: ChatState) -> None:
-        """Has their changes copied. After a sign-in, opens the draft on which the user was working."""
+        """Sends their changes. After a sign-in, opens the draft on which the user was working."""
         chat = incoming.chat
-        if self.draft_copies and (before.drafts or after.drafts):
-            self.draft_copies.after(chat)
+        if self.attempts:
+            await self.attempts.after(chat)
         if after.token not in {"", before.token} and incoming.private:
-            if self.draft_copies:
-                await self.draft_copies.refresh(chat)
+            if self.attempts:
+                await self.attempts.refresh(chat)
             if draft := recent_draft(self._chats.load(chat), self._clock()):
                 await self.resume(chat, draft)
 
@@ -230,7 +230,7 @@ class Engine:
             return
         incoming = Incoming(self._adapter.name, chat, "")
         conversation = ChatConversation(self._registry, self._adapter, incoming, state)
-        conversation.draft_copies = self.draft_copies
+        conversation.attempts = self.attempts
         with using_locale(state), using(SHARED_READS, {}):
             runner = DialogRunner(conversation, {}, self._clock())
             await runner.advance(replace(draft, resumed=True).out_of_sight())
@@ -287,7 +287,7 @@ class Engine:
             with using_locale(before), using(PAST_TERM, before.past_term), using(SHARED_READS, {}):
                 if incoming.absence is not None:
                     await ask_again(conversation, incoming.absence, self._clock())
-                elif holder:  # a bot has died between the copy of this message and its reply
+                elif holder:  # a bot has died between storing this message and its reply
                     conversation.state = replace(before, active_at=self._clock(), moved_at=0.0)
                     await DialogRunner(conversation, {}, self._clock()).advance(holder)
                 elif incoming.private:

@@ -25,7 +25,7 @@ FILES_CACHED = 1_000
 
 @dataclass(frozen=True, slots=True)
 class _HashedOnce(LargeFile):
-    """A card, the draft's copy and the hand-in all need the digest of the same file."""
+    """A card, the draft's entry and the hand-in all need the digest of the same file."""
 
     digests: list[str] = field(default_factory=list, compare=False)
 

@@ -26,6 +26,8 @@ ATTACHMENT_BYTES_MAX = 50 * 1024 * 1024
 """Telegram's limit for a file from a bot."""
 BUTTON_BYTES_MAX = 64
 """Telegram's limit for the data of a button."""
+ELSEWHERE = "/"
+"""Between the name of another chat service and the id of its message, in a draft."""
 MB = 1024 * 1024
 
 
@@ -75,6 +77,14 @@ class FileRef:
     """The Incoming.message that it came with."""
     photo: bool = False
     """Sent as a photo, which has no name."""
+    sha256: str = ""
+    """Of a draft's file, once the nodes have it."""
+    is_elsewhere: bool = False
+    """Another chat has received it, so this one's adapter must not get the handle."""
+    turns: int = 0
+    """The student has rotated the picture by so many quarter turns, clockwise."""
+    answers: tuple[tuple[str, int], ...] = ()
+    """The criteria of the rubric that the student has marked in it, each with a page."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.messages import Adapter, Incoming, Mark
+from bot.core.messages import ELSEWHERE, Adapter, Incoming, Mark
 
 DIALOG_BUTTONS = ("pick:", "done:", "remove:", "amend:", "confirm:", "cancel:", "instead:")
 """The starts of the data of buttons that belong to a dialog."""
@@ -16,6 +16,11 @@ ONCE_BUTTONS = (*DIALOG_BUTTONS, "repeat:", "useline:")
 
 def works_once(data: str) -> bool:
     return data.startswith(ONCE_BUTTONS)
+
+
+def own_messages(messages: Iterable[str]) -> list[str]:
+    """Leaves out those of a draft that came through another chat service."""
+    return [each for each in messages if each and ELSEWHERE not in each]
 
 
 def show_progress(
@@ -30,8 +35,8 @@ def show_progress(
         (_without(waiting, [*earlier, *saved]), Mark.RECEIVED),
         (_without(earlier, [*waiting, *saved]), Mark.NONE),
     ):
-        if messages:
-            adapter.mark(chat, messages, mark)
+        if own := own_messages(messages):
+            adapter.mark(chat, own, mark)
     for message in _without(_cards(before), _cards(after)):
         adapter.remove_buttons(chat, message, DIALOG_BUTTONS)
     question = before.open_question

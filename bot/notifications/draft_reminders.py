@@ -17,7 +17,8 @@ from bot.commands.assignments.submission_drafts import (
 )
 from bot.core.chat_state import Dialog, Session, using_locale
 from bot.core.dates import Calendar
-from bot.core.drafts import LIFETIME_SECONDS, part_keys
+from bot.core.draft_versions import version_of
+from bot.core.drafts import LIFETIME_SECONDS
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone
 from bot.replies.drafts import assignment_of
@@ -81,6 +82,6 @@ class DraftReminders:
             self._store.save(chat, replace(state, drafts=drafts))
 
     async def _has_changed_elsewhere(self, chat: str, draft: Dialog) -> bool:
-        if self._engine.draft_copies:
-            await self._engine.draft_copies.refresh(chat)
-        return all(part_keys(each) != part_keys(draft) for each in self._store.load(chat).drafts)
+        if self._engine.attempts:
+            await self._engine.attempts.refresh(chat)
+        return all(version_of(each) != version_of(draft) for each in self._store.load(chat).drafts)

@@ -221,7 +221,8 @@ class ReadyFile(NamedTuple):
 
     file: File
     content: large_files.Content
-    reference: FileRef
+    reference: FileRef | None
+    """None if it is made of several files."""
 
 
 async def upload_files(chat: Chat, references: Sequence[FileRef]) -> tuple[File, ...]:
@@ -248,7 +249,7 @@ async def upload_ready(chat: Chat, files: Sequence[ReadyFile]) -> tuple[File, ..
 
 
 @contextmanager
-def _refusing_only(reference: FileRef) -> Iterator[None]:
+def _refusing_only(reference: FileRef | None) -> Iterator[None]:
     """An invalid file must not discard the others."""
     try:
         yield

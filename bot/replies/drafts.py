@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot.client.drafts import COMMAND
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dialog import tag
@@ -11,8 +12,6 @@ from bot.core.draft_versions import with_version
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import card
-
-COMMAND = "submit"
 
 
 def assignment_of(draft: Dialog) -> str:

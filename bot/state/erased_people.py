@@ -75,7 +75,7 @@ class ErasedPeople:
             if has_history and self._store.load(incoming.chat).session is None:
                 await self.check_briefly()  # so that a sign-in need not be refused
             await handle(incoming)
-            if engine.draft_copies is None:
+            if engine.attempts is None:
                 await self.keep_proof(incoming.chat)
 
         return guarded
@@ -88,7 +88,7 @@ class ErasedPeople:
             raise exhausted(maybe_saved=False)
 
     async def keep_proof(self, chat: str) -> None:
-        """Lets drafts without a copy in the cluster outlast the erasure of somebody else."""
+        """Lets drafts that the nodes do not have outlast the erasure of somebody else."""
         state = self._store.load(chat)
         if not (state.session and state.own_drafts) or state.username in state.account_proofs:
             return
@@ -210,6 +210,7 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
         dialog=kept(state.dialog),
         waiting=kept(state.waiting),
         drafts=tuple(filter(kept, state.drafts)),
+        stored_drafts=tuple(each for each in state.stored_drafts if each.username not in gone),
         repeatable=tuple(filter(kept, state.repeatable)),
         account_proofs={name: proof for name, proof in state.account_proofs.items() if name not in gone},
     )

@@ -28,6 +28,7 @@ from bot.core.chat_state import (
     Session,
     Settings,
     Shown,
+    StoredDraft,
     TextPart,
     Timing,
 )
@@ -720,6 +721,7 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
         "dialog": document["dialogue"] and _dialog(document["dialogue"]),
         "waiting": document["waiting"] and _dialog(document["waiting"]),
         "drafts": tuple(map(_dialog, document.get("drafts", ()))),
+        "stored_drafts": tuple(StoredDraft(**each) for each in document.get("stored_drafts", ())),
         "repeatable": tuple(map(_dialog, document["repeatable"])),
         "settings": Settings(**_with_tuples(document.get("settings", {}))),
         "prompts": tuple(Prompt(**each) for each in document.get("prompts", ())),
@@ -729,7 +731,10 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
 
 def _dialog(document: dict[str, Any]) -> Dialog:
     nested: dict[str, Any] = {
-        "files": tuple(FileRef(**file) for file in document["files"]),
+        "files": tuple(
+            FileRef(**file | {"answers": tuple(map(tuple, file.get("answers", ())))})
+            for file in document["files"]
+        ),
         "texts": tuple(TextPart(**part) for part in document.get("texts", ())),
         "unclear": tuple(NameQuestion(**each) for each in document.get("unclear", ())),
     }

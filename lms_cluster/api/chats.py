@@ -20,6 +20,7 @@ from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.people.erased_users import last_erasure, remaining_usernames
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import BOT_NAME_VERSION
+from lms_cluster.classroom.submissions.drafts import drafts_of
 from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -101,17 +102,30 @@ class Chats:
         self, request: lms.SaveDraftsRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.SaveDraftsResponse:
         """Raises LmsError."""
-        declared, command = COMMANDS["save_drafts"], Command(save_drafts=request.drafts)
-        author = await self._reader.author(token_sha256, declared.name, deadline)
-        await self._proposer.require_nodes_for(declared, command)
-        file_size = len(request.drafts.new_file)
-        size = max(request.ByteSize() - file_size, DRAFT_BYTES_MIN)
-        self._draft_bytes.spend(author.username, "NODE_BUSY", size)
-        if file_size:
-            self._files.count_small_file(author.username)
-        await self._proposer.propose_new(command, token_sha256, deadline)
+        await self._propose(
+            Command(save_drafts=request.drafts), request.drafts.new_file, token_sha256, deadline
+        )
         drafts = self._reader.read_now(lambda: saved_drafts(principal_of(token_sha256).username))
         return lms.SaveDraftsResponse(drafts=drafts)
+
+    async def change_draft(
+        self, change: lms.DraftChange, token_sha256: bytes, deadline: Deadline
+    ) -> lms.ChangeDraftResponse:
+        """Raises LmsError."""
+        await self._propose(Command(change_draft=change), change.new_file, token_sha256, deadline)
+        own = self._reader.read_now(lambda: _own_drafts(principal_of(token_sha256).username))
+        return lms.ChangeDraftResponse(own=own)
+
+    async def _propose(self, command: Command, file: bytes, token_sha256: bytes, deadline: Deadline) -> None:
+        """Counts a write of drafts, and the file in it, against its author's limits."""
+        declared = COMMANDS[str(command.WhichOneof("data"))]
+        author = await self._reader.author(token_sha256, declared.name, deadline)
+        await self._proposer.require_nodes_for(declared, command)
+        size = max(command.ByteSize() - len(file), DRAFT_BYTES_MIN)
+        self._draft_bytes.spend(author.username, "NODE_BUSY", size)
+        if file:
+            self._files.count_small_file(author.username)
+        await self._proposer.propose_new(command, token_sha256, deadline)
 
     async def drafts(self, token_sha256: bytes, deadline: Deadline) -> lms.GetDraftsResponse:
         """Raises LmsError."""
@@ -120,7 +134,9 @@ class Chats:
         def read() -> lms.GetDraftsResponse:
             username = principal_of(token_sha256).username
             key = self._storage_key(username)
-            return lms.GetDraftsResponse(drafts=saved_drafts(username), storage_key=key)
+            return lms.GetDraftsResponse(
+                drafts=saved_drafts(username), storage_key=key, own=_own_drafts(username)
+            )
 
         return self._reader.read_now(read)
 
@@ -144,6 +160,10 @@ class Chats:
             await self._proposer.propose_new(command, b"", deadline)
             lease = self._reader.read_now(partial(stored_lease, data))
         return lease_state(lease, data, self._reader.now_ms()) if lease else lms.HoldLeaseResponse()
+
+
+def _own_drafts(username: str) -> lms.OwnDrafts:
+    return lms.OwnDrafts(drafts=drafts_of(username), index=applied_index())
 
 
 def _saved_chat(record: lms.ChatRecord, now_ms: int) -> SavedChat:

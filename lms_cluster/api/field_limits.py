@@ -41,6 +41,7 @@ _CODES = (
 _OF_CHATS = (
     *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),
     *("bot_name", "account_proofs"),
+    *("message_id", "work_digest", "last_input", "open_in", "DraftChange.removed", "DraftChange.order"),
     *("time_zone", "browser_zone", "muted", "quiet_from", "quiet_until", "digest_at"),
 )
 _OF_EXERCISES = ("student_files", "solution_files", "hidden_files", "readable_files", "test_files", "folders")
@@ -88,6 +89,9 @@ LENGTHS: Mapping[str, int] = {
     **dict.fromkeys(_OF_CHATS, NAME),
     "Comment.text": limits.COMMENT_CHARACTERS_MAX,
     "CorrectSpellingRequest.text": limits.QUESTION_CHARACTERS_MAX,
+    "DraftCard.refused": 20 * limits.DRAFT_ENTRIES_MAX,
+    "DraftChange.new_file": limits.DRAFT_FILE_BYTES_MAX,
+    "DraftEntry.handle": 4096,
     "Environment.description": limits.TITLE_CHARACTERS_MAX,
     "FileDecision.content": NAME,
     "FinishProviderSignInRequest.response": limits.PROVIDER_RESPONSE_CHARACTERS_MAX,
@@ -140,7 +144,9 @@ COUNTS: Mapping[str, int] = {
     "graders": limits.GRADERS_MAX,
     "grades": limits.GRADES_MAX,
     "muted": FEW,
-    "shorter_files": limits.FILES_MAX,
+    "shorter_files": 2 * limits.PHOTOS_MAX,
+    "answer_places": limits.ANSWER_PLACES_MAX,
+    **{f"DraftChange.{name}": limits.DRAFT_ENTRIES_MAX for name in ("entries", "removed", "order")},
     "people": limits.FILTER_PEOPLE_MAX,
     "records": limits.CHATS_AT_ONCE,
     "renames": limits.RENAMES_MAX,

@@ -154,6 +154,12 @@ class LmsService(LmsServiceServicer):
             return await self.chats.save_drafts(request, session_token_sha256(context), deadline)
 
     @unary
+    async def ChangeDraft(self, request: lms.ChangeDraftRequest, context: Context) -> lms.ChangeDraftResponse:  # noqa: N802
+        with self._admission.admitted():
+            deadline = _deadline(context, POST_SECONDS)
+            return await self.chats.change_draft(request.change, session_token_sha256(context), deadline)
+
+    @unary
     async def GetDrafts(self, request: lms.GetDraftsRequest, context: Context) -> lms.GetDraftsResponse:  # noqa: N802
         with self._admission.admitted():
             return await self.chats.drafts(session_token_sha256(context), _deadline(context, READ_SECONDS))

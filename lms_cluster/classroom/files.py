@@ -27,13 +27,14 @@ from protos.limits import DRAFTS_KEPT_MS, FILE_BYTES_MAX, FILES_MAX, STORED_FILE
 from storage.state import blobs, bucket_chunks
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
+from storage.state.models.attempts import Attempt, Entry, Slot
 from storage.state.models.autograding import TrialFile
 from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.questions import QuestionFile
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.models.submissions import SubmissionFile
-from storage.state.sets import among, values
+from storage.state.sets import among, delete_rows, values
 
 EARLIER_FILES_MAX = 50
 """An item lists at most so many files of its earlier versions, the newest ones."""
@@ -170,11 +171,25 @@ def delete_uploads(data: DeleteUploads, context: ApplyContext) -> lms.PostRespon
         usernames = with_expired_drafts(context.now_ms)
         DraftFile.delete().where(among(DraftFile.user, usernames)).execute()
         SavedDrafts.delete().where(among(SavedDrafts.user, usernames)).execute()
+        delete_drafts(expired_drafts(context.now_ms))
     return context.accepted()
 
 
+def expired_drafts(now_ms: int) -> list[int]:
+    """The attempts that the next command deletes. Each change of a draft replaces its card."""
+    old = Entry.select(Entry.attempt).where(
+        Entry.slot == Slot.CARD, Entry.received_ms < now_ms - DRAFTS_KEPT_MS
+    )
+    return list(values(old.order_by(Entry.number).limit(DRAFTS_AT_ONCE)))
+
+
+def delete_drafts(attempts: Sequence[int]) -> None:
+    for column in (Entry.attempt, Attempt.number):
+        delete_rows([column], [[number] for number in attempts])
+
+
 def with_expired_drafts(now_ms: int) -> list[str]:
-    """The students whose copies of drafts the next command deletes."""
+    """The students whose documents of 0.6.0 the next command deletes."""
     expired = SavedDrafts.select(SavedDrafts.user).where(SavedDrafts.saved_ms < now_ms - DRAFTS_KEPT_MS)
     return list(values(expired.order_by(SavedDrafts.saved_ms, SavedDrafts.user).limit(DRAFTS_AT_ONCE)))
 

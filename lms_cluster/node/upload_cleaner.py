@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import structlog
 
-from lms_cluster.classroom.files import with_expired_drafts
+from lms_cluster.classroom.files import expired_drafts, with_expired_drafts
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, DeleteUploads
@@ -58,7 +58,10 @@ class UploadCleaner:
         before = self.clock() - KEPT_SECONDS
         files = [key for key, since in self._files.items() if since <= before]
         chunks = [key for key, since in self._chunks.items() if since <= before]
-        has_drafts = bool(await self.reader.read(lambda: with_expired_drafts(self.reader.now_ms())))
+        now_ms = self.reader.now_ms()
+        has_drafts = await self.reader.read(
+            lambda: bool(expired_drafts(now_ms) or with_expired_drafts(now_ms))
+        )
         if not (files or chunks or has_drafts) or not self.proposer.all_nodes_know_the_rules():
             return  # nodes of an older release would refuse the command, and their history would differ
         # One file at a time, so that no entry takes long to apply.

@@ -179,6 +179,13 @@ def save_drafts(story: Story) -> None:
 
 
 @move()
+def change_draft(story: Story) -> None:
+    owner = story.pick(story.students)
+    text = story.mark(lambda reader: reader is owner)
+    story.send("change_draft", owner, key="draft", entries=[{"key": "text", "text": text}])
+
+
+@move()
 def save_chats(story: Story) -> None:
     owner = story.pick(story.students)
 

@@ -26,7 +26,7 @@ CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportConta
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
 CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe", "GetCalendarCode"}
-CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease", "SaveDrafts", "GetDrafts"}
+CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease", "SaveDrafts", "ChangeDraft", "GetDrafts"}
 """They return no text of the course."""
 SAMPLE = 3
 """Hidden markers to search for, and hidden files to ask for in the export."""

@@ -215,10 +215,10 @@ async def test_the_copy_of_a_draft_and_then_its_file_are_deleted_180_days_after_
         drafts = await ada.save_drafts(SavedDrafts(version=version, document="Mine.", files=[file.sha256]))
         clock.time += timedelta(days=179)
         await cleaned()
-        assert await ada.saved_drafts() == drafts
+        assert (await ada.drafts()).drafts == drafts
     for _step in ("draft", "seen unused", "file"):
         clock.time += timedelta(days=2)
         await cleaned()
-    assert await ada.saved_drafts() == SavedDrafts()
+    assert (await ada.drafts()).drafts == SavedDrafts()
     with classroom.reading():
         assert not StoredFile.select().exists()

@@ -48,14 +48,13 @@ from bot.core.messages import (
 )
 from bot.core.parser import BadLine
 from bot.core.phrases import shorten
-from bot.core.progress import ONCE_BUTTONS, works_once
+from bot.core.progress import ONCE_BUTTONS, own_messages, works_once
 from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.state.attempts import NodeAttempts
 from bot.state.group_commit import without_sync
 from bot.state.history import Json, Message
 from bot.state.kept_files import NoRoom
-from bot.state.standby.draft_keeper import DraftKeeper
-from bot.state.standby.shared_drafts import SharedDrafts
 from bot.state.store import BotStore
 from documents.large_files import Content
 
@@ -65,7 +64,6 @@ QUOTED_CHARACTERS_MAX = 100
 RECENT_MESSAGES = 4
 PIECE_SECONDS = 0.15
 """A reply that is being written is sent at most so often."""
-QUIET_SECONDS = 2.0
 STOP_SECONDS = 8.0
 PICTURE_TYPES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp"})
 
@@ -125,9 +123,8 @@ class WebAdapter:
         self.overviews = Overviews(self.registry, self.timelines, self.clock)
         self.recipients = Recipients(self.registry, self.store, self.clock)
         self.records = Records(self.client, self.store, self.browsers, self.timelines, self.clock)
-        keeper = DraftKeeper(self.client, self.store, self.registry.commands, QUIET_SECONDS)
-        self.drafts = self.records.drafts = SharedDrafts(
-            self.client, self.store, self.registry, self, keeper, self.clock
+        self.attempts = self.records.attempts = NodeAttempts(
+            self.client, self.store, self.registry, self, self.clock
         )
         self.is_stopping = False
         self.arrivals = Arrivals()
@@ -138,7 +135,7 @@ class WebAdapter:
 
     def attach(self, engine: Engine) -> None:
         self.engine = self.records.engine = engine
-        self.drafts.attach(engine)
+        self.attempts.attach(engine)
         engine.on_reader, engine.expire_file = self._follow, self.store.files.expire
         engine.on_handled, engine.on_event = self._note_handled, self._note_event
 
@@ -175,7 +172,7 @@ class WebAdapter:
             async with asyncio.timeout(STOP_SECONDS):
                 if self._running:
                     await asyncio.wait(self._running.values(), timeout=STOP_SECONDS / 4)
-                await self.drafts.keeper.save_backlog()
+                await self.attempts.catch_up()
 
     # --- from the page ---
 
@@ -213,7 +210,9 @@ class WebAdapter:
         draft = state.dialog
         if not (draft and draft.origin and press.press.startswith(f"confirm:{tag(draft)}:")):
             return press
-        later = (each for each in source_messages(draft) if int(each or 0) > int(press.pressed_on or 0))
+        later = (
+            each for each in own_messages(source_messages(draft)) if int(each) > int(press.pressed_on or 0)
+        )
         own = {each for each in later if (sent := self._find(press.chat, each)) and sent.request in requests}
         command = self.registry.commands[draft.command]
         return replace(press, press=draft_versions.including(press.press, command, draft, own))

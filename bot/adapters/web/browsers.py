@@ -14,9 +14,8 @@ from hashlib import sha256
 
 from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX, VISITOR_SECONDS_MAX
 from bot.adapters.web.timelines import NEWEST, Timelines
-from bot.core.chat_state import ChatState, Dialog, Session, Settings, with_username
+from bot.core.chat_state import ChatState, Dialog, Session, Settings, StoredDraft, with_username
 from bot.core.conversation import REPEATABLE_MAX
-from bot.core.drafts import DROPPED_PARTS_MAX
 from bot.state.store import BotStore
 
 ADAPTER = "web"
@@ -52,11 +51,12 @@ def access_of(state: ChatState) -> str:
     return digest(state.access)
 
 
-def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog], bool]) -> ChatState:
+def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog | StoredDraft], bool]) -> ChatState:
     return replace(
         state,
         dialog=state.dialog if state.dialog and is_kept(state.dialog) else None,
         drafts=tuple(filter(is_kept, state.drafts)),
+        stored_drafts=tuple(filter(is_kept, state.stored_drafts)),
         repeatable=tuple(filter(is_kept, state.repeatable)),
     )
 
@@ -65,11 +65,18 @@ def _merged(state: ChatState, added: ChatState) -> ChatState:
     """The state with the drafts and the buttons of another, and with its settings unless those are older. An
     open question is not taken over: the user would not expect it."""
     drafts = sorted((*state.drafts, *added.drafts), key=lambda each: each.expires_at)
+    kept = {each.origin: each for each in drafts}
+    stored = {
+        each.origin: each
+        for source in (state, added)
+        for each in source.stored_drafts
+        if each.origin not in kept or kept[each.origin] in source.drafts
+    }
     newer = max(added.settings, state.settings, key=lambda each: each.changed_ms)
     return replace(
         state,
-        drafts=tuple({each.origin: each for each in drafts}.values()),
-        dropped_parts=tuple(dict.fromkeys((*state.dropped_parts, *added.dropped_parts)))[-DROPPED_PARTS_MAX:],
+        drafts=tuple(kept.values()),
+        stored_drafts=tuple(stored.values()),
         repeatable=(*state.repeatable, *added.repeatable)[-REPEATABLE_MAX:],
         settings=replace(newer, language=newer.language or state.settings.language),
         pages_read=state.pages_read | added.pages_read,
@@ -197,7 +204,7 @@ class Browsers:
         state, away = self._store.load(chat), AWAY + username
         waiting = state.waiting.origin if state.waiting else None
 
-        def is_theirs(dialog: Dialog) -> bool:
+        def is_theirs(dialog: Dialog | StoredDraft) -> bool:
             return dialog.username == username and not (dialog.origin and dialog.origin == waiting)
 
         theirs = _with_dialogs(state, is_theirs)

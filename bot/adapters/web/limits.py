@@ -42,7 +42,7 @@ BROWSER_REQUESTS_MAX = 64
 BROWSER_POLLS_MAX = 3
 """Browsers open six connections to a server, for all tabs together. Further tabs take turns."""
 
-FILES_MAX = 10
+FILES_MAX = 50
 STAFF_FILE_BYTES_MIN = 100 * MB
 """For archives that the bot unpacks, also if the nodes store only smaller files."""
 STALL_SECONDS = 60.0

@@ -20,11 +20,11 @@ from bot.core.i18n import _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Reply
 from bot.core.richtext import lines
+from bot.state.attempts import NodeAttempts
 from bot.state.group_commit import without_sync
 from bot.state.standby.keeper import RecordKeeper, position
 from bot.state.standby.restoring import note_move, with_record
 from bot.state.standby.seals import Content, Seal
-from bot.state.standby.shared_drafts import SharedDrafts
 from bot.state.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
 
@@ -43,7 +43,7 @@ class Records:
     timelines: Timelines
     clock: Callable[[], float]
     engine: Engine = field(init=False)
-    drafts: SharedDrafts = field(init=False)
+    attempts: NodeAttempts = field(init=False)
 
     def __post_init__(self) -> None:
         self._database = self.store.database
@@ -184,7 +184,7 @@ class Records:
             )
             await self.engine.send(chat, Reply(text))
         self.timelines.reset(chat)
-        await self.drafts.after_move(chat)
+        await self.attempts.refresh(chat, reopens=True)
 
     async def _refresh_settings(self, chat: str) -> FoundChat | None:
         """They may have been changed with another process. Returns the record. Raises LmsError."""

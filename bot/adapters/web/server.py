@@ -74,7 +74,6 @@ async def serving(adapter: WebAdapter) -> None:
         keepalive_timeout=IDLE_SECONDS,
         shutdown_timeout=SHUTDOWN_SECONDS,
     )
-    adapter.drafts.keeper.note_all()
     await runner.setup()
     try:
         site = web.TCPSite(
@@ -88,7 +87,6 @@ async def serving(adapter: WebAdapter) -> None:
         log.info("the web chat is at %s", settings.url)
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(adapter.arrivals.keep_ticking())
-            tasks.create_task(adapter.drafts.keeper.run())
             tasks.create_task(retention.keep_sweeping(adapter))
             tasks.create_task(retention.follow_erasures(adapter))
             if tls is not None:

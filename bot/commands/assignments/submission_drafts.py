@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError
+from bot.client.drafts import COMMAND
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
 from bot.core.blocks import facts
@@ -19,7 +20,7 @@ from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
 from bot.replies import button
-from bot.replies.drafts import COMMAND, assignment_of, contents, delete_button, draft_line
+from bot.replies.drafts import assignment_of, contents, delete_button, draft_line
 
 REMIND_AHEAD = timedelta(hours=3)
 SHORT_NOTICE = timedelta(minutes=30)

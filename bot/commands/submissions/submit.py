@@ -14,6 +14,7 @@ from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
+from bot.client.drafts import ending
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
@@ -24,7 +25,7 @@ from bot.commands.submissions.work_upload import upload_in_time
 from bot.commands.teams.teams import member_names
 from bot.content.autograder.exercises import hand_in_lines
 from bot.content.autograder.runs import receipt_lines
-from bot.content.files.photos import describe_files, ready_work, with_fewer_photos
+from bot.content.files.photos import describe_files, ready_work, too_many, with_fewer_photos
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -51,7 +52,7 @@ from bot.replies import card, saved_card
 from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
-from protos.limits import TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
+from protos.limits import ANSWER_PLACES_MAX, FILES_MAX, PHOTOS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
 
 _SOON = timedelta(days=1)
@@ -79,10 +80,10 @@ async def same_file_warnings(
         if not holders or (reference.size and reference.size not in sizes):
             continue
         try:
-            content = await chat.content_of(reference)
+            digest = reference.sha256 or await asyncio.to_thread(digest_of, await chat.content_of(reference))
         except FileUnavailable:
             continue  # reported when the work is handed in
-        holder = holders.get(await asyncio.to_thread(digest_of, content))
+        holder = holders.get(digest)
         if holder is not None:
             warnings.append(_same_file_warning(reference.name, holder, assignment_id))
     return warnings
@@ -197,6 +198,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     attached = _("Files"), lines(*describe_files(files))
     content: list[Content] = [
         *await hand_in_lines(chat, assignment, files, words or ""),
+        *filter(None, [too_many(files)]),
         *_same_name_warnings(files),
         *_left_out_warnings(files, earlier, assignment.id),
         *await syntax_warnings(chat, assignment, files),
@@ -300,7 +302,12 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
         rest=True,
         check=_check_not_title,
     ),
-    OptionalFiles("files", N_("Send your work: photos, files or text."), asked_for=_work_question),
+    OptionalFiles(
+        "files",
+        N_("Send your work: photos, files or text."),
+        asked_for=_work_question,
+        files_max=PHOTOS_MAX + FILES_MAX,
+    ),
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
@@ -308,17 +315,21 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])
+    if why := too_many(values["files"], len(work.files)):
+        raise FileUnavailable(why)
     consent = CONSENT.get()
     shorter = await with_fewer_photos(chat, values["files"]) if consent and consent.only_time else []
     hand_in = partial(
         chat.lms.submit,
         assignment_id=values["assignment"],
         text=values["text"] or "",
-        files=tuple(each.file for each in work),
+        files=tuple(work.files),
         sent_at=_sent_at(chat, values),
         shorter_files=shorter,
+        answer_places=work.answer_places[:ANSWER_PLACES_MAX],
+        draft=next((ending(each) for each in chat.drafts if each.request_id == chat.request_id), None),
     )
-    await upload_in_time(chat, work, hand_in)
+    await upload_in_time(chat, work.uploads, hand_in)
     try:
         receipt = await hand_in(chat.request_id)
     except LmsError as error:

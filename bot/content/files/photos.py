@@ -1,43 +1,81 @@
-"""Joins the photos of a submission into one PDF with a page for each, as graders expect a scanned text."""
+"""Makes the files of a hand-in from those of a draft. Photos become one PDF, as graders expect a scan."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from functools import partial
 from hashlib import sha256
-from io import BytesIO
-
-from PIL import Image, ImageOps, UnidentifiedImageError
+from pathlib import PurePath
+from typing import NamedTuple
 
 from bot.chat import Chat
-from bot.client import File
+from bot.client import AnswerPlace, File, MarkPlace
 from bot.client.uploads import described
-from bot.core.file_content import spooled
+from bot.core.file_content import Spool, spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef
 from bot.core.phrases import file_line, format_size
 from bot.replies import ReadyFile, ready_file
-from protos.limits import FILE_BYTES_MAX
+from documents import worker
+from documents.errors import ExtractionError
+from documents.large_files import Content
+from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
+from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 
 PDF_NAME = "photos.pdf"
-SIDE_MAX = 2560
-"""In pixels; Telegram's photos are not larger."""
-SHORT_SIDE_MIN = 1000
-"""A long screenshot that is made narrower cannot be read."""
-PIXELS_MAX = 50_000_000
-QUALITY = 90
-PAGE_INCHES = 11.7
-"""The long side of the first page, that of A4."""
+JPEG = "image/jpeg"
+_HEIC = (".heic", ".heif")
+_PICTURES = (".jpg", ".jpeg", ".png", ".webp", *_HEIC)
 
-_joining = ThreadPoolExecutor(1, "photos")
-"""One at a time: decoding a photo from a phone's camera takes about 100 MB."""
+_converting = ThreadPoolExecutor(2, "photos")
+"""Decoding a photo from a phone's camera takes about 100 MB."""
+
+
+class Work(NamedTuple):
+    files: list[File]
+    uploads: list[ReadyFile]
+    """Those of the files that the nodes do not have yet."""
+    answer_places: list[AnswerPlace]
+
+
+def is_picture(file: FileRef) -> bool:
+    return file.photo or file.name.lower().endswith(_PICTURES)
+
+
+def is_photo(file: FileRef) -> bool:
+    """Other pictures keep their names and bytes, because a report or a program may refer to them."""
+    return file.photo or _is_heic(file)
+
+
+def _is_heic(file: FileRef) -> bool:
+    return file.name.lower().endswith(_HEIC) or file.media_type.startswith("image/hei")
 
 
 def joined_photos(files: Sequence[FileRef]) -> list[FileRef]:
-    """The photos that become one PDF. A single one stays as it is."""
-    photos = [file for file in files if file.photo and file.size <= FILE_BYTES_MAX]
+    """The photos that become one PDF. If there would be too many files, all pictures do."""
+    photos = list(filter(is_photo, files))
+    if len(files) - len(photos) + bool(photos) > FILES_MAX:
+        photos = list(filter(is_picture, files))
     return photos if len(photos) > 1 else []
+
+
+def too_many(files: Sequence[FileRef], count: int = 0) -> str:
+    """Why the files cannot be handed in, if so. `count` is their number after the photos are joined."""
+    photos = len(joined_photos(files))
+    if photos > PHOTOS_MAX:
+        return _(
+            "You have {count} photos; the limit is {limit}. Remove some.", count=photos, limit=PHOTOS_MAX
+        )
+    if (count := count or len(files) - photos + bool(photos)) > FILES_MAX:
+        return _(
+            "You have {count} files; the limit is {limit}. Remove some, or send them as a zip file.",
+            count=count,
+            limit=FILES_MAX,
+        )
+    return ""
 
 
 def describe_files(files: Sequence[FileRef]) -> list[str]:
@@ -47,75 +85,105 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
     if photos:
         size = format_size(sum(photo.size for photo in photos))
         count = ngettext("{count} photo", "{count} photos", len(photos))
-        shown.append(_("{photos}, {size}: handed in as one PDF, a page for each", photos=count, size=size))
+        line = _("{photos}, {size}: handed in as one PDF, a page for each", photos=count, size=size)
+        shown.insert(files.index(photos[0]), line)
     return shown
 
 
-async def ready_work(chat: Chat, files: Sequence[FileRef]) -> list[ReadyFile]:
-    """The files, with the photos as one PDF. If one is no good as a page, all stay single files."""
-    photos = joined_photos(files)
-    pdf = await _joined(chat, photos) if photos else None
-    single = [await ready_file(chat, file) for file in files if pdf is None or file not in photos]
-    return [*single, pdf] if pdf else single
+async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
+    """The media type and the content to store. HEIC and huge photos become a JPEG when they arrive, so that
+    they delay no hand-in."""
+    is_needed = _is_heic(file) or (file.photo and len(content) > PAGE_BYTES_MAX)
+    page = await _page(content) if is_needed else None
+    return (JPEG, page.jpeg) if page else (file.media_type, content)
+
+
+async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
+    """The PDF takes the place of the first photo. One that is no good as a page stays a file."""
+    pages, work = await _pages(chat, files), Work([], [], [])
+    for at, file in enumerate(files):
+        if at not in pages:
+            stored, content = await _single(chat, file)
+            answers = list(file.answers)
+        elif at == min(pages):
+            content = await asyncio.to_thread(_spooled_pdf, list(pages.values()))
+            stored = await described(PDF_NAME, "application/pdf", content)
+            answers = [
+                (name, page) for page, each in enumerate(pages, 1) for name, _one in files[each].answers
+            ]
+        else:
+            continue
+        work.files.append(stored)
+        work.uploads.extend([ReadyFile(stored, content, None if at in pages else file)] if content else [])
+        for name, page in sorted(answers, key=lambda each: each[1]):
+            work.answer_places.append(
+                AnswerPlace(criterion=name, place=MarkPlace(sha256=stored.sha256, page=page))
+            )
+    return work
 
 
 async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
-    """Describes each file that replaces the PDF if the student removes the last photos."""
-    photos, shorter = joined_photos(files)[:-1], []
-    async with chat.lms.room_for(sum(photo.size for photo in photos)):
-        contents = [await chat.fetch(photo) for photo in photos]
-        for count, photo in enumerate(photos, 1):
-            pdf = await asyncio.wrap_future(_joining.submit(_pdf, contents[:count])) if count > 1 else b""
-            name, content = (PDF_NAME, pdf) if pdf else (photo.name, contents[count - 1])
-            shorter.append(File(sha256=sha256(content).hexdigest(), name=name))
+    """Describes each file that replaces the PDF if the student removes any one photo, or the last ones."""
+    pages, shorter = await _pages(chat, files), []
+    order = tuple(pages)
+    remains = {rest for at in range(len(order)) for rest in (order[:at], order[:at] + order[at + 1 :])}
+    for rest in sorted(remains - {()}):
+        if len(rest) == 1:
+            shorter.append((await _single(chat, files[rest[0]]))[0])
+        else:
+            digest = await asyncio.to_thread(_pdf_digest, [pages[at] for at in rest])
+            shorter.append(File(sha256=digest, name=PDF_NAME))
     return shorter
 
 
-async def _joined(chat: Chat, photos: Sequence[FileRef]) -> ReadyFile | None:
-    """None if a photo is no good as a page."""
-    async with chat.lms.room_for(sum(photo.size for photo in photos)):
-        contents = [await chat.fetch(photo) for photo in photos]
-        pdf = await spooled(await asyncio.wrap_future(_joining.submit(_pdf, contents)))
-        return ReadyFile(await described(PDF_NAME, "application/pdf", pdf), pdf, photos[-1]) if pdf else None
+async def _single(chat: Chat, file: FileRef) -> tuple[File, Content]:
+    """No content if the nodes have it."""
+    content: Content = b""
+    stored = File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=file.size)
+    if file.turns or not file.sha256:
+        media_type, content = await reduced(file, (await ready_file(chat, file)).content)
+        if file.turns and (turned := await _converted(content, file.turns)):
+            media_type, content = JPEG, turned
+        stored = await described(file.name, media_type, content)
+    is_converted = stored.media_type == JPEG and (file.turns or is_photo(file))
+    if is_converted and not file.name.lower().endswith((".jpg", ".jpeg")):
+        stored = replace(stored, name=f"{PurePath(file.name).stem}.jpg")
+    return stored, content
 
 
-def _pdf(photos: Sequence[bytes]) -> bytes:
-    """Joins the photos, or returns no bytes if one is damaged or would lose something. The result is
-    deterministic, so that a repeated request is equal."""
-    pdf = BytesIO()
-    resolution = 0.0
-    for content in photos:
-        try:
-            with Image.open(BytesIO(content)) as photo:
-                if photo.width * photo.height > PIXELS_MAX or not _fits_on_page(photo):
-                    return b""
-                ImageOps.exif_transpose(photo, in_place=True)
-                page = photo.convert("RGB")
-        except (UnidentifiedImageError, Image.DecompressionBombError, OSError, SyntaxError, ValueError):
-            return b""
-        page.thumbnail((SIDE_MAX, SIDE_MAX))
-        is_first = not resolution
-        resolution = resolution or max(page.size) / PAGE_INCHES
-        # One page after the other: decoded photos take much memory.
-        page.save(
-            pdf,
-            "PDF",
-            append=not is_first,
-            quality=QUALITY,
-            resolution=resolution,
-            creationDate=None,
-            modDate=None,
-        )
-    return pdf.getvalue()
+async def _pages(chat: Chat, files: Sequence[FileRef]) -> dict[int, tuple[Page, int]]:
+    """The pages of the PDF with their turns, by the place of their file."""
+    photos, pages = joined_photos(files), {}
+    for at, file in enumerate(files):
+        if file in photos:
+            async with chat.lms.room_for(min(file.size, FILE_BYTES_MAX)):
+                content = await spooled(await chat.content_of(file))
+            if page := await _page(content):
+                pages[at] = page, file.turns
+    return pages if len(pages) > 1 else {}
 
 
-def _fits_on_page(photo: Image.Image) -> bool:
-    """The PDF replaces the originals, and a pasted picture can be anything. Black ink on a transparent
-    ground would become a black page."""
-    short, long = sorted(photo.size)
-    is_too_long = long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long
-    # A camera's MPO file has further versions of the same photo.
-    has_frames = photo.format != "MPO" and getattr(photo, "is_animated", False)
-    if is_too_long or has_frames or photo.mode.startswith(("I", "F")):
-        return False
-    return not photo.has_transparency_data or photo.convert("RGBA").getchannel("A").getextrema()[0] == 255
+async def _page(content: Content) -> Page | None:
+    page = await asyncio.to_thread(ready_page, content)
+    return page or await asyncio.to_thread(ready_page, await _converted(content))
+
+
+async def _converted(content: Content, turns: int = 0) -> Content:
+    try:
+        jpeg = await asyncio.wrap_future(_converting.submit(worker.run, partial(as_page, content, turns)))
+    except ExtractionError:
+        return b""
+    return await spooled(jpeg)
+
+
+def _spooled_pdf(pages: Sequence[tuple[Page, int]]) -> Content:
+    spool = Spool()
+    spool.file.writelines(pdf_of(pages))
+    return spool.finish()
+
+
+def _pdf_digest(pages: Sequence[tuple[Page, int]]) -> str:
+    digest = sha256()
+    for part in pdf_of(pages):
+        digest.update(part)
+    return digest.hexdigest()

@@ -161,15 +161,15 @@ def _order(cursor: str) -> tuple[int, ...]:
 
 
 async def recover_drafts(store: BotStore, engine: Engine) -> None:
-    """Reads the drafts that chats had with another bot. Reports those without a copy, also in quiet hours,
+    """Reads the drafts that chats had with another bot. Reports those that the nodes lack, also in quiet hours,
     because the work may be due."""
     for chat, session in list(store.sessions()):
         if session.role is Role.GROUP or not store.load(chat).has_lost_draft:
             continue
         try:
             async with engine.turn(chat):
-                if engine.draft_copies:
-                    await engine.draft_copies.refresh(chat)
+                if engine.attempts:
+                    await engine.attempts.refresh(chat)
                 if (state := store.load(chat)).has_lost_draft:
                     with using_locale(state):
                         await send_with_retry(partial(engine.send, chat, Reply(plain(moves.LOST_DRAFT))))

@@ -1,4 +1,4 @@
-"""The copy of a student's drafts, which only that student reads and writes."""
+"""The document in which a bot of 0.6.0 keeps a student's drafts. Only that student reads and writes it."""
 
 from __future__ import annotations
 

@@ -37,6 +37,7 @@ from lms_cluster.classroom.rules_versions import HELD_BEST_VERSION, LARGE_FILES_
 from lms_cluster.classroom.standing.late_days import LateDays, late_days_by_term, load_late_days
 from lms_cluster.classroom.submissions.claims import PIECE, holders, piece_of
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
+from lms_cluster.classroom.submissions.drafts import apply_change
 from lms_cluster.classroom.submissions.shares import Shares
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_copies
 from lms_cluster.classroom.times import instant_ms, timestamp
@@ -85,6 +86,11 @@ _submitted_files = CompiledSelect(
     SubmissionFile.select(SubmissionFile.submission, SubmissionFile.file).where(
         SubmissionFile.submission.in_(LIST_PARAMETER)
     )
+)
+_answer_places = CompiledSelect(
+    SubmissionFile.select(SubmissionFile.submission, SubmissionFile.answer_places)
+    .where(SubmissionFile.submission.in_(LIST_PARAMETER), fn.LENGTH(SubmissionFile.answer_places) > 0)
+    .order_by(SubmissionFile.submission, SubmissionFile.place)
 )
 _assignment_files = CompiledSelect(
     AssignmentFile.select(AssignmentFile.assignment, AssignmentFile.file).where(
@@ -184,10 +190,20 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         received_ms=time.received_ms,
         disclosed_ms=time.disclosed_ms if 0 < sent_ms < time.disclosed_ms else 0,
     )
+    # A rubric that has changed must not stop a hand-in, so the criteria are not checked.
+    answers = grouped((each.place.sha256, each) for each in data.answer_places)
     for place, file in enumerate(files):
+        marked = lms.NewSubmission(answer_places=answers.pop(file.sha256, ()))
         SubmissionFile.create(
-            submission=submission, place=place, file=file.sha256, name=file.name, media_type=file.media_type
+            submission=submission,
+            place=place,
+            file=file.sha256,
+            name=file.name,
+            media_type=file.media_type,
+            answer_places=marked.SerializeToString(deterministic=True),
         )
+    if data.HasField("draft"):
+        apply_change(data.draft, context)
     digest = submission_digest(data.text, files)
     receipt = SubmissionReceipt.create(
         submission=submission, sha256=digest, log_index=context.index, term=context.term
@@ -485,6 +501,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     """Lateness depends on the current due date."""
     numbers = [row.number for row in rows]
     files = files_of(SubmissionFile.submission, numbers)
+    answers = grouped(_answer_places.tuples(numbers))
     graded = {number for (number,) in _graded_among(search.own).tuples(numbers)}
     receipts = {receipt.submission_id: receipt for receipt in _receipts.rows(numbers)}
     extensions = Extensions({row.assignment_id for row in rows})
@@ -503,6 +520,8 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
         _describe_lateness(item.submission, row, dates, late_days(row.assignment.past_term))
         item.submission.graded, item.submission.score_waits = number in graded, number in waiting
         item.submission.text += questions.get(number, "")
+        for marked in answers.get(number, ()):
+            item.submission.answer_places.extend(lms.NewSubmission.FromString(marked).answer_places)
         item.submission.same_files_as.extend(map(ids.SUBMISSION.id, same[number]))
         item.submission.team.extend(teams.get(number, ()))
         if grader := graders.get(piece_of(row)):

@@ -95,9 +95,11 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
         "NewSubmission.sent_at": 9,
         "NewSubmission.only_time": 12,
         "NewSubmission.shorter_files": 12,
+        "NewSubmission.draft": 13,
+        "NewSubmission.answer_places": 13,
         "Lateness.late_days": 9,
     },
-    optional="sent_at",
+    optional=("sent_at", "draft"),
 )
 def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     """Members who do not get the work keep their earlier one."""

@@ -25,13 +25,16 @@ from storage.state.personal import Fate, Owned, impersonal, written
 
 
 class Attempt(BaseModel):
-    """A student has at most one open attempt at an assignment."""
+    """A student has at most one open attempt at a quiz. An attempt at a hand-in is a draft."""
 
     number = AutoField()
-    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment = ForeignKeyField(Assignment, column_name="assignment", null=True)
+    """Null only for a draft whose assignment is not chosen yet."""
     assignment_id: int
     student = ForeignKeyField(User, column_name="student")
     student_id: str
+    key = impersonal(TextField(default=""))
+    """lms.v1.Draft.key. Empty at a quiz."""
     ordinal = IntegerField(default=0)
     """At a quiz: lms.v1.Quiz.attempt, by which requests name it."""
     started_ms = PastTimeField()
@@ -60,6 +63,8 @@ class Slot(IntEnum):
     QUESTION = 1
     FILE = 2
     TEXT = 3
+    REMOVED = 4
+    CARD = 5
 
 
 class Entry(BaseModel):
@@ -78,7 +83,13 @@ class Entry(BaseModel):
     answer = impersonal(TextField(default=""))
     """As QuizAnswer.answer."""
     text = written(TextField(default=""))
-    """The text, or the name of the file."""
+    key = impersonal(TextField(default=""))
+    """lms.v1.DraftEntry.key. This and the next four columns are only for drafts."""
+    content = written(BlobField(default=b""), lms.DraftEntry)
+    card = impersonal(BlobField(default=b""))
+    """An lms.v1.DraftCard, in the one row whose slot is CARD."""
+    removed_index = BigIntegerField(default=0)
+    """The log entry that has removed it."""
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", null=True)
     file_id: str | None
     claimed_ms = PastTimeField()

@@ -1,4 +1,4 @@
-"""The work that a student has collected in a chat and not handed in."""
+"""The documents in which bots of 0.6.0 keep drafts."""
 
 from __future__ import annotations
 

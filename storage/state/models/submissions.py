@@ -5,6 +5,7 @@ from __future__ import annotations
 from peewee import (
     AutoField,
     BigIntegerField,
+    BlobField,
     BooleanField,
     CompositeKey,
     Expression,
@@ -13,6 +14,7 @@ from peewee import (
     TextField,
 )
 
+from protos.lms_pb2 import NewSubmission
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
@@ -78,6 +80,8 @@ class SubmissionFile(BaseModel):
     file_id: str
     name = written(TextField())
     media_type = impersonal(TextField())
+    answer_places = since(12, written(BlobField(default=b""), NewSubmission))
+    """The message has only the `answer_places` in this file."""
 
     class Meta:
         primary_key = CompositeKey("submission", "place")

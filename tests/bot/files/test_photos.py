@@ -46,8 +46,8 @@ async def test_photos_become_one_pdf_with_a_page_for_each(
     assert "handed in as one PDF, a page for each" in card.text.plain
     await ada.run("submit", assignment="A1", files=files)
     (submission,) = await client.as_user(ada.token).submissions()
-    assert [file.name for file in submission.files] == ["data.csv", "photos.pdf"]
-    _, content = await client.as_user(ada.token).download(submission.id, submission.files[1].sha256)
+    assert [file.name for file in submission.files] == ["photos.pdf", "data.csv"]
+    _, content = await client.as_user(ada.token).download(submission.id, submission.files[0].sha256)
     pages = [page.get_size() for page in PdfDocument(content)]
     assert [width < height for width, height in pages] == [True, False]
 

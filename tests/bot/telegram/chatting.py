@@ -15,8 +15,7 @@ from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming
 from bot.core.shown_answers import ShownAnswers
-from bot.state.standby.draft_keeper import DraftKeeper
-from bot.state.standby.shared_drafts import SharedDrafts
+from bot.state.attempts import NodeAttempts
 from bot.state.store import BotStore
 from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.running import Remembered
@@ -74,17 +73,20 @@ class Chatting:
     def assume_one_screen(self) -> None:
         self._adapter.has_one_screen = True
 
-    async def converse(self, *, copies_drafts: bool = False) -> None:
+    async def converse(self) -> None:
         """Until it is cancelled."""
         store = BotStore(self._store, TelegramAdapter.name)
         try:
             absences = self._adapter.absences.report
             client, registry = self._room.client, self._room.registry
-            keeper = DraftKeeper(client, store, registry.commands)
-            drafts = SharedDrafts(client, store, registry, self._adapter, keeper, self._clock)
-            options = {"with_engine": drafts.attach} if copies_drafts else {}
+            attempts = NodeAttempts(client, store, registry, self._adapter, self._clock)
             await run_adapter(
-                self._adapter, self._room, store, absences=absences, clock=self._clock, **options
+                self._adapter,
+                self._room,
+                store,
+                absences=absences,
+                clock=self._clock,
+                with_engine=attempts.attach,
             )
         finally:
             store.close()

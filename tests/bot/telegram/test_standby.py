@@ -26,7 +26,8 @@ from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.core.sign_in_ways import SignInWays
 from bot.notifications import notifier
-from bot.state.standby import draft_keeper, keeper, lease, shared_drafts
+from bot.state import attempts
+from bot.state.standby import keeper, lease
 from bot.state.standby.keeper import RecordKeeper
 from bot.state.standby.restoring import SealedChats
 from bot.state.standby.seals import Seal
@@ -53,8 +54,7 @@ MOVED = "I have moved to another server"
 @pytest.fixture(autouse=True)
 def saved_before_it_stops(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
-    monkeypatch.setattr(draft_keeper, "STOP_SECONDS", PATIENCE_SECONDS)
-    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
+    monkeypatch.setattr(attempts, "WAIT_SECONDS", PATIENCE_SECONDS)
     monkeypatch.setattr(notifier, "FINISH_SECONDS", PATIENCE_SECONDS)
 
 
@@ -201,16 +201,15 @@ async def test_the_password_of_a_sign_in_that_another_bot_has_begun_is_deleted(
 
 
 async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
-    bot: Bots, client: LmsClient, ada: Person, grace: Person, monkeypatch: pytest.MonkeyPatch
+    bot: Bots, client: LmsClient, ada: Person, grace: Person
 ) -> None:
-    monkeypatch.setattr(draft_keeper.DraftKeeper, "run", lambda self: asyncio.Event().wait())
     own = client.as_user(await sign_in(client, "ada"))
     async with bot("first"):
         assignment = await set_assignment(grace)
         await enter(ada, "ada")
         ada.say(f"/submit {assignment} First text.")
         await ada.hears("First text.")
-        assert "First text." in (await own.saved_drafts()).document
+        assert "First text." in str(await own.drafts())
     async with bot("second"):
         ada.say("A majority elects it. Again.")
         ada.tap(card := await ada.hears("Again."), "Hand in")
@@ -221,11 +220,11 @@ async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
         assert "First text." not in (await ada.hears("Second text.")).text
 
 
-async def test_a_draft_without_a_copy_is_reported_and_returns_with_its_bot(
+async def test_a_draft_that_the_nodes_lack_is_reported_and_returns_with_its_bot(
     bot: Bots, ada: Person, grace: Person, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with monkeypatch.context() as outage:
-        outage.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
+        outage.setattr(LmsClient, "change_draft", AsyncMock(side_effect=exhausted(maybe_saved=False)))
         async with bot("first"):
             assignment = await set_assignment(grace)
             await enter(ada, "ada")
@@ -237,26 +236,6 @@ async def test_a_draft_without_a_copy_is_reported_and_returns_with_its_bot(
     async with bot("first"):
         ada.tap(card, "Hand in")
         await ada.sees(card, "Receipt")
-
-
-async def test_the_drafts_of_telegram_and_of_the_browser_stay_apart(
-    bot: Bots, client: LmsClient, ada: Person, grace: Person, tmp_path: Path
-) -> None:
-    async with bot("first"):
-        assignment = await set_assignment(grace)
-        async with serving(client, tmp_path / "web") as web, Page(web.url) as page:
-            await page.sign_in("ada")
-            await page.say(
-                f"/submit {assignment} At the desk.", files=[await page.upload("a.txt", b"Proof.")]
-            )
-        await enter(ada, "ada")
-        ada.say(f"/submit {assignment} On the phone.")
-        assert "desk" not in (await ada.hears("On the phone.")).text
-    async with serving(client, tmp_path / "other") as web, Page(web.url) as page:
-        assert "phone" not in text_of(await page.sign_in("ada"))
-        await page.press("Hand in")
-    assert await handed_in(client) == [("At the desk.", [b"Proof."])]
-    assert "On the phone." in (await client.as_user(await sign_in(client, "ada")).saved_drafts()).document
 
 
 async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_it(

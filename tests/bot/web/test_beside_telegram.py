@@ -13,6 +13,7 @@ import pytest_asyncio
 import segno
 
 from bot.app import STORE_FILE
+from bot.client import LmsClient
 from bot.replies.links import QR_PIXELS
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
@@ -21,7 +22,7 @@ from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, buttons_of, text_of
-from tests.bot.web.room import set_assignment
+from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.web.serving import serving
 from tests.solo.classroom import seated
 
@@ -34,6 +35,7 @@ ONLY_HERE = "works only on this computer"
 @dataclass(frozen=True)
 class Both:
     telegram: BotApiServer
+    client: LmsClient
     url: str
     """The web chat is on loopback. The Telegram bot is told that it is at PUBLIC."""
 
@@ -42,8 +44,8 @@ class Both:
 async def both(tmp_path) -> AsyncIterator[Both]:
     async with seated() as classroom, BotApiServer() as server, serving(classroom.client, tmp_path) as served:
         bot = Chatting(server, classroom.client, tmp_path / STORE_FILE, web_url=PUBLIC)
-        async with running(bot.converse(copies_drafts=True), server):
-            yield Both(server, served.url)
+        async with running(bot.converse(), server):
+            yield Both(server, classroom.client, served.url)
 
 
 def qr_code(address: str) -> bytes:
@@ -109,19 +111,23 @@ async def test_a_student_joins_in_the_browser_and_uses_telegram_too(both: Both) 
         assert not buttons_of(await grace.say("/linkgroup"))
 
 
-async def test_each_card_warns_of_a_draft_for_the_same_assignment_in_the_other_service(both: Both) -> None:
-    phone, warning = Person(both.telegram, 1), "in Telegram and one in the browser"
+async def test_telegram_and_the_browser_have_the_same_draft(both: Both) -> None:
+    phone = Person(both.telegram, 1)
     async with Page(both.url) as grace, Page(both.url) as laptop:
         await grace.sign_in("grace")
-        for title in ("Essay", "Poem"):
-            await set_assignment(grace, title)
+        await set_assignment(grace)
         await laptop.sign_in("ada")
         await enter(phone, "ada")
-        assert warning not in text_of(await laptop.say("/submit Essay The first half."))
-        phone.send_photo(b"The second half.", caption="/submit Essay")
-        await phone.hears(warning)
-        assert warning in text_of(await laptop.say("And a footnote."))
-        assert warning not in text_of(await laptop.say("/submit Poem Roses are red."))
+        await laptop.say("/submit Essay The first half.", files=[await laptop.upload("a.txt", b"Laptop.")])
+        phone.say("/submit Essay")
+        card = await phone.hears("The first half.")
+        phone.send_file("b.txt", b"Phone.")
+        await phone.sees(card, "b.txt")
+        assert "may differ from what you saw" in text_of(await laptop.press("Hand in"))
+        await laptop.press("Hand in")
+        phone.tap(card, "Cancel")
+        await phone.hears("handed in or deleted meanwhile")
+        assert await handed_in(both.client) == [("The first half.", [b"Laptop.", b"Phone."])]
 
 
 async def test_telegram_links_to_the_browser_for_a_larger_file(both: Both) -> None:

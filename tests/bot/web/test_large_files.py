@@ -19,7 +19,7 @@ from bot.client.uploads import CHUNK_BYTES
 from bot.commands.submissions import work_upload
 from bot.core.file_content import content_at
 from bot.core.messages import MB
-from bot.state.standby import draft_keeper
+from bot.state import attempts
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.errors import lms_error
 from tests.bot.web.client import Page, Refused, text_of
@@ -161,7 +161,7 @@ async def test_work_is_in_time_however_long_the_nodes_take_for_its_file(room, mo
         return await upload(*arguments)
 
     monkeypatch.setattr(FileTransfers, "upload", slow)
-    monkeypatch.setattr(draft_keeper, "REPLY_SECONDS", 0.1)
+    monkeypatch.setattr(attempts, "UPLOAD_SECONDS", 0.1)
     monkeypatch.setattr(work_upload, "PATIENCE_SECONDS", 0.1)
     assert "Keep your own copy" in text_of(
         await ada.say("/submit A1", files=await sent(ada, "scan.pdf", SCAN))

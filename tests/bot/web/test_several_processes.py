@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import json
 import time
 from base64 import b64decode
 from collections.abc import AsyncIterator
@@ -21,15 +20,14 @@ from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
-from bot.state.standby import keeper, shared_drafts
-from bot.state.standby.draft_keeper import DraftKeeper
+from bot.state import attempts
+from bot.state.standby import keeper
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.node.replication import Proposer
 from protos.command_pb2 import Command
 from protos.limits import DRAFT_FILE_BYTES_MAX
-from protos.lms_pb2 import PostResponse, SavedDrafts
-from protos.shared.text_caches import clear_text_caches
+from protos.lms_pb2 import DraftChange, PostResponse
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.serving import Served, serving
@@ -46,7 +44,7 @@ NOT_COPIED = "could not store all of your drafts"
 async def other(room: Room, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Served]:
     """A second process for the same address."""
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
-    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
+    monkeypatch.setattr(attempts, "WAIT_SECONDS", PATIENCE_SECONDS)
     now = room.served.adapter.clock
     async with serving(room.classroom.client, tmp_path / "other", url=room.served.url, clock=now) as served:
         yield served
@@ -292,9 +290,8 @@ ONE, TWO, THREE = "My answer has two parts.", "A leader needs a majority of vote
 
 
 @pytest_asyncio.fixture
-async def writer(room: Room, other: Served, monkeypatch: pytest.MonkeyPatch) -> Page:
-    """Ada, whose draft with a text and a file is in the cluster. Only `save` copies after a reply."""
-    monkeypatch.setattr(DraftKeeper, "run", lambda self: asyncio.Event().wait())
+async def writer(room: Room, other: Served) -> Page:
+    """Ada, whose draft with a text and a file is in the cluster."""
     await set_assignment(await room.open("grace"))
     ada = await room.open("ada")
     await ada.say(f"/submit Essay {ONE}", files=[await ada.upload("proof.txt", b"By induction.")])
@@ -302,7 +299,7 @@ async def writer(room: Room, other: Served, monkeypatch: pytest.MonkeyPatch) -> 
 
 
 async def save(served: Served) -> None:
-    await served.adapter.drafts.keeper.save_backlog()
+    await served.adapter.attempts.catch_up()
 
 
 async def move(page: Page, served: Served) -> None:
@@ -316,7 +313,7 @@ def files_sent(monkeypatch: pytest.MonkeyPatch) -> list[bytes]:
     sent, propose = [], Proposer.propose
 
     async def noting(proposer: Proposer, command: Command, deadline: Deadline) -> PostResponse:
-        if chunk := command.put_file.last_chunk or command.save_drafts.new_file:
+        if chunk := command.put_file.last_chunk or command.change_draft.new_file:
             sent.append(chunk)
         return await propose(proposer, command, deadline)
 
@@ -326,7 +323,7 @@ def files_sent(monkeypatch: pytest.MonkeyPatch) -> list[bytes]:
 
 async def say_without_copy(page: Page, text: str, **fields: object) -> None:
     with pytest.MonkeyPatch.context() as outage:
-        outage.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
+        outage.setattr(LmsClient, "change_draft", AsyncMock(side_effect=exhausted(maybe_saved=False)))
         assert NOT_COPIED in text_of(await page.say(text, **fields))
 
 
@@ -354,14 +351,12 @@ async def test_a_press_that_reaches_another_process_hands_in_only_what_its_card_
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])] * is_saved
 
 
-@pytest.mark.parametrize(("button", "is_saved"), [("Hand in", True), ("Hand in", False), ("Cancel", True)])
+@pytest.mark.parametrize("button", ["Hand in", "Cancel"])
 async def test_a_draft_that_has_ended_elsewhere_stays_ended(
-    room: Room, other: Served, writer: Page, button: str, is_saved: bool
+    room: Room, other: Served, writer: Page, button: str
 ) -> None:
     await move(writer, other)
     await writer.press(button)
-    if is_saved:
-        await save(other)
     await room.restart()
     await save(room.served)
     await move(writer, room.served)
@@ -391,23 +386,11 @@ async def test_two_devices_that_were_signed_in_before_the_draft_hand_in_all_of_i
     await phone.say("/submit Essay" if is_asked_first else "/whoami")
     await laptop.say(f"/submit Essay {ONE}", files=[await laptop.upload("proof.txt", b"By induction.")])
     reply = await phone.say(TWO if is_asked_first else "/submit Essay")
-    assert ONE in text_of(await phone.press("Hand in") if is_asked_first else reply)
+    assert ONE in text_of(reply)
     await (phone.press("Add to the draft") if is_asked_first else phone.say(TWO))
     assert TWO in text_of(await laptop.press("Hand in"))
     await phone.press("Hand in")
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
-
-
-async def test_a_hand_in_looks_for_the_drafts_of_other_devices_once(room: Room, monkeypatch) -> None:
-    await set_assignment(await room.open("grace"))
-    ada, drafts, reads = await room.open("ada"), room.served.adapter.drafts, []
-    find = drafts._find_on_arrival
-    monkeypatch.setattr(drafts, "_find_on_arrival", lambda state: reads.append(state) or find(state))
-    for attempt in (1, 2):
-        for line in ("/submit Essay", ONE, TWO):
-            await ada.say(line)
-        assert "Handed in" in text_of(await ada.press("Hand in"))
-        assert len(reads) == attempt
 
 
 async def test_a_draft_that_was_just_cancelled_does_not_return_on_another_device(
@@ -446,39 +429,46 @@ async def test_a_part_costs_one_write_and_its_file_is_sent_once(room: Room, writ
     await linus.say(f"/submit Essay {ONE}", files=[await linus.upload("b.txt", b"By cases.")])
     await linus.press("Hand in")
     writes = {kind: count for kind, count in (kinds - before).items() if kind != "save_chats"}
-    assert writes == {"save_drafts": 1, "submit": 1}
+    assert writes == {"change_draft": 1, "submit": 1}
 
 
-async def test_the_copy_that_was_seen_last_does_not_prove_that_a_draft_is_saved(
-    room: Room, writer: Page
-) -> None:
-    adapter = room.served.adapter
-    (chat,) = (each for each, session in adapter.store.sessions() if session.username == "ada")
-    elsewhere = room.classroom.client.as_user(await sign_in(room.classroom.client, "ada"))
-    await elsewhere.save_drafts(SavedDrafts(version=(await elsewhere.saved_drafts()).version + 1))
-    assert await adapter.drafts.save(chat, adapter.store.load(chat))
-    saved = await elsewhere.saved_drafts()
-    assert ONE in saved.document
-    assert (await elsewhere.download("", saved.files[0]))[1] == b"By induction."
-    clear_text_caches()
-    assert elsewhere.recent_drafts() is None
-
-
-async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
-    room: Room, writer: Page
-) -> None:
+async def test_a_draft_opens_no_file_of_somebody_else_or_of_the_server(room: Room, writer: Page) -> None:
     client = room.classroom.client
     ada, linus, grace = [client.as_user(await sign_in(client, name)) for name in ("ada", "linus", "grace")]
-    assert (await linus.saved_drafts()).document == (await grace.saved_drafts()).document == ""
-    drafts = await ada.saved_drafts()
-    content = json.loads(drafts.document)
-    content["web"]["drafts"][0]["files"][0]["handle"] = "../bot.db"
-    drafts.version, drafts.document = 1, json.dumps(content)
-    assert (await ada.save_drafts(drafts)).document != drafts.document  # not the next version
-    assert not (await linus.save_drafts(drafts)).files
-    with pytest.raises(LmsError):
-        await linus.download("", drafts.files[0])
-    assert "Draft for" not in text_of(await (await room.open("linus")).say("/submissions"))
+    assert not [*(await linus.drafts()).own.drafts, *(await grace.drafts()).own.drafts]
+    (draft,) = (await ada.drafts()).own.drafts
+    entry, page = draft.entries[-1], await room.open("linus")
+    for handle in (entry.handle, "../bot.db"):
+        entry.handle = handle
+        await linus.change_draft(DraftChange(key=handle, assignment_id="A1", entries=[entry]))
+        with pytest.raises(LmsError):
+            await linus.download("", entry.file.sha256)
+        await page.say("/submit Essay")
+        assert "proof.txt is not stored yet" in text_of(await page.press("Hand in"))
+        await page.press("Cancel")
+    assert not await handed_in(client)
+
+
+@pytest.mark.parametrize("between", [[], ["/submissions"]])
+async def test_a_hand_in_whose_response_was_lost_gets_its_receipt(
+    room: Room, writer: Page, monkeypatch: pytest.MonkeyPatch, between: list[str]
+) -> None:
+    submit = LmsClient.submit
+
+    async def unanswered(*arguments, **named) -> None:
+        await submit(*arguments, **named)
+        raise exhausted(maybe_saved=True)
+
+    with monkeypatch.context() as outage:
+        outage.setattr(LmsClient, "submit", unanswered)
+        await writer.press("Hand in")
+    check = press_of(writer, "Check now")
+    for line in between:
+        assert "Draft for" not in text_of(await writer.say(line))
+    await writer.post(**check)
+    await writer.shows("Receipt")
+    assert "Draft for" not in text_of(await writer.say("/submissions"))
+    assert await handed_in(room.classroom.client) == [(ONE, [b"By induction."])]
 
 
 @pytest.mark.parametrize("first_chunk", [b"", b"x" * DRAFT_FILE_BYTES_MAX], ids=["small", "large"])
@@ -565,7 +555,7 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
     is_late: bool,
 ) -> None:
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
-    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
+    monkeypatch.setattr(attempts, "WAIT_SECONDS", PATIENCE_SECONDS)
     now = [time.time() - 3000]  # the core believes no time of the future
     async with (
         seated(lambda: datetime.fromtimestamp(now[0], UTC)) as classroom,

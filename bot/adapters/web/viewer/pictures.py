@@ -11,7 +11,7 @@ from bot.adapters.web.viewer.jobs import Place
 from documents.formats.pdf.page_picture import drawn_pages, page_shapes
 from documents.large_files import Content
 from documents.model import Element, element
-from documents.pictures import READABLE, is_turned, opened_picture, readable_side, upright
+from documents.pictures import is_turned, opened_picture, readable_side, upright
 
 SIDE_PIXELS = 2_200
 """The length of the longer side of a page, and of a picture that is made smaller."""
@@ -27,7 +27,9 @@ def picture_data(name: str, content: bytes, pixels: int = 0) -> str:
         return _data("svg+xml", content) if len(content) <= DRAWING_BYTES_MAX else ""
     if (picture := opened_picture(content)) is None:
         return ""
-    is_small = len(content) <= UNCHANGED_BYTES_MAX and max(picture.size) <= 2 * SIDE_PIXELS
+    is_small = len(content) <= UNCHANGED_BYTES_MAX and max(picture.size) <= min(
+        2 * SIDE_PIXELS, 3 * (pixels or SIDE_PIXELS)
+    )
     # Browsers differ in which notes of a rotation they follow, and the place of a comment must not.
     if is_small and picture.format in _FOR_BROWSERS and not is_turned(picture):
         return _data(str(picture.format).lower(), content)
@@ -36,9 +38,8 @@ def picture_data(name: str, content: bytes, pixels: int = 0) -> str:
 
 def loses_frames(content: bytes, data: str) -> bool:
     """Whether `data`, from `picture_data`, lacks pages of a scan or frames of an animation."""
-    if not data.startswith("data:image/jpeg"):
+    if not data.startswith("data:image/jpeg") or (picture := opened_picture(content)) is None:
         return False
-    picture = Image.open(io.BytesIO(content), formats=READABLE)
     # A camera's MPO file has further versions of the same photo.
     return picture.format != "MPO" and bool(getattr(picture, "is_animated", False))
 

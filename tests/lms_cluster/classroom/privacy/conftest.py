@@ -129,6 +129,8 @@ def _work(course: Course) -> None:
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 2, "question": 1, "shown": True})
     course.upload(HER, b"zqxunattached")
     drafted = course.upload(HER, b"zqxdraftfile")
+    entries = [{"key": "text", "text": "zqxcollected"}, {"key": "file", "file": drafted}]
+    course.accepted(HER, change_draft={"key": "draft", "entries": entries})
     course.accepted(HER, save_drafts={"version": 1, "document": "zqxcollected", "files": [drafted.sha256]})
     course.accepted(HER, set_calendar_feed={"on": True})
     course.upload("grace", b"zqxuser,15", "staged import")

@@ -127,6 +127,7 @@ def _accounts(run: Run) -> Iterator[Example]:
     run.course.accepted("", ask_to_join={"code": invitation.code, "token_sha256": token("guest"), **guest})
     yield "", "withdraw_join_request", {"token_sha256": token("guest")}
     yield "ann", "save_drafts", {"version": 1, "document": "{}"}
+    yield "ann", "change_draft", {"key": "draft", "entries": [{"key": "text", "text": "Mine."}]}
     yield "", "save_chats", {"chats": [{"token_sha256": token("grace"), "record": {"service": "web"}}]}
     yield "", "hold_lease", {"key_sha256": token("bot"), "holder": b"first"}
     yield "", "switch_mail", {"on": True}

@@ -1,0 +1,137 @@
+"""Photos as the pages of a PDF. Only `as_page` and `pages_in` decode a file, so they belong in a worker.
+
+All results are deterministic, so that a repeated hand-in is the same request.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from io import BytesIO
+
+from PIL import Image
+
+from documents.large_files import Content, Output
+from documents.pictures import opened_picture, upright
+
+SIDE_MAX = 2560
+"""In pixels; Telegram's photos are not larger."""
+SHORT_SIDE_MIN = 1000
+"""A long screenshot that is made narrower cannot be read."""
+PAGE_BYTES_MAX = 1_900_000
+"""Fifty pages fit into a student's default limit for a file."""
+PIXELS_MAX = 210_000_000
+"""Phones have up to 200 megapixels. A JPEG is decoded at a fraction of its size."""
+QUALITIES = (85, 70, 50, 30, 10)
+PAGE_POINTS = 842
+"""The long side of a page, that of A4."""
+UNREADABLE = Image.DecompressionBombError, OSError, SyntaxError, ValueError, EOFError, RuntimeError
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    jpeg: Content
+    width: int
+    height: int
+    is_grey: bool
+
+
+def whole(content: Content) -> bytes:
+    if isinstance(content, bytes):
+        return content
+    step = 2**20
+    return b"".join(content.read(at, min(step, content.size - at)) for at in range(0, content.size, step))
+
+
+def ready_page(content: Content) -> Page | None:
+    """The photo as it is, if it needs no change. This reads only its header."""
+    if len(content) > PAGE_BYTES_MAX or not (jpeg := whole(content)).endswith(b"\xff\xd9"):
+        return None
+    try:
+        photo = Image.open(BytesIO(jpeg), formats=["JPEG"])
+    except UNREADABLE:
+        return None
+    # A camera's notes can have a rotation, and the place where the photo was taken.
+    is_plain = photo.mode in {"RGB", "L"} and not photo.info.keys() & {"exif", "xmp", "adobe"}
+    return Page(content, *photo.size, photo.mode == "L") if is_plain and max(photo.size) <= SIDE_MAX else None
+
+
+def as_page(content: Content, turns: int = 0) -> bytes:
+    """An upright JPEG that `ready_page` takes. No bytes if the picture is damaged, or would lose something.
+    A picture that is to be turned is always converted."""
+    Image.MAX_IMAGE_PIXELS = PIXELS_MAX  # only for this job, whose memory is limited
+    try:
+        photo = opened_picture(whole(content))
+        if photo is None or not (turns or _fits_on_page(photo)):
+            return b""
+        page = upright(photo, SIDE_MAX).rotate(-90 * turns, expand=True)
+    except UNREADABLE:
+        return b""
+    page.info.clear()
+    for quality in QUALITIES:
+        page.save(jpeg := BytesIO(), "JPEG", quality=quality)
+        if jpeg.tell() <= PAGE_BYTES_MAX:
+            break
+    return jpeg.getvalue()
+
+
+def _fits_on_page(photo: Image.Image) -> bool:
+    """The page replaces the original, and a pasted picture can be anything."""
+    short, long = sorted(photo.size)
+    is_too_long = long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long
+    # A camera's MPO file has further versions of the same photo.
+    has_frames = photo.format != "MPO" and getattr(photo, "is_animated", False)
+    if is_too_long or has_frames or photo.mode.startswith(("I", "F")):
+        return False
+    return not photo.has_transparency_data or photo.convert("RGBA").getchannel("A").getextrema()[0] == 255
+
+
+def pdf_of(pages: Sequence[tuple[Page, int]]) -> Iterator[bytes]:
+    """The PDF in parts; each page comes with its quarter turns. Pillow and ReportLab would decode every
+    photo, and keep the whole PDF in memory."""
+    yield (part := b"%PDF-1.4\n%\xe2\xe3\xcf\xd3\n")
+    offsets = [len(part)]
+    for number, body in enumerate(_objects(pages), 1):
+        yield (part := b"%d 0 obj\n%b\nendobj\n" % (number, body))
+        offsets.append(offsets[-1] + len(part))
+    yield b"xref\n0 %d\n0000000000 65535 f \n" % len(offsets)
+    yield b"".join(b"%010d 00000 n \n" % each for each in offsets[:-1])
+    yield b"trailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF\n" % (len(offsets), offsets[-1])
+
+
+def _objects(pages: Sequence[tuple[Page, int]]) -> Iterator[bytes]:
+    def stream(keys: str, content: bytes) -> bytes:
+        return b"<<%b/Length %d>>\nstream\n%b\nendstream" % (keys.encode(), len(content), content)
+
+    numbers = range(3, 3 * len(pages) + 1, 3)
+    yield b"<</Type/Catalog/Pages 2 0 R>>"
+    yield f"<</Type/Pages/Count {len(pages)}/Kids[{' '.join(f'{each} 0 R' for each in numbers)}]>>".encode()
+    for number, (page, turns) in zip(numbers, pages, strict=True):
+        size = page.width, page.height
+        width, height = (max(1, round(PAGE_POINTS * side / max(size))) for side in size)
+        yield (
+            f"<</Type/Page/Parent 2 0 R/MediaBox[0 0 {width} {height}]/Rotate {90 * turns}"
+            f"/Contents {number + 1} 0 R/Resources<</XObject<</Photo {number + 2} 0 R>>>>>>"
+        ).encode()
+        yield stream("", f"{width} 0 0 {height} 0 0 cm /Photo Do".encode())
+        yield stream(
+            f"/Type/XObject/Subtype/Image/Width {page.width}/Height {page.height}/BitsPerComponent 8"
+            f"/ColorSpace/Device{'Gray' if page.is_grey else 'RGB'}/Filter/DCTDecode",
+            whole(page.jpeg),
+        )
+
+
+def pages_in(pdf: Content, output: Output, pages_max: int) -> list[tuple[int, int]]:
+    """Writes the photos of a PDF one after the other, and returns the size and the turns of each. Returns
+    nothing if the PDF has anything else."""
+    import pypdfium2 as pdfium  # noqa: PLC0415 -- only workers need it
+
+    found = []
+    for page in pdfium.PdfDocument(whole(pdf)):
+        photo, *others = list(page.get_objects()) or [None]
+        is_photo = isinstance(photo, pdfium.PdfImage) and photo.get_filters() == ["DCTDecode"]
+        if not is_photo or others or pdfium.raw.FPDFPage_GetAnnotCount(page) or len(found) == pages_max:
+            return []
+        output.write(jpeg := bytes(photo.get_data()))
+        found.append((len(jpeg), page.get_rotation() // 90))
+    return found
