@@ -126,7 +126,7 @@ def pages_in(pdf: Content, output: Output, pages_max: int) -> list[tuple[int, in
     nothing if the PDF has anything else."""
     import pypdfium2 as pdfium  # noqa: PLC0415 -- only workers need it
 
-    found = []
+    found: list[tuple[int, int]] = []
     for page in pdfium.PdfDocument(whole(pdf)):
         photo, *others = list(page.get_objects()) or [None]
         is_photo = isinstance(photo, pdfium.PdfImage) and photo.get_filters() == ["DCTDecode"]

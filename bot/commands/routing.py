@@ -13,6 +13,7 @@ from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
 from bot.core.actions import Action, Adapt, Perform
+from bot.core.chat_state import Dialog
 from bot.core.command import (
     Amend,
     Arg,
@@ -80,6 +81,8 @@ class Options(TypedDict, total=False):
     is_dangerous: bool
     for_sender: bool
     collects: bool
+    arrange: Callable[[Chat, Dialog, str], Awaitable[Dialog | None]]
+    with_controls: Callable[[Chat, Dialog, Reply], Awaitable[Reply]]
     takes_any_text: bool
     subject: Subject
     only_shows: Callable[[Chat, Any], bool]

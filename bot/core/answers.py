@@ -13,6 +13,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
 from bot.core.effects import STAMP, digest_in
+from bot.core.errors import LmsError
 from bot.core.grader_words import DEDUCTION, is_for_bot
 from bot.core.i18n import N_, _
 from bot.core.naming import UnclearName
@@ -107,6 +108,8 @@ class AnswerHandler:
     async def amends(self, dialog: Dialog, line: str) -> bool:
         """Whether the line was handled as a change of the open card."""
         command = self._commands[dialog.command]
+        if command.arrange and not (dialog.doubtful or self._incoming.files or self._incoming.forwarded):
+            return await self._arranges(command, dialog, line)
         if command.amend is None or dialog.asking or dialog.doubtful or self._incoming.files:
             return False
         try:
@@ -122,6 +125,18 @@ class AnswerHandler:
             words = {**dialog.words, AMENDMENTS: amendments}
             await self._runner.advance(replace(steps.new_request(dialog), words=words))
         return amendments is not None
+
+    async def _arranges(self, command: Command, draft: Dialog, line: str) -> bool:
+        try:
+            changed = await command.arrange(self._conversation, draft, line) if command.arrange else None
+        except (BadValue, LmsError) as error:
+            await self._runner.advance(draft, error.message if isinstance(error, LmsError) else str(error))
+            return True
+        if changed and not self._incoming.press and draft_versions.precedes_reopening(self._incoming, draft):
+            await self._runner.show_other_version(draft)  # its number may mean another file now
+        elif changed:
+            await self._runner.advance(changed)
+        return changed is not None
 
     async def fill(self, command: Command, dialog: Dialog, words: dict[str, str]) -> None:
         """Use the words and files that came with the command, and ask again for invalid ones."""

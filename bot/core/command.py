@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypedDict
 
+from bot.core.chat_state import Dialog
 from bot.core.i18n import N_, AnyText, LazyText, _
 from bot.core.inputs import Input, Kind, Parser, Rows
 from bot.core.messages import (
@@ -348,6 +349,11 @@ class Command:
     collects: bool = False
     """Files and texts are collected in the card until the user confirms it. The questions, the card and the
     result are one message, which is edited. What is not confirmed stays as a draft."""
+    arrange: Callable[[Any, Dialog, str], Awaitable[Dialog | None]] | None = None
+    """Returns the draft as a typed line or an AMEND button changes it; None if the line means something
+    else. Raises BadValue."""
+    with_controls: Callable[[Any, Dialog, Reply], Awaitable[Reply]] | None = None
+    """Adds the means for `arrange` to the draft's card, and to the question for its first part."""
     takes_any_text: bool = False
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""

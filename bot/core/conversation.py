@@ -193,6 +193,7 @@ class ChatConversation:
         self._before = self.state
         self._send_once_calls = 0
         self._has_read_drafts = False
+        self.changed_draft: Dialog | None = None
         self._menu: frozenset[Role] | None = None
 
     @property
@@ -421,7 +422,8 @@ class ChatConversation:
         if file.is_elsewhere:  # the error names no file, so the draft keeps it
             raise FileUnavailable(
                 _(
-                    "{name} is not stored yet. Wait a moment, hand in where you sent it, or remove it and send it again.",
+                    "{name} is not stored yet. Wait a moment, hand in where you sent it, "
+                    "or remove it and send it again.",
                     name=file.name,
                 )
             )
@@ -440,6 +442,9 @@ class ChatConversation:
         ):
             self._has_read_drafts = True
             self.state = await self.attempts.with_others(self.incoming.chat, self.state)
+
+    def change_draft(self, draft: Dialog) -> None:
+        self.changed_draft = draft
 
     async def store_drafts(self) -> bool:
         """Returns False if another device could not continue the drafts, although it should."""

@@ -167,7 +167,7 @@ def _input_parts(dialog: Dialog) -> set[str]:
     """Digests of what can remain when the user removes parts: beginnings of the words, and files."""
     ends, words = [None, *(part.end for part in dialog.texts)], without_prepared(dialog).words
     beginnings = [(name, word[:end]) for name, word in words.items() for end in ends]
-    files = [file.handle for file in dialog.files]
+    files = [(file.handle, file.turns) if file.turns else file.handle for file in dialog.files]
     return {_digest(ascii(each))[:12] for each in (*beginnings, *files)}
 
 
@@ -286,7 +286,7 @@ def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef]) -> tuple[Dialog
     """Adds the files that fit. Returns also what is wrong with the files that were left out."""
     files, surplus = list(dialog.files), []
     for file in sent:
-        if len(files) == arg.files_max:
+        if len(files) >= arg.files_max:
             surplus.append(file.name)
         else:
             files.append(file)

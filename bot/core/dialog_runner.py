@@ -164,9 +164,7 @@ class DialogRunner:
                 dialog = replace(dialog, doubtful=doubtful)
                 await self._ask_first(dialog, unknown_options.question(command, dialog), error)
                 return
-            if dialog.origin and not dialog.timing.first_sent:
-                await self._conversation.read_drafts()
-            dialog, left_out = self._drafts.continue_earlier(command, dialog, self._now)
+            dialog, left_out = await self._drafts.continue_earlier(command, dialog, self._now)
             error = error or left_out
             self._conversation.running = dialog
             self._drafts.update(dialog)
@@ -437,6 +435,7 @@ class DialogRunner:
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
         shows_unused = arg.rest or arg.files or command.grades or has_number or dialog.asks_on_card
         reply = _with_unused(reply, dialog) if shows_unused else reply
+        reply = await self._drafts.with_controls(command, dialog, reply) if arg.files else reply
         await self._open(dialog, await self.forms.for_question(command, dialog, reply, prompt, error))
 
     async def _with_card(
@@ -552,7 +551,8 @@ class DialogRunner:
             # The user has not seen this card yet.
             card = replace(card, brief=None)
         card = await self.forms.for_card(command, dialog, card)
-        await self._open(replace(dialog, asking="").with_shown(refusals=0), replace(card, buttons=rows))
+        card = await self._drafts.with_controls(command, dialog, replace(card, buttons=rows))
+        await self._open(replace(dialog, asking="").with_shown(refusals=0), card)
 
     async def _open(self, dialog: Dialog, reply: Reply) -> None:
         """Shows a question or a card. That acknowledges the parts of a draft, so they are stored first."""

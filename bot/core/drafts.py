@@ -97,27 +97,38 @@ class Drafts:
         sent_at = min(now, self._conversation.incoming.sent_at or now)
         return is_open and not draft.resumed and sent_at < draft.expires_at
 
+    def _is_from_card(self, draft: Dialog) -> bool:
+        """Whether the message has files from the sheet on this draft's card."""
+        incoming = self._conversation.incoming
+        return bool(incoming.files and incoming.pressed_on) and incoming.pressed_on == draft.shown.card
+
     def _goes_on(self, command: Command, earlier: Dialog, dialog: Dialog, now: float) -> bool:
         """Whether `dialog` continues the earlier draft without a question."""
         if item_of(command, earlier) not in ({}, item_of(command, dialog)):
             return False
-        incoming = self._conversation.incoming
-        is_from_its_card = (
-            incoming.files and incoming.pressed_on and incoming.pressed_on == earlier.shown.card
-        )
-        if is_from_its_card or dialog.joins == earlier.origin or not (dialog.files or dialog.texts):
+        if (
+            self._is_from_card(earlier)
+            or dialog.joins == earlier.origin
+            or not (dialog.files or dialog.texts)
+        ):
             return True
         is_repeated = _content(command, dialog) == _content(command, earlier)
         return is_repeated or (dialog not in self and self._is_in_progress(earlier, now))
 
-    def continue_earlier(self, command: Command, dialog: Dialog, now: float) -> tuple[Dialog, str]:
+    async def continue_earlier(self, command: Command, dialog: Dialog, now: float) -> tuple[Dialog, str]:
         """Adds what `dialog` contains to the draft that it continues, if there is one. Returns also what was
         left out, and why."""
+        if dialog.origin and not dialog.timing.first_sent:
+            await self._conversation.read_drafts()
         earlier = next(
             (each for each in self._like(dialog) if self._goes_on(command, each, dialog, now)), None
         )
         if earlier is None:
-            return dialog, ""
+            opened = self._conversation.dialog_before
+            replaces_question = dialog.origin and opened and opened not in self and self._is_from_card(opened)
+            return dialog.with_shown(
+                card=self._conversation.incoming.pressed_on
+            ) if replaces_question else dialog, ""
         joined, error = _joined(command, earlier, dialog)
         self.discard(dialog)
         joined = replace(
@@ -127,6 +138,10 @@ class Drafts:
         ).out_of_sight()
         is_old = now > earlier.expires_at - LIFETIME_SECONDS + DELETABLE_SECONDS
         return joined.with_shown(card=dialog.shown.card or ("" if is_old else earlier.shown.card)), error
+
+    async def with_controls(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
+        add = command.with_controls
+        return await add(self._conversation, dialog, reply) if add else reply
 
     async def hide(self, dialog: Dialog) -> Dialog:
         """Deletes the card, so that the next one is a new message."""

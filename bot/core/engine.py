@@ -122,7 +122,7 @@ class Engine:
             conversation = ActionConversation(self._registry, self._adapter, incoming, state)
             self._answering[chat] = conversation
             try:
-                return await run_action(conversation, call)
+                outcome = await run_action(conversation, call)
             finally:
                 del self._answering[chat]
                 self.on_handled(conversation, before)
@@ -136,6 +136,11 @@ class Engine:
                         self._chats.save(chat, after)
                 if after.settings != before.settings:
                     self.on_session(chat, after.session)
+            if draft := conversation.changed_draft:
+                await self._show_draft(replace(incoming, pressed_on=draft.shown.card, sent_at=0.0), draft)
+                if self.attempts:
+                    await self.attempts.refresh(chat)
+            return outcome
 
     async def save_field(self, incoming: Incoming, state: ChatState, call: ActionCall) -> ActionOutcome:
         """Runs an action with `is_field`. Raises LmsError."""
@@ -225,17 +230,23 @@ class Engine:
 
     async def resume(self, chat: str, draft: Dialog) -> None:
         """Opens the draft again, unless something else is open. Call it in the chat's turn."""
-        state = self._chats.load(chat)
-        if state.dialog is not None:
-            return
-        incoming = Incoming(self._adapter.name, chat, "")
+        if self._chats.load(chat).dialog is None:
+            await self._show_draft(
+                Incoming(self._adapter.name, chat, ""), replace(draft, resumed=True).out_of_sight()
+            )
+
+    async def _show_draft(self, incoming: Incoming, draft: Dialog) -> None:
+        """Another dialog stays the open one."""
+        state = self._chats.load(incoming.chat)
         conversation = ChatConversation(self._registry, self._adapter, incoming, state)
         conversation.attempts = self.attempts
         with using_locale(state), using(SHARED_READS, {}):
-            runner = DialogRunner(conversation, {}, self._clock())
-            await runner.advance(replace(draft, resumed=True).out_of_sight())
-        if conversation.state.session == state.session:  # the next command reports an ended session
-            self._chats.save(chat, conversation.state)
+            await DialogRunner(conversation, {}, self._clock()).advance(draft)
+        after = conversation.state
+        if state.dialog and state.dialog.origin != draft.origin:
+            after = replace(after, dialog=state.dialog)
+        if after.session == state.session:  # the next command reports an ended session
+            self._chats.save(incoming.chat, after)
 
     def _note_prompt(
         self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str

@@ -190,6 +190,14 @@ class Conversation(Protocol[Client_co]):
         """What this user has collected for a command (Command.collects) and not confirmed yet."""
         ...
 
+    async def read_drafts(self) -> None:
+        """Adds those that the user has begun on other devices to `drafts`."""
+        ...
+
+    def change_draft(self, draft: Dialog) -> None:
+        """Only for an action. The draft is stored and its card drawn before the page gets the result."""
+        ...
+
     def change_settings(self, settings: Settings) -> None:
         """The command's own reply already uses the new settings."""
         ...

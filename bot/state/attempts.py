@@ -18,7 +18,6 @@ from bot.client.drafts import COMMAND, as_dialog, as_message, as_stored, change_
 from bot.client.uploads import described
 from bot.content.files.photos import reduced
 from bot.core.chat_state import ChatState, Dialog, StoredDraft, fingerprint, using_locale
-from bot.core.registry import Registry
 from bot.core.draft_versions import version_of
 from bot.core.drafts import DRAFTS_MAX, recent_draft
 from bot.core.engine import Engine
@@ -27,6 +26,7 @@ from bot.core.i18n import _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Adapter, FileRef, FileUnavailable, Incoming, Mark, Reply, Role
 from bot.core.progress import DIALOG_BUTTONS, own_messages
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.core.vocabulary import confirms
 from bot.state.released_drafts import convert_document, without_dropped
@@ -116,7 +116,7 @@ class NodeAttempts:
         with suppress(LmsError, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
                 own, _dropped = await self._read(state)
-            known = {each.origin for each in (*state.drafts, *state.stored_drafts)}
+            known = {each.origin for each in state.drafts} | _stored(state).keys()
             for draft in _newest(own, known, DRAFTS_MAX - 1 - len(state.drafts)):
                 state = self._showing(chat, state, draft, own.index)
         return state
@@ -168,7 +168,7 @@ class NodeAttempts:
     async def _send(
         self, chat: str, state: ChatState, seconds: float, small: dict[str, bytes] | None = None
     ) -> tuple[ChatState, bool]:
-        """It leaves the parts of other devices to the next `refresh`, because the reply is already written."""
+        """The reply is already written, so the parts of other devices wait for the next `refresh`."""
         sent, small = self._with_uploads(state), small or {}
         try:
             async with asyncio.timeout(seconds):

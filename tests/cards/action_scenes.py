@@ -15,6 +15,7 @@ CONFIRM_NOTHING = {
     *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes"),
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback"),
     *("save_answer", "hand_in_quiz"),
+    *("remove_file", "move_file", "rotate_file", "mark_pages"),
 }
 """They change no grade: at most the grader's unsaved marks, which `save_piece` confirms. Those of a quiz
 name the revisions that the page has shown."""

@@ -181,8 +181,13 @@ def save_drafts(story: Story) -> None:
 @move()
 def change_draft(story: Story) -> None:
     owner = story.pick(story.students)
-    text = story.mark(lambda reader: reader is owner)
-    story.send("change_draft", owner, key="draft", entries=[{"key": "text", "text": text}])
+
+    def marked(*names: str) -> dict[str, str]:
+        return {name: story.mark(lambda reader: reader is owner) for name in names}
+
+    entry = {"key": "text", **marked("text", "service", "handle")}
+    card = marked("work_digest", "refused", "last_input", "open_in")
+    story.send("change_draft", owner, key="draft", entries=[entry], card=card)
 
 
 @move()

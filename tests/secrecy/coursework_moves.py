@@ -123,7 +123,11 @@ def submit(story: Story) -> None:
     work = Work(_open_task(story), story.pick(story.students), is_handed_in=True)
     text = story.mark(is_staff, work.is_of, is_erased=work.is_erased)
     file = story.file(work.student, is_staff, work.is_of, is_erased=work.is_erased)
-    work.id = story.send("submit", work.student, assignment_id=work.task.id, text=text, files=[file]).item.id
+    criterion = story.mark(is_staff, work.is_of, is_erased=work.is_erased)
+    answers = [{"criterion": criterion, "place": {"sha256": file.sha256, "page": 1}}]
+    work.id = story.send(
+        "submit", work.student, assignment_id=work.task.id, text=text, files=[file], answer_places=answers
+    ).item.id
     story.work.append(work)
 
 

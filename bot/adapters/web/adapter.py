@@ -418,7 +418,11 @@ class WebAdapter:
         def without(old: Message) -> Message:
             rows = ([each for each in row if not each["data"].startswith(tuple(data))] for row in old.buttons)
             left = replace(old, buttons=[row for row in rows if row])
-            return forms.ended(left) if "cancel:" in data else left
+            if "cancel:" not in data:
+                return left
+            return forms.ended(
+                replace(left, blocks=[each for each in left.blocks if each["kind"] != "Sheet"])
+            )
 
         self._change(chat, message, without)
 

@@ -44,6 +44,7 @@ def first_sent(chat: Chat, assignment_id: str) -> datetime | None:
 
 async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
     """A line and a button for each draft. If the assignment accepts no work any more, they say so."""
+    await chat.read_drafts()
     shown, buttons = [], []
     for draft in chat.drafts:
         if draft.command != COMMAND:

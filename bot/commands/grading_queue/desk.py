@@ -8,10 +8,11 @@ from contextlib import suppress
 from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart
+from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart, Submission
 from bot.commands.grading_queue import piece_cards
 from bot.commands.grading_queue.desk_block import (
     Desk,
+    DeskAnswer,
     DeskComment,
     DeskMessage,
     DeskPart,
@@ -74,6 +75,7 @@ async def _with_piece(chat: Chat, piece: Piece, work: Work) -> Desk:
         comments=[
             _comment(chat, work, each, each.id in chosen) for each in sorted(marks.values(), key=_order)
         ],
+        answers=_answers(submission, assignment),
         parts=[_part(each, assignment) for each in piece.parts],
         regrade=regrade,
         next_submission=piece.next_submission_id,
@@ -122,6 +124,16 @@ def _comment(chat: Chat, work: Work, mark: Mark, is_chosen: bool) -> DeskComment
             for each in mark.places
         ],
     )
+
+
+def _answers(submission: Submission, assignment: Assignment) -> list[DeskAnswer]:
+    files = [""] * bool(submission.text.strip()) + [each.sha256 for each in submission.files]
+    return [
+        DeskAnswer(line.criterion, files.index(each.place.sha256), max(1, each.place.page))
+        for line in assignment.rules.rubric
+        for each in submission.answer_places
+        if each.place and each.criterion == line.criterion and each.place.sha256 in files
+    ]
 
 
 def _part(part: PiecePart, assignment: Assignment) -> DeskPart:

@@ -50,6 +50,16 @@ class DeskPart:
 
 
 @dataclass(frozen=True, slots=True)
+class DeskAnswer:
+    """A page that the student has marked for a criterion."""
+
+    criterion: str
+    file: int
+    """From 0. A typed text counts as the first file."""
+    page: int
+
+
+@dataclass(frozen=True, slots=True)
 class DeskMessage:
     author: str
     when: When
@@ -83,6 +93,7 @@ class DeskWork:
     shown: str
     """The digest with which a request says that the grader has seen exactly this state."""
     comments: Sequence[DeskComment]
+    answers: Sequence[DeskAnswer]
     parts: Sequence[DeskPart]
     regrade: DeskRegrade | None
     next_submission: str

@@ -56,6 +56,7 @@ class _Work:
 
 async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | None) -> Reply:
     """Answers a student about one assignment, or else their `latest` work of that kind, or else all work."""
+    await chat.read_drafts()
     if assignment_id:
         (work,) = await _works(chat, [await find_assignment(chat, assignment_id)], assignment_id)
         return _answer(chat, about, work, [])

@@ -19,7 +19,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
-from bot.commands.submissions import router
+from bot.commands.submissions import arranging, last_attempt, router
 from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
 from bot.commands.submissions.work_upload import upload_in_time
 from bot.commands.teams.teams import member_names
@@ -77,7 +77,11 @@ async def same_file_warnings(
     sizes = {file.size for submission in earlier for file in submission.files}
     warnings = []
     for reference in references:
-        if not holders or (reference.size and reference.size not in sizes):
+        if (
+            not holders
+            or last_attempt.has_given(reference)
+            or (reference.size and reference.size not in sizes)
+        ):
             continue
         try:
             digest = reference.sha256 or await asyncio.to_thread(digest_of, await chat.content_of(reference))
@@ -107,7 +111,7 @@ def _left_out_warnings(
     sent = {file.name for file in files}
     names = ", ".join(file.name for each in previous for file in each.files if file.name not in sent)
     warning = _("Not in this attempt: {names}. Send again what should still be graded.", names=names)
-    return [warning] if names else []
+    return [warning] if names and not any(map(last_attempt.has_given, files)) else []
 
 
 def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str:
@@ -311,6 +315,8 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
+    arrange=arranging.change,
+    with_controls=arranging.with_controls,
     recipient=with_item(N_("Your work for {item}")),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:

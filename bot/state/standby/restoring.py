@@ -161,7 +161,7 @@ def _order(cursor: str) -> tuple[int, ...]:
 
 
 async def recover_drafts(store: BotStore, engine: Engine) -> None:
-    """Reads the drafts that chats had with another bot. Reports those that the nodes lack, also in quiet hours,
+    """Reads the drafts that chats had with another bot. Reports missing ones, also in quiet hours,
     because the work may be due."""
     for chat, session in list(store.sessions()):
         if session.role is Role.GROUP or not store.load(chat).has_lost_draft:

@@ -154,7 +154,7 @@ def _row(entry: lms.DraftEntry, earlier: _Entry | None, context: ApplyContext) -
 
 
 def _store(attempt: int, before: Mapping[str, _Entry], after: Mapping[str, _Entry]) -> None:
-    keys = [Entry.attempt, Entry.key]
+    keys = Entry.attempt, Entry.key
     delete_rows(keys, [[attempt, key] for key in before if key not in after])
     changed = [[*row, attempt, key] for key, row in after.items() if before.get(key, row) != row]
     update_rows(_COLUMNS, keys, changed)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from enum import IntEnum
+from typing import cast
 
 from peewee import (
     AutoField,
@@ -28,8 +29,10 @@ class Attempt(BaseModel):
     """A student has at most one open attempt at a quiz. An attempt at a hand-in is a draft."""
 
     number = AutoField()
-    assignment = ForeignKeyField(Assignment, column_name="assignment", null=True)
-    """Null only for a draft whose assignment is not chosen yet."""
+    assignment = cast(
+        "ForeignKeyField[Assignment]", ForeignKeyField(Assignment, column_name="assignment", null=True)
+    )
+    """Null only for a draft whose assignment is not chosen yet. Drafts are read as tuples."""
     assignment_id: int
     student = ForeignKeyField(User, column_name="student")
     student_id: str

@@ -80,6 +80,9 @@ class Chat:
     async def content_of(self, file: FileRef) -> bytes:
         return await self.fetch(file)
 
+    async def read_drafts(self) -> None:
+        """This chat is the user's only device."""
+
     async def fetch(self, file: FileRef) -> bytes:
         return self.contents[file.handle]
 

@@ -15,6 +15,7 @@ import segno
 from bot.app import STORE_FILE
 from bot.client import LmsClient
 from bot.replies.links import QR_PIXELS
+from tests.bot.files.photos import pages_of, photo
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
 from tests.bot.telegram.people import Person
@@ -140,3 +141,29 @@ async def test_telegram_links_to_the_browser_for_a_larger_file(both: Both) -> No
     await ada.hears(f"the limit is 20 MB. Send it in the browser: {PUBLIC}")
     ada.send_file("film.mp4", b"", size=101 * 2**20)
     await ada.hears(f"In the browser it is 100 MB: {PUBLIC}")
+
+
+async def test_buttons_in_telegram_move_rotate_and_remove_any_photo(both: Both) -> None:
+    async with Page(both.url) as grace:
+        await grace.sign_in("grace")
+        await set_assignment(grace)
+    ada = Person(both.telegram, 1)
+    await enter(ada, "ada")
+    for number in (1, 2, 3):
+        ada.send_photo(photo(number), caption="/submit Essay" * (number == 1), album="pages")
+    card = await ada.hears("3 photos")
+    for label in (
+        "Arrange the files",
+        "File 3",
+        "Move up",
+        "Rotate",
+        "File 1",
+        "Remove photo-1.jpg",
+        "Hand in",
+    ):
+        before = card.text, str(card.buttons)
+        ada.tap(card, label)
+        await both.telegram.until(lambda before=before: (card.text, str(card.buttons)) != before)
+    await ada.sees(card, "Receipt")
+    ((_text, (pdf,)),) = await handed_in(both.client)
+    assert pages_of(pdf) == [(3, 90), (2, 0)]

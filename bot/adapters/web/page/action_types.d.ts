@@ -13,10 +13,14 @@ export interface Actions {
   give_comment: { data: GiveComment; result: DeskResult };
   hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
+  mark_pages: { data: MarkPages; result: SheetFiles };
+  move_file: { data: MoveFile; result: SheetFiles };
   note_look: { data: Look; result: Record<string, never> };
   open_piece: { data: OpenPiece; result: DeskResult };
   open_pile: { data: Pile; result: DeskResult };
+  remove_file: { data: FileOfDraft; result: SheetFiles };
   reword_comment: { data: RewordComment; result: DeskResult };
+  rotate_file: { data: RotateFile; result: SheetFiles };
   save_answer: { data: SaveAnswer; result: SavedAnswer };
   save_piece: { data: SavePiece; result: DeskResult };
   save_quiz: { data: QuizEdits; result: WhichQuiz };
@@ -78,6 +82,12 @@ export interface Desk {
   previousPiece: PieceKey | null;
   buttons: Button[];
   work: DeskWork | null;
+}
+
+export interface DeskAnswer {
+  criterion: string;
+  file: number;
+  page: number;
 }
 
 export interface DeskChoice {
@@ -148,6 +158,7 @@ export interface DeskWork {
   isExcused: boolean;
   shown: string;
   comments: DeskComment[];
+  answers: DeskAnswer[];
   parts: DeskPart[];
   regrade: DeskRegrade | null;
   nextSubmission: string;
@@ -287,6 +298,11 @@ export interface FieldAnswer {
   isLate: boolean;
 }
 
+export interface FileOfDraft {
+  draft: string;
+  file: string;
+}
+
 export interface FindWriters {
   quiz: string;
   words: string;
@@ -326,6 +342,12 @@ export interface Look {
   item?: string;
 }
 
+export interface MarkPages {
+  draft: string;
+  file: string;
+  answers: SheetAnswerData[];
+}
+
 export interface MarkPlace {
   sha256: string;
   member: string;
@@ -352,6 +374,12 @@ export interface MarkPlaceData {
   lastLine?: number;
   cell?: number;
   name?: string;
+}
+
+export interface MoveFile {
+  draft: string;
+  file: string;
+  place: number;
 }
 
 export interface OfferedPeople {
@@ -466,6 +494,12 @@ export interface RewordComment {
   wording: WordingData;
 }
 
+export interface RotateFile {
+  draft: string;
+  file: string;
+  turns: number;
+}
+
 export interface Row {
   title: string;
   details: string[];
@@ -519,6 +553,30 @@ export interface SetFeedback {
   words: string;
   shown?: string | null;
   replaces?: string[];
+}
+
+export interface SheetAnswer {
+  criterion: string;
+  page: number;
+}
+
+export interface SheetAnswerData {
+  criterion: string;
+  page: number;
+}
+
+export interface SheetFile {
+  key: string;
+  name: string;
+  isPicture: boolean;
+  turns: number;
+  answers: SheetAnswer[];
+}
+
+export interface SheetFiles {
+  files: SheetFile[];
+  version: string;
+  madeAt: number;
 }
 
 export interface ShownAttempt {

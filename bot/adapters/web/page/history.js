@@ -148,7 +148,11 @@ export function History({ covered, onOpen, children }) {
   const arrived = new Set(messages.map((message) => message.request));
   const unsent = items.filter(
     (item) =>
-      !item.hidden && !item.press && !item.line && !item.account && (!arrived.has(item.id) || item.reason),
+      !item.hidden &&
+      !item.press &&
+      (!item.line || item.reason) &&
+      !item.account &&
+      (!arrived.has(item.id) || item.reason),
   );
   const isWorking = !failure && (writing || items.some((item) => item.posted && !unsent.includes(item)));
   return html`

@@ -12,6 +12,7 @@ Object.assign(MODULES, {
   Desk: () => import("./desk/in_chat.js"),
   FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
+  Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
   Writers: () => import("./writers.js"),
 });

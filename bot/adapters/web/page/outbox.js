@@ -245,7 +245,8 @@ function refuse(item, { status, message: reason }) {
     return update(item, { uploads: (item.uploads ?? 1) + 1, posted: false });
   }
   dropPressesAfter(item);
-  if (item.hidden || item.line || isEmpty(item)) outbox.remove(item);
+  // A form still has its files. Those from the sheet of a draft go into the message box.
+  if (item.hidden || item.values || isEmpty(item)) outbox.remove(item);
   else if (isEmpty(draft.state)) takeBack(item);
   else return update(item, { status: "refused", reason, posted: false });
   draft.set({ problem: _("Not sent: {reason}", { reason }) });
@@ -289,12 +290,21 @@ function bodyOf(item) {
   const { id, account, provider, press, line, pressedOn, text, files, replyTo, seen, view, secret } = item;
   if (account) return { username: account };
   if (provider) return { id, provider };
+  const waitedMs = item.sentMs && Date.now() - item.sentMs;
   const ids = files.map((file) => file.state.id);
-  if (line) return { id, line, values: item.values, pressedOn, files: ids, blocks: true };
+  if (line)
+    return {
+      id,
+      line,
+      values: item.values,
+      pressedOn,
+      files: ids,
+      waitedMs: ids.length > 0 ? waitedMs : undefined,
+      blocks: true,
+    };
   const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }
     : { text, files: ids, replyTo: replyTo?.id, seen, view, secret };
-  const waitedMs = item.sentMs && Date.now() - item.sentMs;
   return { id, ...content, waitedMs, wasOffline, blocks: true };
 }

@@ -287,7 +287,8 @@ function isCurrent({ owner }) {
 function keepInterrupted({ user, storageKey }, unsent) {
   const all = [...(interrupted?.user === user ? [{ ...interrupted, hidden: false }] : []), ...unsent];
   const kept = all.filter(
-    (each) => !isEmpty(each) && !each.hidden && !("line" in each) && !mayHoldCredentials(each.text),
+    (each) =>
+      !isEmpty(each) && !each.hidden && !("values" in each && each.values) && !mayHoldCredentials(each.text),
   );
   if (!user || kept.length === 0) return;
   interrupted = { ...joined(kept), user, storageKey };
@@ -445,7 +446,7 @@ function takeOver(copy, savedAt, isOwn) {
   const stored = isOwn ? [] : chat.state.messages.filter(({ transient }) => !transient);
   let items = copy.items.filter(({ id }) => !stored.some(({ request }) => request === id)).map(withUploads);
   const isOld = !isCurrent(copy) || (!isOwn && Date.now() > savedAt + RESEND_MS_MAX);
-  if (isOld) items = items.filter((item) => !item.line && !isEmpty(item)).map(held);
+  if (isOld) items = items.filter((item) => !item.values && !isEmpty(item)).map(held);
   if (!isCurrent(copy))
     items.push(...textsOf((copy.saves ?? []).filter((each) => !isUnderWay(each))).map(held));
   if (isEmpty(draft.state)) {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import posixpath
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -126,7 +127,7 @@ async def _view(chat: Chat, item: Item | None, job: Job, notes: list[str] | None
     if item is None or isinstance(item, Submission) or job.place.member is not None:
         shown = await run(job)
         if isinstance(item, Submission) and job.place.member is None:
-            pictures = _handed_in_pictures(item, shown)
+            pictures = handed_in_pictures(item.id, item.files, shown)
     else:
         display = Display(chat, item)
         shown = await display.with_includes(
@@ -141,11 +142,11 @@ async def _view(chat: Chat, item: Item | None, job: Job, notes: list[str] | None
     return shown.response(pictures=pictures, links=links, notes=notes or [], byStaff=job.is_for_class)
 
 
-def _handed_in_pictures(work: Submission, shown: Shown) -> dict[str, Json]:
+def handed_in_pictures(item_id: str, files: Sequence[File], shown: Shown) -> dict[str, Json]:
     """Files are handed in without their folders."""
-    by_name = {path_key(file.name): file for file in work.files}
+    by_name = {path_key(file.name): file for file in files}
     return {
-        address: {"item": work.id, "sha256": by_name[name].sha256}
+        address: {"item": item_id, "sha256": by_name[name].sha256}
         for address in shown.pictures
         for name in map(posixpath.basename, reversed(written_paths(address, FIGURES)))
         if name in by_name

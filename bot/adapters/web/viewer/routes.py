@@ -23,7 +23,7 @@ from bot.adapters.web.responses import (
     file_headers,
     json_response,
 )
-from bot.adapters.web.viewer import items
+from bot.adapters.web.viewer import drafts, items
 from bot.adapters.web.viewer.comments import comments_on
 from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.adapters.web.viewer.jobs import Place
@@ -66,6 +66,8 @@ class PanelRoutes:
     async def item(self, request: web.Request) -> web.Response:
         chat, body = signed_in(request), await body_of(request)
         async with self._turn(chat):
+            if (draft := field_of(body, "item", "")).startswith(drafts.PREFIX):
+                return json_response(await drafts.describe(chat, draft))
             described = await items.describe(chat, item_id := _matching(_ID, body, "item"))
             if field_of(body, "comments", False):
                 described["comments"] = await comments_on(chat, item_id)
@@ -123,6 +125,10 @@ def _compressed(view: bytes) -> bytes:
 
 
 async def _view(adapter: WebAdapter, chat: ChatConversation, body: dict[str, Any]) -> bytes:
+    if key := field_of(body, "draftFile", ""):
+        return await drafts.file_view(chat, key, _place(body))
+    if (draft := field_of(body, "item", "")).startswith(drafts.PREFIX):
+        return await drafts.part_view(chat, draft, _matching(_SHA256, body, "sha256"), _place(body))
     if "message" in body:
         place = _place(body)
         message, number = _number(body, "message"), _number(body, "file")

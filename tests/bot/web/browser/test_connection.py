@@ -205,7 +205,7 @@ async def test_files_are_dropped_pasted_cancelled_and_refused(site, monkeypatch)
     await ada.sign_in("ada")
     await give("drop", "film.mp4", 101 * 2**20)
     await expect(alert).to_have_text("film.mp4 is too large: the limit is 100 MB.")
-    await give("drop", "many.txt", 1, count=11)
+    await give("drop", "many.txt", 1, count=51)
     await expect(alert).to_have_text("A message can have at most 50 files.")
     await expect(attached).to_have_count(0)
 

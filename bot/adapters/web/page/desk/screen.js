@@ -174,6 +174,8 @@ function Piece({ desk, work, isFolded, onFold }) {
   const hasViewer = work.hasContent && essays.length === 0;
   // The answers to one question are usually on the same page.
   const reading = useMemo(() => (desk.part ? { current: TOP } : undefined), [desk.assignment, desk.part]);
+  const answers = work.answers.filter(({ criterion }) => !desk.part || criterion === desk.part);
+  const start = desk.part && answers[0] ? { ...answers[0], share: 0 } : undefined;
   const isVisible = visibleAt() < Infinity;
   function onVisible() {
     if (piece === pieceOf(shownDesk()) && visibleAt() === Infinity)
@@ -206,7 +208,7 @@ function Piece({ desk, work, isFolded, onFold }) {
         ${
           hasViewer
             ? html`<${Work} key="part ${desk.part}" item=${work.submission} marks=${marks} pending=${typedAt(editing.state.key)?.place ?? null}
-                shown=${shown} reading=${reading} hidesNames=${desk.hidesNames} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
+                shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
                 onMark=${(/** @type {string} */ id) => focus(`[data-comment="${CSS.escape(id)}"] input`)} />`
             : html`<${Essays} key=${piece} essays=${essays} />`
         }
@@ -220,6 +222,12 @@ function Piece({ desk, work, isFolded, onFold }) {
           <${Scroller} key=${JSON.stringify(desk.notes)} class="desk-notes" label=${_("About this work")}>
             <${Spans} spans=${desk.notes} />
           <//>
+          ${
+            answers.length > 0 &&
+            html`<div class="desk-links" role="group" aria-label=${_("Pages that the student has marked")}>
+              ${answers.map(({ criterion: name, file, page }) => html`<button type="button" class="action" onClick=${() => viewer.current?.toPage(file, page)}>${_("{name}, page {page}", { name, page })}</button>`)}
+            </div>`
+          }
           <${Card} desk=${desk} work=${work} comments=${comments} onShow=${show} />
           <div class="desk-links">
             ${desk.buttons.map((each) => chatButton(each, "action"))}

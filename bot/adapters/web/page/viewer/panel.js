@@ -31,7 +31,7 @@ export function Panel(props) {
 /** @param {Props} props */
 function Opened({ subject, onClose, onPress }) {
   const shown = "file" in subject ? null : subject.document;
-  const isWork = shown?.item.startsWith("S");
+  const isWork = /^(S|draft-)/.test(shown?.item ?? "");
   const response = useResponse("api/view/item", shown && { item: shown.item, comments: isWork });
   const [choice, choose] = useState(/** @type {number | null} */ (null));
   const parts =

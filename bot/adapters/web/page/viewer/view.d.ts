@@ -127,6 +127,7 @@ export interface Pin {
 export interface WorkControls {
   zoom(step: number): void;
   /** Rotates the file in view. */
+  toPage: (file: number, page: number) => void;
   rotate(): void;
   turnPage(step: number): void;
   /** Puts a cursor on the page, line or cell in view. */

@@ -28,6 +28,7 @@ await Promise.all(["panel.css", "work.css"].map((name) => loadStyles(new URL(nam
  * @property {{id: string, at?: number} | null} [shown] each new object scrolls to that place of that mark
  * @property {boolean} [atReport] it opens at the report of the tests
  * @property {{current: typeof TOP}} [reading] it opens at this position, and notes where the reader goes
+ * @property {typeof TOP} [start] it opens here, whatever `reading` says
  * @property {boolean} [hidesNames]
  * @property {(place: Place) => void} [onPlace] without it, no place can be chosen
  * @property {(id: string) => void} [onMark]
@@ -93,7 +94,7 @@ function OneWork(props) {
   const [current, setCurrent] = useState(shown);
   const pointing = usePointing(body, onPlace, Boolean(props.pending));
   const view = useScrolling(body);
-  const [start] = useState(props.reading?.current ?? TOP);
+  const [start] = useState(props.start ?? props.reading?.current ?? TOP);
   const firstFile = Math.min(start.file, (parts?.length ?? 1) - 1);
   const opening = {
     page: start.page,
@@ -135,6 +136,7 @@ function OneWork(props) {
       zoom: (step) => onZoom(zoomed(zoom, step)),
       rotate,
       turnPage: view.turnPage,
+      toPage: view.toPage,
       point: pointing.start,
       focus: () => body.current?.focus(),
     };
@@ -246,6 +248,12 @@ function useScrolling(body) {
   return {
     toTarget: () => scrollTo(() => all(".target")[0] ?? all(".has-target").at(-1), 0.25),
     toFile: (/** @type {number} */ at) => scrollTo(() => all(".work-files > .work-file")[at], 0),
+    /** @type {(file: number, page: number) => void} */
+    toPage: (file, page) =>
+      scrollTo(() => {
+        const frame = all(".work-files > .work-file")[file];
+        return frame?.querySelector(`.leaf[data-at="${page}"]`) ?? frame;
+      }, 0),
     toElement: (/** @type {Element | undefined} */ element, passed = 0) => scrollTo(() => element, 0, passed),
     /** @param {number} step */
     turnPage(step) {

@@ -142,7 +142,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
       </button></h3>
       ${sheets.length > 1 && sheets.map((title, at) => toggle(title, at === sheet, () => setSheet(at)))}
       ${hasSource && toggle(_("Line numbers"), wantsSource, () => setSource(!wantsSource))}
-      ${file.sha256 && !file.member && download(source, name, settings.hidesNames)}
+      ${file.sha256 && !file.member && !source.item.startsWith("draft-") && download(source, name, settings.hidesNames)}
     </div>
     ${isOpen && inside()}
   </div>`;

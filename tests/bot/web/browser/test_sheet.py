@@ -1,0 +1,67 @@
+"""A student arranges photos on a phone, and the desk opens at the pages that they have marked."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.files.photos import pages_of, photo
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.room import handed_in
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def add_photos(tab: Tab, *numbers: int) -> None:
+    async with tab.page.expect_file_chooser() as chooser:
+        await tab.button("Add photos").click()
+    files = [
+        {"name": f"IMG_{n}.jpg", "mimeType": "image/jpeg", "buffer": photo(n, (900, 1200))} for n in numbers
+    ]
+    await (await chooser.value).set_files(files)
+
+
+async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: Site) -> None:
+    grace = await site.other("grace")
+    await grace.say('/newassignment Proofs 10 "2037-11-06 18:00" rubric="lemma:4, proof:6" Prove it.')
+    await grace.press("Confirm")
+    tab = await site.open("ada", **PHONE | {"viewport": {"width": 390, "height": 844}})
+    sheet = tab.page.get_by_role("group", name="Your draft")
+    await tab.say("/submit Proofs", "Send your work")
+    await add_photos(tab, 1, 2, 3)
+    await tab.shows("3 photos")
+    await add_photos(tab, 4, 5)
+    await tab.shows("5 photos")
+    for label in ("Remove Photo 2", "Move Photo 4 up", "Rotate Photo 2"):
+        await tab.button(label).click()
+    await tab.shows("4 photos")
+    await expect(sheet).to_have_attribute("aria-busy", "false")
+    await expect(sheet.locator("li").nth(1).locator("img")).to_have_css("rotate", "90deg")
+    await tab.check_screen("sheet")
+
+    await tab.button("Mark pages").click()
+    for label in ("Photo 1", "proof", "Photo 3"):
+        await tab.button(label).click()
+    await expect(sheet).to_have_attribute("aria-busy", "false")
+    await tab.check_screen("sheet-marking")
+    await tab.page.reload()
+    await expect(sheet.locator("li")).to_have_text(
+        [re.compile(each) for each in ("lemma", "2", "proof", "4")]
+    )
+    await tab.button("Preview").click()
+    await expect(tab.page.get_by_alt_text("Page 2 of 4")).to_be_visible()
+    await tab.check_screen("sheet-preview")
+    await tab.button("Close the document").click()
+    await tab.press("Hand in", "Receipt")
+    ((_text, (pdf,)),) = await handed_in(site.client)
+    assert pages_of(pdf) == [(1, 0), (3, 90), (5, 0), (4, 0)]
+
+    desk = await site.open("grace")
+    await desk.send("/gradenext A1 part=proof")
+    await desk.desk_shows("S1")
+    await expect(desk.page.get_by_alt_text("Page 3 of 4")).to_be_in_viewport()
+    await expect(desk.page.get_by_alt_text("Page 1 of 4")).not_to_be_in_viewport()
+    await desk.check_screen("sheet-desk")
