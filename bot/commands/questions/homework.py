@@ -23,6 +23,7 @@ from bot.content.study.items import assignments_named, has_tasks, mentions_work
 from bot.content.study.sheets import on_handing_in, stems_in
 from bot.content.study.tasks import Task, tasks_in, text_of
 from bot.core import phrases
+from bot.core.dates import elapsed
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
@@ -170,7 +171,13 @@ async def policies(chat: Chat) -> dict[str, str]:
     return {each.title: each.text[:SHEET_CHARACTERS_MAX] for each in read if each}
 
 
-def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
+async def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
+    assignments = await unless_failed(chat.lms.assignments()) or []
+    handed_in = [each for each in assignments if each.submissions and each.can_hand_in and not each.questions]
+    handed_in.sort(key=lambda each: abs(elapsed(each.due, chat.calendar.now())))
+    corrections = [
+        button(_("Correct {assignment}", assignment=each.label), "submit", each.id) for each in handed_in[:2]
+    ]
     to_instructor = chat.instead(_("Write to an instructor"), "personal", {"text": message})
     return card(
         _("Trouble with handing in"),
@@ -180,5 +187,10 @@ def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
         ),
         _("If that fails, write to an instructor now, with the error message and your work."),
         *(["", *rules] if rules else []),
-        buttons=[button(_("Hand in"), "submit").primary, menu_button("submissions"), to_instructor],
+        buttons=[
+            button(_("Hand in"), "submit").primary,
+            *corrections,
+            menu_button("submissions"),
+            to_instructor,
+        ],
     )

@@ -120,7 +120,7 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
         meant = [each for each in every if each.id == current_id] or soonest(every)
     rules = rule_lines(message, {each.assignment.title: each.text for each in await read_sheets(chat, meant)})
     if kind is StudyKind.TROUBLE:
-        return trouble_card(chat, message, rules or rule_lines(message, await policies(chat)))
+        return await trouble_card(chat, message, rules or rule_lines(message, await policies(chat)))
     return None if is_feedback(chat.opened_id) else StudyQuestion(request, remarks=rules)
 
 

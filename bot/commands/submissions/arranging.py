@@ -131,6 +131,7 @@ def _with_buttons(chat: Chat, draft: Dialog, card: Reply) -> Reply:
     if not (press.startswith(f"{AMEND}:") or _order_in(chat.incoming.text)):
         arrange = _button(draft, _("Arrange the files"), _LIST)
         return replace(card, buttons=(*card.buttons, (arrange,))) if len(keys) > 1 else card
+    names = _names(draft)
     chosen = next((at for at, key in enumerate(keys) if f"#{key}" in press), None)
     rows = list(card.keeping_buttons(lambda each: not _removes_file(each)).buttons)
     if chosen is not None:
@@ -140,7 +141,7 @@ def _with_buttons(chat: Chat, draft: Dialog, card: Reply) -> Reply:
             (chosen < len(keys) - 1, _("Move down"), f"move {file} {chosen + 2}"),
             (is_picture(draft.files[chosen]), _("Rotate"), f"rotate {file}"),
         )
-        remove = label(_("Remove {name}", name=shorten(draft.files[chosen].name, BUTTON_CHARACTERS_MAX)))
+        remove = label(_("Remove {name}", name=shorten(names[chosen], BUTTON_CHARACTERS_MAX)))
         rows.append(tuple(_button(draft, words, line) for is_possible, words, line in steps if is_possible))
         rows.append((_button(draft, remove, f"remove {file}").dangerous,))
     if not chat.incoming.at_terminal:  # there, a typed number presses a button, and the first hands in
@@ -149,12 +150,25 @@ def _with_buttons(chat: Chat, draft: Dialog, card: Reply) -> Reply:
         ]
         rows += [tuple(numbers[at : at + NUMBERS_IN_ROW]) for at in range(0, len(numbers), NUMBERS_IN_ROW)]
     listed = [
-        f"{at}. {shorten(each.name)}" + (f" ↻ {90 * each.turns}°" if each.turns else "")
+        f"{at}. {shorten(names[at - 1])}" + (f" ↻ {90 * each.turns}°" if each.turns else "")
         for at, each in enumerate(draft.files, 1)
     ]
     hint = _("You can type “remove 2”, “move 2 to 1” or “rotate 2”.")
     text = lines(card.text, *(bold(each) if at == chosen else each for at, each in enumerate(listed)), hint)
     return replace(card, text=text, buttons=tuple(filter(None, rows)), brief=None)
+
+
+def _names(draft: Dialog) -> list[str]:
+    """A photo that was moved says where it was among the sent ones, because the card cannot show it."""
+    pictures = [at for at, each in enumerate(draft.files) if is_picture(each)]
+    times = [(draft.timing.sent.get(each.message, 0), len(each.name), each.name) for each in draft.files]
+    as_sent, names = sorted(pictures, key=times.__getitem__), [each.name for each in draft.files]
+    for number, at in enumerate(pictures, 1):
+        if draft.files[at].photo and (sent := as_sent.index(at) + 1) != number:
+            names[at] = _("photo {number} (was {sent})", number=number, sent=sent)
+        elif draft.files[at].photo:
+            names[at] = _("photo {number}", number=number)
+    return names
 
 
 def _removes_file(button: Button) -> bool:

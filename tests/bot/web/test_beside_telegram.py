@@ -158,12 +158,12 @@ async def test_buttons_in_telegram_move_rotate_and_remove_any_photo(both: Both) 
         "Move up",
         "Rotate",
         "File 1",
-        "Remove photo-1.jpg",
+        "Remove photo 1",
         "Hand in",
     ):
-        before = card.text, str(card.buttons)
+        before = card.text, str(card.rows)
         ada.tap(card, label)
-        await both.telegram.until(lambda before=before: (card.text, str(card.buttons)) != before)
+        await both.telegram.until(lambda before=before: (card.text, str(card.rows)) != before)
     await ada.sees(card, "Receipt")
     ((_text, (pdf,)),) = await handed_in(both.client)
     assert pages_of(pdf) == [(3, 90), (2, 0)]
