@@ -246,7 +246,8 @@ class Engine:
         if state.dialog and state.dialog.origin != draft.origin:
             after = replace(after, dialog=state.dialog)
         if after.session == state.session:  # the next command reports an ended session
-            self._chats.save(incoming.chat, after)
+            with self._chats.transaction(syncs=not self._adapter.capabilities.syncs_store):
+                self._chats.save(incoming.chat, after)
 
     def _note_prompt(
         self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str

@@ -100,7 +100,7 @@ class NodeAttempts:
 
     async def after(self, chat: str) -> None:
         if chat not in self._behind and self._changes(chat, state := self.store.load(chat), with_card=True):
-            self.store.save(chat, (await self._send(chat, state, WAIT_SECONDS))[0])
+            self._save_state(chat, (await self._send(chat, state, WAIT_SECONDS))[0])
 
     async def save(self, chat: str, state: ChatState) -> tuple[ChatState, bool]:
         small: dict[str, bytes] = {}
@@ -141,6 +141,11 @@ class NodeAttempts:
         recent = recent_draft(self.store.load(chat), self.clock()) if reopens else None
         if recent and any((each.key, each.card.open_in) == (recent.origin, _id(chat)) for each in own.drafts):
             await self.engine.resume(chat, recent)
+
+    def _save_state(self, chat: str, state: ChatState) -> None:
+        """It does not wait for the disk, because the nodes have what is new in it."""
+        with self.store.transaction(syncs=False):
+            self.store.save(chat, state)
 
     # --- to the nodes ---
 
@@ -252,7 +257,7 @@ class NodeAttempts:
             timing = found.timing if found.timing.pressed_at and not shown.timing.refused else shown.timing
             shown = shown.with_timing(pressed_at=timing.pressed_at, refused=timing.refused)
             found = replace(shown, files=found.files, texts=found.texts).with_timing(
-                sent=found.timing.sent, typed=found.timing.typed
+                sent=found.timing.sent | shown.timing.sent, typed=found.timing.typed | shown.timing.typed
             )
         known = _stored(state).get(draft.key) or as_stored(self._message(chat, state, found), "", 0)
         stored = replace(as_stored(draft, state.username, index), card=known.card)
@@ -295,7 +300,7 @@ class NodeAttempts:
             state = replace(state, waiting=None)
         if closed:  # as after a move, a text for a draft that is gone must not go to the tutor
             state = replace(state, dialog=None, moved_at=state.moved_at if changed else self.clock())
-        self.store.save(chat, state)
+        self._save_state(chat, state)
         for draft in outdated:
             if draft.shown.card and self.adapter.capabilities.has_history:
                 await self.adapter.delete(chat, draft.shown.card)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 from string import ascii_lowercase
@@ -47,7 +48,7 @@ class TelegramStage:
                 self.player.receive(speaker, notice)
         for message, versions in shown_before:
             if len(message.versions) > versions:
-                self.player.receive(speaker, shown(message.text, message.labels), _data(message))
+                self.player.receive(speaker, shown(message.text, _labels(message)), _data(message))
         self._hear(speaker, person)
 
     def _person(self, speaker: str) -> Person:
@@ -118,7 +119,7 @@ class TelegramStage:
                 replies.append([message])
         for reply in replies:
             files = [message.file_name for message in reply if message.file_name]
-            self.player.receive(speaker, shown(reply[0].text, reply[0].labels, files), _data(reply[0]))
+            self.player.receive(speaker, shown(reply[0].text, _labels(reply[0]), files), _data(reply[0]))
 
     def _on_said(self, message: BotMessage) -> None:
         """A notice comes whenever it comes."""
@@ -130,6 +131,14 @@ class TelegramStage:
 
 def _is_notice(message: BotMessage) -> bool:
     return message.text.startswith(NOTIFICATION_MARK)
+
+
+def _labels(message: BotMessage) -> list[str]:
+    """A transcript is a script, which does not get the buttons that arrange a draft."""
+    arranging = {
+        label for row in message.rows for label, data in row if re.fullmatch(r"amend:\w+:(files|again)", data)
+    }
+    return [each for each in message.labels if each not in arranging]
 
 
 def _data(message: BotMessage) -> list[str]:
