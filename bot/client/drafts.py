@@ -20,6 +20,11 @@ _WITH_SHARED_HANDLES = "telegram"
 """Every bot with the same token can fetch its files. In other services, a handle names a file on one disk."""
 
 
+def assignment_id_of(draft: Dialog) -> str:
+    """Empty until the student has chosen one. 0.6.0 has stored it as it was typed."""
+    return "".join(filter(str.isalnum, draft.words.get("assignment", ""))).upper()
+
+
 def entries_of(draft: Dialog, service: str) -> list[lms.DraftEntry]:
     def entry(key: str, message: str) -> lms.DraftEntry:
         source, _mark, message_id = message.rpartition(ELSEWHERE)
@@ -60,9 +65,7 @@ def card_of(draft: Dialog, open_in: str = "") -> lms.DraftCard:
 
 def as_message(draft: Dialog, service: str, open_in: str = "") -> lms.Draft:
     entries, card = entries_of(draft, service), card_of(draft, open_in)
-    return lms.Draft(
-        key=draft.origin, assignment_id=draft.words.get("assignment", ""), entries=entries, card=card
-    )
+    return lms.Draft(key=draft.origin, assignment_id=assignment_id_of(draft), entries=entries, card=card)
 
 
 def as_stored(draft: lms.Draft, username: str, index: int) -> StoredDraft:
@@ -98,7 +101,7 @@ def ending(draft: Dialog) -> lms.DraftChange:
     """The change that goes with a hand-in. What another device adds meanwhile stays a draft."""
     return lms.DraftChange(
         key=draft.origin,
-        assignment_id=draft.words.get("assignment", ""),
+        assignment_id=assignment_id_of(draft),
         removed=[each.key for each in entries_of(draft, "")][:DRAFT_ENTRIES_MAX],
         card=lms.DraftCard(request_id=draft.request_id, work_digest=version_of(draft)),
     )

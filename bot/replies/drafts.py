@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client.drafts import COMMAND
+from bot.client.drafts import COMMAND, assignment_id_of
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dialog import tag
@@ -16,7 +16,7 @@ from bot.replies import card
 
 def assignment_of(draft: Dialog) -> str:
     """Returns the id of the draft's assignment; empty if the student has not chosen one yet."""
-    return draft.words.get("assignment", "") if draft.command == COMMAND else ""
+    return assignment_id_of(draft) if draft.command == COMMAND else ""
 
 
 def offer_to_delete(drafts: Sequence[Dialog]) -> Reply | None:

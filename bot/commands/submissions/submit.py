@@ -297,7 +297,13 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     N_("hand in your work"),
     "/submit A1 A leader is elected by a majority.",
     STUDENTS,
-    replace(ASSIGNMENT, choices=_open_choices, known=arguments.only_choice(_open_choices), check=_check_open),
+    replace(
+        ASSIGNMENT,
+        choices=_open_choices,
+        known=arguments.only_choice(_open_choices),
+        check=_check_open,
+        canonical=str,
+    ),
     Arg(
         "text",
         N_("Your work, as text."),
