@@ -25,12 +25,15 @@ class TimeLimitCalls(Calls):
         student: str = "",
         *,
         minutes: int | None = None,
-        give_back: bool | None = None,
+        give_back: bool = False,
     ) -> Receipt[int]:
-        """Without a student, it is for all open attempts. Returns their number."""
-        new = lms_pb2.NewAddedTime(
-            assignment_id=assignment_id, student=student, minutes=minutes, give_back=give_back
-        )
+        """Without a student, it is for all open attempts. Returns their number. Without `minutes`, it
+        decides about lost time."""
+        new = lms_pb2.NewAddedTime(assignment_id=assignment_id, student=student)
+        if minutes:
+            new.minutes = minutes
+        else:
+            new.give_back = give_back
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.changed)
 

@@ -78,7 +78,7 @@ async def add_time(chat: Chat, values: AddTimeArgs) -> Reply:
     quiz, minutes, student = values["assignment"], values["minutes"], values["student"] or ""
     name = student and await people.student_name(chat, student)
     receipt = await chat.lms.add_time(
-        chat.request_id, quiz, student, minutes=minutes, give_back=None if minutes else values["lost"]
+        chat.request_id, quiz, student, minutes=minutes, give_back=bool(values["lost"])
     )
     who = name or ngettext("{count} student", "{count} students", receipt.item)
     if minutes:

@@ -179,6 +179,7 @@ def without_bold(line: str) -> str:
     return whole[1] if whole else line
 
 
+@text_cache(1024)  # a class opens the same questions at once
 def formatted(text: str, *, with_bold: bool = False) -> Text:
     """Sets code in a fixed-width font, and removes the backticks around it."""
     parts: list[Text] = []

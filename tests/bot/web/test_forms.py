@@ -80,7 +80,7 @@ WITHOUT_FORM = {
     "materials outstanding pending progress questions regrades stats submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
     "regrade resolve submit",
-    "They do one thing at a time to an item of a list.": "approve assistants release scheduled",
+    "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
     "They have a page or a panel.": "feedback grade gradenext quiz",
 }
 """The commands that have many arguments and need no form, by the reason."""
