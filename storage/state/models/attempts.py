@@ -63,7 +63,6 @@ class Attempt(BaseModel):
 
 
 class Slot(IntEnum):
-    QUESTION = 1
     FILE = 2
     TEXT = 3
     REMOVED = 4
@@ -71,23 +70,17 @@ class Slot(IntEnum):
 
 
 class Entry(BaseModel):
-    """Something that a student has sent for an attempt, and that does not count yet: a part of a hand-in, or
-    an answer that came too late. An answer that counts is a QuizAnswer."""
+    """A part of a draft, which does not count yet."""
 
     number = AutoField()
     attempt = ForeignKeyField(Attempt, column_name="attempt")
     attempt_id: int
     slot = IntegerField()
     """A Slot."""
-    place = IntegerField(default=0)
-    """The index of the question, or the position of the file."""
-    version = IntegerField(default=0)
-    """The version of the assignment that `place` and `answer` refer to."""
-    answer = impersonal(TextField(default=""))
-    """As QuizAnswer.answer."""
-    text = written(TextField(default=""))
+    place = BigIntegerField(default=0)
+    """Orders the parts."""
     key = impersonal(TextField(default=""))
-    """lms.v1.DraftEntry.key. This and the next four columns are only for drafts."""
+    """lms.v1.DraftEntry.key."""
     content = written(BlobField(default=b""), lms.DraftEntry)
     card = impersonal(BlobField(default=b""))
     """An lms.v1.DraftCard, in the one row whose slot is CARD."""
