@@ -85,7 +85,7 @@ ACTION_SCENES = {
     "save_piece": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save),
     "save_piece, ahead of its steps": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save_ahead),
     "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
-    "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "Linus", action=_correct_quiz),
+    "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "1 score", action=_correct_quiz),
     "write_comment": Scene(_SAVED, _OTHER_PRICE, action=_reprice),
     "reword_comment": Scene(_SAVED, _OTHER_PRICE, action=_reword),
     "delete_comment": Scene(_SAVED, _OTHER_PRICE, action=_delete),

@@ -126,4 +126,4 @@ async def test_a_repeated_action_succeeds_again_and_stores_nothing(name):
         assert not course.change_since(before)
     assert not again.reply.refused, again.reply.text.plain
     assert again.effects is None
-    assert not again.reply.result.question
+    assert not getattr(again.reply.result, "question", None)
