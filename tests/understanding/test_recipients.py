@@ -111,3 +111,11 @@ async def test_a_sentence_that_would_change_nothing_gets_no_card(course: Course)
     assert okonkwo.state.settings.language == "de"
     await okonkwo.press("Bestätigen")
     assert okonkwo.state.settings.language == "en"
+
+
+async def test_a_sentence_withdraws_a_request_for_more_time(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/moretime A3 2026-11-20 A mistake.")
+    await amara.press("Send")
+    assert (await amara.say("cancel my extension request")).startswith("Withdraw the request?")
+    assert "withdr" in (await amara.press("Confirm")).lower()
