@@ -179,6 +179,6 @@ def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
             "again if you have an attempt left. “Submissions” shows what has arrived."
         ),
         _("If that fails, write to an instructor now, with the error message and your work."),
-        *(["", *rules] if rules else []),
+        *([Text(), *rules] if rules else []),
         buttons=[button(_("Hand in"), "submit").primary, menu_button("submissions"), to_instructor],
     )

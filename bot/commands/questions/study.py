@@ -166,7 +166,7 @@ async def _about_task(chat: Chat, message: str, reading: StudyReading) -> StudyQ
     current_id = named[0].id if named and len(named) == 1 else _current_id(chat, last)
     if current_id.startswith("A") and (named is None or len(named) == 1):
         sheet = await unless_failed(read_sheet(chat, current_id))
-        return sheet and _in_sheet(chat, sheet, message, reading, last, is_named=bool(named))
+        return _in_sheet(chat, sheet, message, reading, last, is_named=bool(named)) if sheet else None
     if not is_own_work or (current_id and not mentions_work(TASK_NUMBER.sub("", message))):
         return None
     return await _in_any_sheet(chat, named or soonest(every), message, reading)
@@ -186,7 +186,7 @@ async def _in_any_sheet(
             return _in_sheet(chat, (fitting or sheets)[0], message, reading, None, is_named=False)
         title = fitting[0].assignment.title
         task = task_meant(message, fitting[0].tasks, title)
-        return task and _task(chat, fitting[0], message, task, reading.subject)
+        return _task(chat, fitting[0], message, task, reading.subject) if task else None
     return which_assignment(assignments) if asks and assignments else None
 
 

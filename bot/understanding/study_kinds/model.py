@@ -42,7 +42,8 @@ _TEST_RESULT = re.compile(r"\btests? (?:\d|case|fail)|\bfail\w* (?:\w+ ){0,2}tes
 
 def softmax(scores: Floats) -> Floats:
     shares: Floats = np.exp(scores - scores.max())
-    return shares / shares.sum()
+    shares /= shares.sum()
+    return shares
 
 
 def pieces_of(tokenizer: Tokenizer, text: str) -> tuple[list[int], list[int]]:
