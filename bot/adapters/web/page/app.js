@@ -2,7 +2,7 @@
 
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
-import { followDesk, showsDesk } from "./desk/entrance.js";
+import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
@@ -27,7 +27,7 @@ const KEYBOARD_PIXELS_MIN = 150;
 function App() {
   const { loaded, owner, user, accounts, messages, secret, generation } = useStore(chat);
   const { subject, opener, isWide } = useStore(side);
-  const { address, place, title, isBeside } = useStore(navigation);
+  const { address, place, isBeside } = useStore(navigation);
   /** Where the messages are, if a place is shown. */
   const layout = showsPlace() ? (isBeside ? "beside" : "behind") : "";
   const { items } = useStore(outbox);
@@ -37,7 +37,7 @@ function App() {
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
   if (user && items.some(isSignOut) && items.some(({ status }) => status === "waiting"))
     return html`<${SigningOut} />`;
-  if (showsDesk()) return html`<${LoadedDesk} />`;
+  if (showsDesk()) return html`<${LoadedDesk} /><${DropZone} />`;
   const covered = subject !== null && !isWide;
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
@@ -46,14 +46,7 @@ function App() {
         <${Header} />
         <main onKeyDown=${typeIntoInput}>
           <${Connection} />
-          ${
-            user &&
-            place &&
-            !layout &&
-            html`<button type="button" class="way-back" onClick=${() => go(place)}>
-              ${icon("previous")}<span key=${title}>${title ? _("Back to {place}", { place: title }) : _("Back")}</span>
-            </button>`
-          }
+          ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""}">
             ${layout && !place && html`<${Overview} />`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${place}" address=${place} isShown=${Boolean(layout)} />`}
@@ -72,6 +65,20 @@ function App() {
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
     <${DropZone} />
     <${Announcements} />`;
+}
+
+/** @param {{toPlace: boolean}} props */
+function WaysBack({ toPlace }) {
+  const { place, title } = useStore(navigation);
+  const { isOpen, owner } = useStore(entrance).bookmark;
+  /** @type {(label: string, onClick: () => void) => unknown} */
+  const way = (label, onClick) => html`
+    <button type="button" class="way-back" onClick=${onClick}>${icon("previous")}<span key=${label}>${label}</span></button>`;
+  return html`
+    <div class="ways-back">
+      ${isOpen && owner === chat.state.owner && way(_("Back to the desk"), returnToDesk)}
+      ${toPlace && way(title ? _("Back to {place}", { place: title }) : _("Back"), () => go(place))}
+    </div>`;
 }
 
 function SigningOut() {

@@ -20,7 +20,8 @@ const COMPOSING_KEY_CODE = 229;
 /** @param {Event} event */
 const keepKeyboardOpen = (event) => event.preventDefault();
 
-export function Composer() {
+/** @param {{label?: string}} props */
+export function Composer({ label = _("Message") }) {
   const { secret, user, generation } = useStore(chat);
   const { problem } = useStore(draft);
   const { items } = useStore(outbox);
@@ -30,7 +31,7 @@ export function Composer() {
   return html`
     <div class="composer">
       <div role="alert">${problem && html`<p key=${problem} class="problem">${problem}</p>`}</div>
-      ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} key=${generation} />`}
+      ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} key=${generation} label=${label} />`}
     </div>`;
 }
 
@@ -71,7 +72,8 @@ function PasswordForm({ kind }) {
     </form>`;
 }
 
-function MessageForm() {
+/** @param {{label: string}} props */
+function MessageForm({ label }) {
   const { user, messages } = useStore(chat);
   const content = useStore(draft);
   useStore(left);
@@ -140,7 +142,6 @@ function MessageForm() {
 
   // In a user name, or in the answer to a quiz, a capital that the phone adds can be wrong.
   const isProse = user && !messages.findLast(({ own, kind }) => !own && kind !== "notification")?.takesReply;
-  const label = _("Message");
   return html`
     ${completion.list}
     <${Recipient} />
@@ -196,9 +197,11 @@ export function DropZone() {
       attach([...event.dataTransfer.files]);
       input()?.focus();
     }
+    const listening = new AbortController();
     for (const type of /** @type {const} */ (["dragenter", "dragover", "dragleave", "drop"])) {
-      addEventListener(type, onDrag);
+      addEventListener(type, onDrag, { signal: listening.signal });
     }
+    return () => listening.abort();
   }, []);
   const text = chat.state.user ? _("Drop files to attach them") : _("Sign in before you send a file.");
   return depth > 0 && html`<div class="drop-zone">${text}</div>`;

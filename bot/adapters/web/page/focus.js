@@ -24,6 +24,7 @@ export function keepFocus() {
     if (!last || last.element.isConnected || document.activeElement !== document.body) return;
     const { element, area } = last;
     last = null;
+    if (document.querySelector(".desk")) return; // its keys must not end in the message box
     const buttons = area?.isConnected ? [...area.querySelectorAll("button")] : [];
     const successor = buttons.find((button) => button.textContent === element.textContent);
     if (element.id === "input") input()?.focus();

@@ -137,8 +137,9 @@ function followRequests() {
     if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
     const { address, isBeside } = navigation.state;
     // A question beside a place does not move the text that the user is reading.
-    const stays = address === DESK || (isBeside && placeAt(address) && (!item.press || item.pressedOn));
-    if (!stays) go(CHAT);
+    const stays = isBeside && placeAt(address) && (!item.press || item.pressedOn);
+    const isResumedAtDesk = address === DESK && item.posted;
+    if (!stays && !isResumedAtDesk) go(CHAT);
     asked = item;
   });
   navigation.subscribe((before) => {

@@ -9,7 +9,7 @@ from playwright.async_api import Locator, Route, expect
 
 from bot.client import RubricLine
 from tests.bot.web.browser.conftest import Site
-from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab
 from tests.bot.web.documents import SORT, Course
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import pdf
@@ -18,6 +18,11 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 RUBRIC = (RubricLine(criterion="clarity", points=8), RubricLine(criterion="proof", points=12))
 HAS_COPY = "Object.values(localStorage).some((copy) => copy.includes('encrypted'))"
+DROP_FILE = """() => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(["Notes"], "notes.txt"));
+    return !dispatchEvent(new DragEvent("drop", {dataTransfer, cancelable: true}));
+}"""
 
 
 async def pile(site: Site, **rules) -> Course:
@@ -57,6 +62,10 @@ async def save_slowly(tab: Tab, typed: str, following: str) -> Route:
     return await requests.get()
 
 
+def problem(tab: Tab) -> Locator:
+    return tab.page.get_by_role("main").get_by_role("alert")
+
+
 def comment(tab: Tab, words: str) -> Locator:
     return tab.page.get_by_role("list", name="Comments").get_by_role("checkbox", name=words)
 
@@ -84,7 +93,7 @@ async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_
     await tab.desk_shows("S3")
     await tab.page.dispatch_event("body", "keydown", {"key": "Enter", "repeat": True})
     await keyboard.press("Enter")
-    await expect(tab.page.get_by_role("alert")).to_contain_text("You pressed 1 before this work was visible")
+    await expect(problem(tab)).to_contain_text("You pressed 1 before this work was visible")
     assert await points(site.client) == {"ada": 17, "linus": 17}
 
     await tab.page.dispatch_event("body", "keydown", {"key": "é", "code": "Digit2"})
@@ -121,7 +130,7 @@ async def test_words_stay_with_their_piece_and_a_repeated_save_saves_no_other(si
     await expect(feedback).to_have_value("Well argued.")
     await expect(tab.page.locator(".desk-unfinished")).to_contain_text("-3 Half a thought")
     await keyboard.press("Enter")
-    await expect(tab.page.get_by_role("alert")).to_contain_text("Add this comment or discard it")
+    await expect(problem(tab)).to_contain_text("Add this comment or discard it")
     await keys(tab, "\n", 17)
 
     async def lose_response(route: Route) -> None:
@@ -207,7 +216,7 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
     await (await requests.get()).continue_()
     await read_dialog(tab, "-99")
     await expect(tab.page.locator("#desk-total")).to_have_value("18")
-    await expect(tab.page.get_by_role("alert")).to_contain_text("-99")
+    await expect(problem(tab)).to_contain_text("-99")
     await keys(tab, "a0\n", 18)
 
     await tab.page.wait_for_function(f"!({HAS_COPY})")
@@ -241,7 +250,7 @@ async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Sit
     await tab.page.locator(".desk-editor").get_by_label("Points").fill("-1")
     await tab.page.keyboard.press("Escape")
     await tab.page.keyboard.press("Enter")
-    await expect(tab.page.get_by_role("alert")).to_contain_text("Not saved yet")
+    await expect(problem(tab)).to_contain_text("Not saved yet")
     await tab.page.keyboard.type("\n\n")
     await tab.desk_shows("S2")
     assert await points(site.client) == {"ada": 19}
@@ -267,6 +276,14 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
         await tab.screenshot(f"desk-part-{work}")
         await tab.page.keyboard.press("Enter")
     await expect(tab.page.locator(".desk-end")).to_be_visible()
+
+    await tab.send("/gradenext submission=S2")
+    await tab.desk_shows("S2")
+    await tab.page.keyboard.type("jj")
+    await expect(tab.page.get_by_text("Page 3 of 5")).to_be_in_viewport()
+    await tab.say("/help gradenext", "Usage")
+    await tab.button("Back to the desk").click()
+    await expect(tab.page.get_by_role("img", name="Page 3 of 5")).to_be_in_viewport(ratio=0.3)
 
 
 async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(site: Site) -> None:
@@ -322,7 +339,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
     await expect(tab.page.locator("#desk-feedback")).to_have_value("")
     await tab.screenshot("desk-saving")
     await tab.page.keyboard.type("1\n")
-    await expect(tab.page.get_by_role("alert")).to_contain_text("still on its way")
+    await expect(problem(tab)).to_contain_text("still on its way")
 
     await alan.say("/deductions A1 comment=C1 points=-5")
     await alan.press("Confirm")
@@ -385,3 +402,41 @@ async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> N
     await expect(comment(tab, "No proof.")).to_be_checked()
     await tab.screenshot("desk-lost")
     assert await points(site.client) == {"ada": 15}
+
+
+@pytest.mark.parametrize("device", [DESKTOP, PHONE], ids=["laptop", "phone"])
+async def test_a_message_at_the_desk_grades_nothing_and_the_same_piece_waits(site: Site, device) -> None:
+    await pile(site)
+    tab, width = await at_desk(site, **device), device["viewport"]["width"]
+    keyboard = tab.page.keyboard
+    await tab.hold("api/actions/piece_ahead", times=99)
+    await keys(tab, "c-2 No proof.\n", 18)
+    requests = await tab.hold("api/actions/give_comment")
+    await keyboard.type("11s")
+    await tab.box.click()
+    await keyboard.type("-5 sl")
+    await (await requests.get()).continue_()
+    await tab.desk_shows("S2")
+    await keyboard.type("oppy 1")
+    await expect(tab.box).to_have_value("-5 sloppy 1")
+    await keyboard.press("Control+Shift+Enter")
+    for typed in ("", "1c-3 Half a thought"):
+        await keyboard.type(typed)
+        await keyboard.press("Escape")
+    await keys(tab, "fWell argued.", 18)
+    await tab.check_screen(f"desk-box-{width}")
+
+    async with tab.page.expect_response("**/api/messages"):
+        await tab.button("Send").click()
+    await expect(tab.own("-5 sloppy 1")).to_be_attached()
+    await tab.check_screen(f"desk-way-back-{width}")
+    await tab.button("Back to the desk").click()
+    await tab.desk_shows("S2")
+    await expect(tab.page.locator(".desk-comments > li")).to_have_count(1)
+    await expect(tab.page.locator("#desk-feedback")).to_have_value("Well argued.")
+    await expect(tab.page.locator(".desk-unfinished")).to_contain_text("-3 Half a thought")
+    await keys(tab, "1", 20)
+    assert await points(site.client) == {}
+
+    await tab.page.wait_for_function(DROP_FILE)
+    await expect(tab.page.locator(".attachments > *")).to_have_count(1)

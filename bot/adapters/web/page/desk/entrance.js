@@ -70,6 +70,8 @@ function enter(bookmark, visit) {
   go(DESK);
 }
 
+export const returnToDesk = () => enter({}, {});
+
 export function showsDesk() {
   const { user, owner } = chat.state;
   return Boolean(user) && navigation.state.address === DESK && entrance.state.bookmark.owner === owner;

@@ -70,6 +70,7 @@ export function onKey(event, { viewer, focusWork, focusField, explain }) {
     if (editing.state.key) closeEditor();
     return focusWork();
   }
+  if (is(".composer *")) return;
   if (name === "enter" && withControl) {
     event.preventDefault();
     return void (isReady(timeStamp) && save());

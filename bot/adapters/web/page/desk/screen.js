@@ -2,12 +2,14 @@
 
 import { actions } from "../actions.js";
 import { chat } from "../chat.js";
+import { Composer } from "../composer.js";
+import { input } from "../focus.js";
 import { IconButton, icon } from "../icons.js";
 import { CHAT, choose, go } from "../navigation.js";
 import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useEffect, useLayoutEffect, useMemo, useState } from "../ui.js";
+import { html, useEffect, useLayoutEffect, useState } from "../ui.js";
 import { StorageWarning } from "../unsent.js";
 import { Scroller } from "../viewer/parts.js";
 import { TOP } from "../viewer/position.js";
@@ -56,6 +58,19 @@ followVisits();
 /** The controls of the component that shows the work. */
 const viewer = { current: /** @type {import("../viewer/view.js").WorkControls | null} */ (null) };
 
+/** It outlives a visit to the chat. */
+let lastReading = { key: "", current: TOP };
+
+/**
+ * The pieces of a part share their position, since the answers to one question are usually on the same page.
+ * @param {Desk} desk
+ */
+function readingOf(desk) {
+  const key = desk.part ? `${desk.assignment}/${desk.part}` : pieceOf(desk);
+  if (key !== lastReading.key) lastReading = { key, current: TOP };
+  return lastReading;
+}
+
 /** @param {string} selector */
 function focus(selector) {
   /** @type {HTMLElement | null} */ (document.querySelector(selector))?.focus();
@@ -78,13 +93,15 @@ function onClick({ detail, target }) {
 export function Screen() {
   useStore(sitting);
   const isWaiting = useStore(actions).items.some((each) => each.isWaiting);
-  const { failure } = useStore(chat);
+  const { failure, secret } = useStore(chat);
   useStore(typed);
   useStore(editing);
   const [explains, setExplains] = useState(false);
   const [isFolded, setFolded] = useState(false);
   const desk = steps().some(({ note }) => note.opens) ? null : shownDesk();
   const work = desk?.work;
+  // If a new piece took the focus, the rest of the message would be keys that grade it.
+  const placeFocus = document.activeElement === input() ? () => input()?.focus() : focusWork;
   useLayoutEffect(() => {
     /** @param {string} name */
     function focusField(name) {
@@ -106,18 +123,19 @@ export function Screen() {
   useLayoutEffect(() => {
     closeEditor();
     formerPlaces.clear();
-    focusWork();
+    placeFocus();
     if (!work) missedDigits.clear();
   }, [pieceOf(desk)]);
   useLayoutEffect(bringBack);
   useLayoutEffect(() => {
-    if (document.activeElement === document.body) focusWork();
+    if (document.activeElement === document.body) placeFocus();
   });
   return html`
     <div class="desk" onClick=${onClick}>
       <${Header} desk=${desk} onExplain=${() => setExplains(true)} />
       <div class="desk-banners" role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}<${StorageWarning} /></div>
       ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
+      ${!secret && html`<footer class="desk-box"><${Composer} label=${_("Message to Homeroom")} /></footer>`}
       ${explains && html`<${Dialog} title=${_("Keys")} onClose=${() => setExplains(false)}><${KeyTable} /><//>`}
       <${Interruption} />
     </div>`;
@@ -172,8 +190,7 @@ function Piece({ desk, work, isFolded, onFold }) {
     ({ name, question }) => question.length > 0 && (!desk.part || desk.part === name),
   );
   const hasViewer = work.hasContent && essays.length === 0;
-  // The answers to one question are usually on the same page.
-  const reading = useMemo(() => (desk.part ? { current: TOP } : undefined), [desk.assignment, desk.part]);
+  const reading = readingOf(desk);
   const isVisible = visibleAt() < Infinity;
   function onVisible() {
     if (piece === pieceOf(shownDesk()) && visibleAt() === Infinity)
@@ -191,7 +208,8 @@ function Piece({ desk, work, isFolded, onFold }) {
   useLayoutEffect(resumeChoices);
   useEffect(() => void (hasViewer || onVisible()), [piece]);
   useEffect(() => {
-    if (isVisible && hasViewer && work.nextSubmission) loadAhead(work.nextSubmission, reading?.current);
+    if (isVisible && hasViewer && work.nextSubmission)
+      loadAhead(work.nextSubmission, desk.part ? reading.current : TOP);
   }, [isVisible, work.nextSubmission]);
   useEffect(() => {
     const wanted = new AbortController();
