@@ -6254,6 +6254,7 @@ class Piece(_message.Message):
     OUTDATED_FIELD_NUMBER: _builtins.int
     EXCUSED_FIELD_NUMBER: _builtins.int
     EARLIER_FEEDBACK_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     """Empty if the grader has no piece."""
@@ -6309,6 +6310,10 @@ class Piece(_message.Message):
     def submission_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The submissions that saving grades. Of a graded team: the members with the same points and words."""
 
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """NewClaim.sections, while they count."""
+
     def __init__(
         self,
         *,
@@ -6336,10 +6341,11 @@ class Piece(_message.Message):
         outdated: _builtins.bool = ...,
         excused: _builtins.bool = ...,
         earlier_feedback: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6710,6 +6716,7 @@ class NewClaim(_message.Message):
     PART_FIELD_NUMBER: _builtins.int
     REOPEN_FIELD_NUMBER: _builtins.int
     SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     """The piece that the grader has, or else the next one of their share."""
     others: _builtins.bool
@@ -6745,6 +6752,10 @@ class NewClaim(_message.Message):
 
     @_builtins.property
     def mark(self) -> Global___NewMark: ...
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """With `assignment_id`: the work of these sections counts as the grader's share, until they stop or begin again with the same part."""
+
     def __init__(
         self,
         *,
@@ -6764,10 +6775,11 @@ class NewClaim(_message.Message):
         part: _builtins.str = ...,
         reopen: _builtins.bool = ...,
         shown_digest: _builtins.int | None = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__shown_digest: _TypeAlias = _typing.Literal["shown_digest"]  # noqa: Y015
     _WhichOneofArgType__shown_digest: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest"]  # noqa: Y015

@@ -24,7 +24,7 @@ _RENAMED = {
     "I have none yet|Ich habe noch keines": f"{_PICK}-",
     "Put into the FAQ|In die FAQ stellen": r"publish:Q\d+",
     "Take out of the FAQ|Aus den FAQ nehmen": r"publish:Q\d+:faq=no",
-    "Grade in a row|Am Stück bewerten": r"gradenext(:A\d+)?",
+    "Grade in a row|Am Stück bewerten": r"gradenext(:section=[^:]+)?(:A\d+)?",
     "Add it to .+": rf"{_PICK}v\d.*",
     "Answer": r"resolve:R\d+:close=no",
     "Resolved|Erledigt": r"resolve:Q\d+",

@@ -35,7 +35,7 @@ ALL = "all"
 NAMES_SHOWN = 12
 _ALL_WORDS = frozenset({ALL, "alle"})
 _NAME_BYTES_IN_BUTTON = 12
-_commands_by_section: set[str] = set()
+_commands_by_section: dict[str, tuple[str, ...]] = {}
 
 SECTION = Option(
     "section",
@@ -111,12 +111,17 @@ def only_sections(names: Sequence[str]) -> ContextValue[tuple[str, ...]]:
     return ContextValue(SECTIONS, tuple(names))
 
 
+def keep_section_in_buttons(command: str, unless: tuple[str, ...] = ()) -> None:
+    """The command's buttons get the section of their list, unless they have one of these options."""
+    _commands_by_section[command] = unless
+
+
 def by_section(
     command: str, unless: Sequence[str] = ()
 ) -> Callable[[Step[Args, Result]], Step[Args, Result]]:
     """Decorates the `run` and the `confirm` of a command with the argument SECTION. It limits the lists that
     they read, and says so in the reply. `unless`: arguments that name one student or item, in any section."""
-    _commands_by_section.add(command)
+    keep_section_in_buttons(command)
 
     def decorate(step: Step[Args, Result]) -> Step[Args, Result]:
         @wraps(step)
@@ -176,7 +181,7 @@ def _with_option(button: Button, option: str) -> Button | None:
     """Adds `section=` to a button whose command has it. Returns None if that does not fit, because the button
     would lead to the whole class."""
     name, *words = button.data.split(":")
-    if name not in _commands_by_section:
+    if name not in _commands_by_section or any(each.startswith(_commands_by_section[name]) for each in words):
         return button
     data = ":".join([name, f"{SECTION.name}={option}", *words])
     return replace(button, data=data) if len(data.encode()) <= BUTTON_BYTES_MAX else None

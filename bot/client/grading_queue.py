@@ -49,10 +49,16 @@ class RegradeAnswer:
 
 class GradingQueueCalls(Calls):
     async def claim_next(
-        self, request_id: str, assignment_id: str, part: str = "", *, others: bool = False
+        self,
+        request_id: str,
+        assignment_id: str,
+        part: str = "",
+        *,
+        others: bool = False,
+        sections: Sequence[str] = (),
     ) -> Piece:
-        """`others`: after the user's share, also those of others."""
-        new = lms_pb2.NewClaim(assignment_id=assignment_id, part=part, others=others)
+        """`others`: after the user's share, also those of others. `sections` replace that share."""
+        new = lms_pb2.NewClaim(assignment_id=assignment_id, part=part, others=others, sections=sections)
         return await self._claim(request_id, new)
 
     async def claim(self, request_id: str, key: PieceKey, **change: Any) -> Piece:

@@ -887,6 +887,7 @@ class Piece:
     outdated: bool = False
     excused: bool = False
     earlier_feedback: str = ""
+    sections: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -59,7 +59,7 @@ def test_a_new_command_is_learnt_on_first_use_and_changes_no_other(tmp_path, mon
 
 @pytest.mark.slow
 def test_the_bot_starts_without_the_model() -> None:
-    script = "import sys, bot.generate as g; g.full_registry(); sys.exit('numpy' in sys.modules)"
+    script = "import sys, bot.tools.generate as g; g.full_registry(); sys.exit('numpy' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
 
 

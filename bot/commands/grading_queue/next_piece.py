@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.arguments.piece_scope import Scope, part_number, submission_in
+from bot.arguments.sections import SECTION, chosen_sections, keep_section_in_buttons
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.assignments.assignments import ASSIGNMENT
@@ -39,6 +40,10 @@ class GradeNextArgs(calls.CallArgs):
     others: bool | None
     submission: str | None
     request: str | None
+    section: str | None
+
+
+keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others="))
 
 
 @router.command(
@@ -55,6 +60,7 @@ class GradeNextArgs(calls.CallArgs):
     Option("submission", N_("Which submission?"), SUBMISSION_ID),
     Option("request", N_("Which regrade request?"), arguments.item_id("R")),
     Option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
+    SECTION,
     *calls.OPTIONS,
     arguments.text_arg(
         "text", N_("A comment, or the points with your feedback."), FEEDBACK_CHARACTERS_MAX, required=False
@@ -96,7 +102,10 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
     if values["request"]:
         return await opening.open_request(chat, values["request"])
     part = values["part"] or (values["of"] or Scope()).part
-    opened = await opening.begin(chat, values["assignment"], part, others=bool(values["others"]))
+    sections = await chosen_sections(chat, values["section"]) if values["section"] else ()
+    opened = await opening.begin(
+        chat, values["assignment"], part, others=bool(values["others"]), sections=sections
+    )
     if values["forget"] and isinstance(opened, ShownPiece):
         return await marking.forget_comment(chat, opened.work, values["forget"])
     return opened

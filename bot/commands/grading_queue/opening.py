@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.piece_scope import part_name
+from bot.arguments.sections import only_sections
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, PieceKey
 from bot.commands.grading.graded_work import GRADED_WORK
@@ -23,14 +24,15 @@ from bot.replies import button, card, file_card
 
 
 async def begin(
-    chat: Chat, assignment_id: str | None, named_part: str | int, *, others: bool
+    chat: Chat, assignment_id: str | None, named_part: str | int, *, others: bool, sections: Sequence[str]
 ) -> Outcome | Reply:
     """Claims a piece. By default, it is from the assignment whose work has waited longest. The part is as
     typed, or a button's number."""
     if assignment_id:
         wanted = [assignment_id]
     else:
-        wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
+        with only_sections(sections):
+            wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
     if not wanted:
         return card(_("Nothing to grade."), buttons=[menu_button("pending")])
     for id_ in wanted:
@@ -39,7 +41,9 @@ async def begin(
             part = part_name(named_part, assignment)
         elif (part := part_called(named_part, assignment)) not in await parts_of(chat, assignment):
             return await _ask_for_part(chat, assignment)
-        piece = await chat.lms.claim_next(f"{chat.request_id}-{id_}", id_, part, others=others)
+        piece = await chat.lms.claim_next(
+            f"{chat.request_id}-{id_}", id_, part, others=others, sections=sections
+        )
         if piece.submission_id or part:
             break
     return await other_work(chat, piece, assignment)

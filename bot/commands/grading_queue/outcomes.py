@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from bot.arguments.sections import describe_sections, with_section_in_buttons
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Piece
 from bot.commands.grading.graded_work import next_ungraded
@@ -80,7 +81,7 @@ def lost_work(work: Work, error: LmsError) -> NoPiece:
 async def _end(chat: Chat, piece: Piece, assignment: Assignment) -> NoPiece:
     """The screen for a grader who has stopped, or has no work left."""
     title, part = piece_cards.with_part(phrases.quoted(assignment.title), piece.part), piece.part
-    notes, buttons = [], []
+    notes, buttons = describe_sections(piece.sections), []
     if piece.left:
         headline = ngettext(
             "{count} submission for {assignment} is left for you.",
@@ -102,7 +103,10 @@ async def _end(chat: Chat, piece: Piece, assignment: Assignment) -> NoPiece:
     notes += unless_zero(
         "Somebody else is grading {count} now.", "Others are grading {count} now.", piece.claimed
     )
-    return NoPiece(assignment, part, headline, notes, [*buttons, menu_button("pending")])
+    offered = (*buttons, menu_button("pending"))
+    if piece.sections and (piece.left or piece.left_of_others):
+        offered = with_section_in_buttons(offered, piece.sections)
+    return NoPiece(assignment, part, headline, notes, list(offered))
 
 
 async def part_buttons(chat: Chat, assignment: Assignment, after: str = "") -> list[Button]:

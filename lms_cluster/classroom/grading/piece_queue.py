@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext
@@ -9,14 +11,16 @@ from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import require_newest_attempt
 from lms_cluster.classroom.grading.parts import named_part, parts_of, settled
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
+from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.submissions import claims
 from lms_cluster.classroom.submissions.shares import Shares
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading_queue import ChosenComment, Claim
 from storage.state.models.submissions import Submission
-from storage.state.sets import delete_rows
+from storage.state.sets import delete_rows, values
 
 
 class Queue:
@@ -44,9 +48,26 @@ class Queue:
         self._of_others = {each.submission_id for each in rivals}
         self._next_of_others = {each.next_piece for each in rivals}
         self._next: int | None = None
+        chosen = next((each.sections for each in self._own if not each.skipped), "")
+        self._choose(chosen.split(",") if chosen else [])
+
+    def begin(self, sections: Sequence[str]) -> None:
+        """A grader who only turns to another part keeps their sections. Raises LmsError INVALID_FIELD."""
+        if sections:
+            fields = Fields()
+            self._choose(SectionNames().existing(fields, "sections", sections))
+            fields.done()
+        elif any(each.part == self.part for each in self._own if not each.skipped):
+            self._choose([])
+
+    def _choose(self, sections: Sequence[str]) -> None:
+        self._sections, self._in_sections = sections, set[int]()
+        if sections:
+            theirs = (Submission.assignment == self.assignment) & Submission.student.in_(members(sections))
+            self._in_sections.update(values(Submission.select(claims.PIECE).where(theirs)))
 
     def is_own(self, piece: int) -> bool:
-        return self._shares.is_for(self._grader, piece)
+        return piece in self._in_sections if self._sections else self._shares.is_for(self._grader, piece)
 
     def take(self, submission: Submission, *, graded: bool = False) -> int:
         """Returns the piece. Raises LmsError PIECE_CLAIMED, PIECE_GRADED, and as `require_newest_attempt`."""
@@ -62,6 +83,7 @@ class Queue:
     def take_next(self, *, others: bool) -> int | None:
         """Claims and returns the piece that the grader already has, or else the next one."""
         held = [each.submission_id for each in self._own if not each.skipped and each.part == self.part]
+        held = [each for each in held if not self._sections or self.is_own(each)]
         piece = min(self._free() & set(held), default=None) or self._first(others, None)
         if piece is not None:
             self._claim(piece)
@@ -95,7 +117,7 @@ class Queue:
             following = self._first(not self.is_own(piece), piece)
             self._next = None if following in self._next_of_others else following
         row = Claim(submission=piece, grader=self._grader, renewed_ms=self._context.now_ms, part=self.part)
-        row.next_piece = self._next or 0
+        row.next_piece, row.sections = self._next or 0, ",".join(self._sections)
         Claim.insert(**row.__data__).on_conflict_replace().execute()
         self._own = [*(each for each in self._own if each.skipped and each.submission_id != piece), row]
 
@@ -128,6 +150,7 @@ class Queue:
             left=own,
             left_of_others=len(free) - own,
             claimed=len(self._of_others & self._waiting),
+            sections=self._sections,
         )
 
     def next_id(self) -> str:

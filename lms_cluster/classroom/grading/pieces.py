@@ -42,6 +42,7 @@ from storage.state.models.submissions import Submission
         "NewClaim.part": 12,
         "NewClaim.reopen": 12,
         "NewClaim.shown_digest": 12,
+        "NewClaim.sections": 13,
     },
 )
 def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
@@ -50,9 +51,10 @@ def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
         if change or data.reopen:
             raise invalid_field(change or "reopen", "ONLY_WITH_SUBMISSION")
         queue = Queue(existing_assignment(data.assignment_id), context, data.part)
+        queue.begin(data.sections)
         return context.accepted(piece=_ungraded(queue, queue.take_next(others=data.others), context))
-    if data.assignment_id:
-        raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION_ID")
+    if data.assignment_id or data.sections:
+        raise invalid_field("assignment_id" if data.assignment_id else "sections", "NOT_WITH_SUBMISSION_ID")
     submission = existing_submission(data.submission_id)
     queue = Queue(submission.assignment, context, data.part)
     if context.version < MARKS_VERSION:

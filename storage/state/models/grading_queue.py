@@ -42,6 +42,8 @@ class Claim(BaseModel):
     """Empty for the whole piece."""
     next_piece = since(11, IntegerField(default=0))
     """The piece that was announced to the grader as their next one, or 0."""
+    sections = since(12, written(TextField(default="")))
+    """The sections that the grader has chosen instead of their share, with commas between them."""
 
     class Meta:
         since = 8

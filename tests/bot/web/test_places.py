@@ -68,12 +68,17 @@ async def test_lists_have_parts_and_an_assistant_begins_with_their_section(room,
             (["Linus"], False),
         ]
         assert titles(await place(grace, name, item=item, words="lin")) == ["Linus"]
+    assert (await place(grace, "pending", section="Lab"))["buttons"][0]["data"] == "gradenext:section=Lab"
     assert (await place(grace, "gradebook", section="Lab"))["buttons"][0][
         "data"
     ] == "gradebook:section=Lab:xlsx"
     assert "changeassignment" in json.dumps(await place(grace, "assignments", item="A1"))
     assert "changeassignment" not in json.dumps(await place(tom, "assignments", item="A1"))
     assert (await grace.say("/pending section=Lab"))["place"]["section"] == "Lab"
+    assert "Ada" in text_of(await grace.say("/gradenext"))
+    assert "Edsger" in text_of(await grace.say("/gradenext section=Lab"))
+    stopped = await grace.press("Stop")
+    assert buttons_of(stopped)[0]["data"] == "gradenext:section=Lab:A1"
 
 
 async def test_a_student_sees_neither_drafts_nor_the_work_of_others(room) -> None:

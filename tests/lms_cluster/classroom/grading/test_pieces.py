@@ -79,6 +79,19 @@ def test_graders_get_their_sections_then_work_without_a_grader_and_help_on_reque
     assert grade_all(course, "tom", others=True) == ["S5", "S4"]
 
 
+def test_chosen_sections_replace_the_share_until_the_grader_begins_again(course: Course) -> None:
+    put_into(course, "A", "tom", "ann")
+    put_into(course, "B", "uma", "cat", "eve")
+    assert claim(course, "tom").submission_id == "S1"
+    assert claim(course, "tom", sections=["b"]).submission_id == "S3"
+    assert claim(course, "tom", part="proof").sections == ["B"]
+    assert not claim(course, "tom", part="proof").sections
+    assert grade_all(course, "tom", sections=["B"]) == ["S3", "S5"]
+    assert grade_all(course, "tom") == ["S1", "S2", "S4"]
+    unknown = lms.NewClaim(assignment_id="A1", sections=["C"])
+    assert course.refused("tom", claim=unknown).reason == "INVALID_FIELD"
+
+
 def test_an_even_share_stays_when_more_work_arrives(course: Course) -> None:
     course.accepted("grace", divide_grading=lms.NewDivision(assignment_id="A1", evenly=True))
     course.add("fay", lms.ROLE_STUDENT)
