@@ -30,8 +30,9 @@ from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
 from tutor.study.handing_in import without_notes
+from tutor.study.paragraphs import is_of_material
 from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps, within_limits
-from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
+from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot, Study
 from tutor.units import Kind
 from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back, with_hyphens
 
@@ -110,6 +111,8 @@ class Pipeline:
         question = replace(
             question, query=with_hyphens(question.query, (each.text for each in question.passages))
         )
+        if step and step.study is Study.HANDING_IN and any(map(is_of_material, question.opened)):
+            question = replace(question, opened=())
         if question.opened and not only_quotes(step):
             answer = self._from_opened(question, stop)
         if step and answer:

@@ -105,6 +105,8 @@ class StudyReading:
     probability: float
     subject: str
     """The words of the message that say what it is about; may be empty."""
+    handing_in: float = 0.0
+    """The probability that it is about handing in, whatever its kind."""
 
 
 class Understanding(Protocol):

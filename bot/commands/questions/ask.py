@@ -38,7 +38,7 @@ from bot.commands.questions.answers import (
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
 from bot.commands.questions.homework import has_words_of_sheet
 from bot.commands.questions.personal_threads import withdrawal_buttons
-from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, pressed_step, typed_study
+from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, both_ways, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -116,12 +116,13 @@ def _tutor_reply(
     explanation_offers: Sequence[Button],
     *,
     if_unsure: Sequence[Text] = (),
+    may_ask_back: bool = False,
 ) -> StreamedReply:
     """A line while the tutor works, then its answer, or the reason why there is none yet.
 
     `remarks` are shown above the answer, `offers` below its buttons. `explanation_offers` are added if a
     model has written the answer, or may still be writing it. `if_unsure` are remarks for a reply that is
-    no sure answer.
+    no sure answer. With `may_ask_back`, such a reply can be a choice instead.
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
@@ -164,6 +165,8 @@ def _tutor_reply(
         is_working = not (query.answers or away)
         further = [*(explanation_offers if is_explained or is_working else ()), *offers]
         buttons = (*answer_buttons(query), *((each,) for each in further))
+        if may_ask_back and (choice := await both_ways(chat, query)):
+            outcome, buttons = choice.text, choice.buttons
         reply.final = as_saved(
             shown_reply(lines(*above, *([""] if above else []), outcome), buttons), receipt
         )
@@ -485,19 +488,25 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)
         if programs and length <= QUESTION_CHARACTERS_MAX:
             paste = [chat.again(_("Paste my code into the question"), _WITH_CODE)]
-    return _tutor_reply(chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste)
+    may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs or _is_program(chat))
+    return _tutor_reply(
+        chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste, may_ask_back=may_ask_back
+    )
+
+
+def _is_program(chat: Chat) -> bool:
+    return chat.incoming.may_be_program and not chat.began_plainly
 
 
 async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | StreamedReply | None:
     """A correction can destroy the words that show the kind of a message, as with "year" for "yeah".
     A program that sends the command relies on a stored question with its own text."""
-    is_program = chat.incoming.may_be_program and not chat.began_plainly
     opened_id = chat.opened_id  # a choice of tasks opens its assignment
     # The nodes do not know the words of attached sheets, and correct them.
     is_corrected = read.words and not await has_words_of_sheet(chat, _typed(values), read.text)
     for each in (*([read] if is_corrected else []), Spelling(_typed(values))):
         if study := await typed_study(chat, each.text):
-            if is_program:
+            if _is_program(chat):
                 if isinstance(study, Reply):
                     chat.opened_id = opened_id
                     return None

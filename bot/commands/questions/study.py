@@ -21,7 +21,7 @@ from bot.commands.questions.homework import (
     which_assignment,
     which_task,
 )
-from bot.commands.questions.study_replies import step_label
+from bot.commands.questions.study_replies import handing_in_buttons, step_label
 from bot.commands.routing import menu_button
 from bot.content.study.items import (
     assignments_named,
@@ -47,6 +47,8 @@ OUTLINED_MAX = 3
 """With more materials, the student chooses one."""
 RULES_ONLY_MIN = 0.8
 """A question that is less likely to be on handing in is searched for in all materials."""
+PLAUSIBLE_MIN = 0.1
+"""A message that is so likely to be on handing in gets unsure lecture notes only on request."""
 TITLE_WORDS_MAX = 6
 SHARED_WORDS_MIN, SHARE_MIN = 2, 0.6
 """A message that names no task is about a paragraph of a sheet that has so many of its words."""
@@ -122,6 +124,17 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
     if kind is StudyKind.TROUBLE:
         return trouble_card(chat, message, rules or rule_lines(message, await policies(chat)))
     return None if is_feedback(chat.opened_id) else StudyQuestion(request, remarks=rules)
+
+
+async def both_ways(chat: Chat, query: Query) -> Reply | None:
+    """Replaces unsure lecture notes if the message may be about handing in. Rules have no next steps."""
+    answer, models = query.tutor_answer, chat.registry.understanding
+    if not (models and answer and answer.abstained and answer.citations and answer.next_steps):
+        return None
+    if (await models.study_in(query.text)).handing_in < PLAUSIBLE_MIN:
+        return None
+    passages = button(_("No, show the closest notes"), "questions", query.id)
+    return card(_("Is this about handing in?"), buttons=[*handing_in_buttons(), passages])
 
 
 def _outline(materials: Sequence[Material]) -> StudyQuestion | Reply:

@@ -68,13 +68,17 @@ def step_label(study: Study, answer: Answer) -> str:
     return str(_LABELS.get(study, ""))
 
 
+def handing_in_buttons() -> list[Button]:
+    to_instructor = button(_("Write to an instructor"), "personal")
+    return [button(_("Hand in"), "submit"), menu_button("submissions"), to_instructor]
+
+
 def step_buttons(query: Query) -> list[Button]:
     """Only the asker can take a step."""
     if (answer := query.tutor_answer) is None or not query.own:
         return []
     if answer.study is Study.HANDING_IN:
-        to_instructor = button(_("Write to an instructor"), "personal")
-        return [button(_("Hand in"), "submit"), menu_button("submissions"), to_instructor]
+        return handing_in_buttons()
     return [
         button(label, "quiz", PRACTICE, query.id)
         if study is Study.PRACTICE

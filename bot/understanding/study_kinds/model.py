@@ -84,11 +84,12 @@ class KindModel:
         shares = softmax(scores)
         best = int(shares.argmax())
         # These two get much the same reply, so doubt between them does not count.
-        probability = float(shares[HANDING_IN].sum() if best in HANDING_IN else shares[best])
+        handing_in = float(shares[HANDING_IN].sum())
+        probability = handing_in if best in HANDING_IN else float(shares[best])
         least = SHORT_PROBABILITY_MIN if len(text.split()) <= SHORT_WORDS else PROBABILITY_MIN
         if probability < (HANDING_IN_MIN if best in HANDING_IN else least):
-            return StudyReading(StudyKind.QUESTION, 0.0, message)
-        return StudyReading(KINDS[best], probability, subject)
+            return StudyReading(StudyKind.QUESTION, 0.0, message, handing_in)
+        return StudyReading(KINDS[best], probability, subject, handing_in)
 
     @cached_property
     def _encoder(self) -> Encoder:

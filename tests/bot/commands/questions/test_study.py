@@ -149,3 +149,21 @@ async def test_the_sheet_is_quoted_for_a_result_and_for_handing_in(room: Convers
     for message in ("my upload keeps failing", "/ask tutor in what format do i hand in the gluten drawing"):
         text = await reply(room, message)
         assert ("Submit one PDF" in text, "Gluten is" in text) == (True, False)
+
+
+async def test_a_question_on_handing_in_is_not_answered_from_the_opened_notes(room: Conversations) -> None:
+    await reply(room, "/materials M1")
+    text = await reply(room, "/ask tutor in what format do i hand in the gluten drawing")
+    assert ("no further rule" in text, "Gluten is" in text) == (True, False)
+
+
+async def test_unsure_notes_wait_for_a_tap_if_the_message_may_be_about_handing_in(
+    room: Conversations,
+) -> None:
+    alan = await instructor(room)
+    notes = b"# Models\n\nAn open model of a bakery lets flour in and bread out."
+    file = await alan.upload("Models.md", "text/markdown", notes)
+    await alan.add_material("publish-models", NewMaterial(title="Models", file=file))
+    text = await reply(room, "/ask tutor the TA says she cant open my model, how do i share it")
+    assert ("Is this about handing in?" in text, "bakery" in text) == (True, False)
+    assert "bakery" in await reply(room, "[No, show the closest notes]")
