@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-from typing import TYPE_CHECKING
 
 from bot.core.chat_state import ChatState
 from bot.core.command import (
@@ -18,9 +17,6 @@ from bot.core.messages import (
     Role,
 )
 from bot.core.registry import Registry
-
-if TYPE_CHECKING:
-    pass
 
 _ROLES = {
     Role.STUDENT: N_("students"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypedDict
+from typing import Any, Final, TypeAlias, TypedDict
 
 from bot.core.i18n import N_, AnyText, LazyText, _
 from bot.core.inputs import Input, Kind, Parser, Rows
@@ -21,9 +21,6 @@ from bot.core.naming import People
 from bot.core.phrases import shorten
 from bot.core.running_chat import Conversation
 from bot.core.understanding import Reading
-
-if TYPE_CHECKING:
-    pass
 
 
 class BadValue(ValueError):

@@ -4,8 +4,6 @@ import { Store } from "./store.js";
 import { _, locale } from "./texts.js";
 
 const DAY_MS = 86_400_000;
-/** A date that is further away has its year. */
-const NEAR_MS = 150 * DAY_MS;
 /** @type {Intl.DateTimeFormatOptions} */
 const CLOCK = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
 
@@ -70,23 +68,6 @@ export function dayName(ms) {
  */
 export function clockText(ms) {
   return format(ms, CLOCK);
-}
-
-/**
- * "Fri 19 Feb 18:00".
- * @param {number} ms
- */
-export function timeText(ms) {
-  const year = Math.abs(ms - Date.now()) > NEAR_MS ? "numeric" : undefined;
-  return `${format(ms, { weekday: "short", day: "numeric", month: "short", year })} ${clockText(ms)}`;
-}
-
-/**
- * "Sat 20 Feb 07:59 (course time: Fri 23:59)". The course's time is left out if it is the same at that moment.
- * @param {number} ms
- */
-export function deadlineText(ms) {
-  return timeText(ms) + courseTime(ms, zones.state.own);
 }
 
 /**
