@@ -9,7 +9,7 @@ from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
-from storage.state.personal import Fate, Owned, written
+from storage.state.personal import Fate, Owned, impersonal, written
 
 
 class EvenGrader(BaseModel):
@@ -42,7 +42,7 @@ class Claim(BaseModel):
     """Empty for the whole piece."""
     next_piece = since(11, IntegerField(default=0))
     """The piece that was announced to the grader as their next one, or 0."""
-    sections = since(12, written(TextField(default="")))
+    sections = since(12, impersonal(TextField(default="")))
     """The sections that the grader has chosen instead of their share, with commas between them."""
 
     class Meta:
