@@ -186,7 +186,7 @@ async def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply
             "again if you have an attempt left. “Submissions” shows what has arrived."
         ),
         _("If that fails, write to an instructor now, with the error message and your work."),
-        *(["", *rules] if rules else []),
+        *([Text(), *rules] if rules else []),
         buttons=[
             button(_("Hand in"), "submit").primary,
             *corrections,

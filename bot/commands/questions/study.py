@@ -21,7 +21,7 @@ from bot.commands.questions.homework import (
     which_assignment,
     which_task,
 )
-from bot.commands.questions.study_replies import step_label
+from bot.commands.questions.study_replies import handing_in_buttons, step_label
 from bot.commands.routing import menu_button
 from bot.content.study.items import (
     assignments_named,
@@ -47,6 +47,8 @@ OUTLINED_MAX = 3
 """With more materials, the student chooses one."""
 RULES_ONLY_MIN = 0.8
 """A question that is less likely to be on handing in is searched for in all materials."""
+PLAUSIBLE_MIN = 0.1
+"""A message that is so likely to be on handing in gets unsure lecture notes only on request."""
 TITLE_WORDS_MAX = 6
 SHARED_WORDS_MIN, SHARE_MIN = 2, 0.6
 """A message that names no task is about a paragraph of a sheet that has so many of its words."""
@@ -124,6 +126,17 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
     return None if is_feedback(chat.opened_id) else StudyQuestion(request, remarks=rules)
 
 
+async def both_ways(chat: Chat, query: Query) -> Reply | None:
+    """Replaces unsure lecture notes if the message may be about handing in. Rules have no next steps."""
+    answer, models = query.tutor_answer, chat.registry.understanding
+    if not (models and answer and answer.abstained and answer.citations and answer.next_steps):
+        return None
+    if (await models.study_in(query.text)).handing_in < PLAUSIBLE_MIN:
+        return None
+    passages = button(_("No, show the closest notes"), "questions", query.id)
+    return card(_("Is this about handing in?"), buttons=[*handing_in_buttons(), passages])
+
+
 def _outline(materials: Sequence[Material]) -> StudyQuestion | Reply:
     """The typed message is not stored: it often says why the student has missed the week."""
     readable = [each for each in materials if each.passages and not each.unquotable]
@@ -166,7 +179,7 @@ async def _about_task(chat: Chat, message: str, reading: StudyReading) -> StudyQ
     current_id = named[0].id if named and len(named) == 1 else _current_id(chat, last)
     if current_id.startswith("A") and (named is None or len(named) == 1):
         sheet = await unless_failed(read_sheet(chat, current_id))
-        return sheet and _in_sheet(chat, sheet, message, reading, last, is_named=bool(named))
+        return _in_sheet(chat, sheet, message, reading, last, is_named=bool(named)) if sheet else None
     if not is_own_work or (current_id and not mentions_work(TASK_NUMBER.sub("", message))):
         return None
     return await _in_any_sheet(chat, named or soonest(every), message, reading)
@@ -186,7 +199,7 @@ async def _in_any_sheet(
             return _in_sheet(chat, (fitting or sheets)[0], message, reading, None, is_named=False)
         title = fitting[0].assignment.title
         task = task_meant(message, fitting[0].tasks, title)
-        return task and _task(chat, fitting[0], message, task, reading.subject)
+        return _task(chat, fitting[0], message, task, reading.subject) if task else None
     return which_assignment(assignments) if asks and assignments else None
 
 
