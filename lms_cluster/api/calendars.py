@@ -4,12 +4,11 @@ neither the log nor the database has it."""
 from __future__ import annotations
 
 import hmac
-from functools import partial
 
 from lms_cluster.api.limits import Deadline, HourlyUse
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.classroom.people.calendar_feeds import LABEL_CHARACTERS, feed_label, feed_owner
-from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.queries import get
 from lms_cluster.errors import lms_error
 from lms_cluster.node.replication import Reader
@@ -42,14 +41,13 @@ class Calendars:
             raise lms_error("CALENDAR_CODE_UNKNOWN")
         await self._reader.barrier(deadline)
         self._reads.spend(label, "NODE_BUSY")
-        return await self._reader.read(partial(_calendar, label, self._reader.now_ms()))
+        return await self._reader.read(lambda: calendar_of(feed_owner(label), self._reader.now_ms()))
 
     def _code_of(self, label: str) -> str:
         return label + self._secret.sign(f"calendar {label}")[:SIGNATURE_CHARACTERS]
 
 
-def _calendar(label: str, now_ms: int) -> lms.GetCalendarResponse:
-    owner = feed_owner(label)
+def calendar_of(owner: Principal, now_ms: int) -> lms.GetCalendarResponse:
     settings = recipients([owner.username]).get(owner.username, Recipient()).settings
     response = lms.GetCalendarResponse(language=settings.language)
     wanted = lms.Filter(without_counts=True)

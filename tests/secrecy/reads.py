@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
+from lms_cluster.api.calendars import calendar_of
 from lms_cluster.api.spelling import Vocabulary
 from lms_cluster.classroom.course.support_contact import support_contact
 from lms_cluster.classroom.operations import COLLECTIONS, Collection
@@ -22,7 +23,7 @@ from tests.secrecy.model import Person, is_staff
 from tests.secrecy.story import Story, markers_in
 
 CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact", "GetCalendar"}
-"""Those of LmsService whose results are checked. GetCalendar returns a part of what Get gives its owner."""
+"""Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
 CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe", "GetCalendarCode"}
@@ -99,6 +100,9 @@ def read_everything(story: Story, reader: Person) -> None:
         story.check(reader, lms.EventKind.Name(event.kind), event)
     with story.course.classroom.reading():
         story.check(reader, "the contact", support_contact())
+        story.check(
+            reader, "the calendar", calendar_of(principal_of(token(reader.username)), story.course.now_ms)
+        )
         _download(story, reader, set(hidden))
     _repeat_requests(story, reader)
 
