@@ -73,9 +73,6 @@ def quiz_handed_in(event: Event, submission: Submission, calendar: Calendar) -> 
         "Your time for {quiz} is up, and the answers that you gave count",
         quiz=phrases.item_label(submission.assignment_id),
     )
-    if submission.score_waits:
-        title = phrases.item_label(submission.assignment_id)
-        headline = _("Your time for {quiz} is up, and the answers that you gave count", quiz=title)
     if submission.held:
         title = phrases.item_label(submission.assignment_id)
         headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=title)

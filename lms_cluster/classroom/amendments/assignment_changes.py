@@ -38,9 +38,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.points import points_text, rubric_of
-from lms_cluster.classroom.quiz_content.question_groups import (
-    question_count,
-)
+from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_order import move_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes.moved_draws import move_draws

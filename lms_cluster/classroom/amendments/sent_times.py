@@ -104,9 +104,8 @@ def _require_acceptable_answers(held: Submission, context: ApplyContext, *, decl
         raise lms_error("QUIZ_STILL_OPEN", submission=id_)
     if context.version >= ATTEMPTS_VERSION:
         end_before_acceptance(held, context)
-        if not Submission.get_by_id(
-            held.number
-        ).sent_ms:  # it lacks newer answers, and the close lists it again
+        # If it lacks newer answers, the close lists it again.
+        if not Submission.get_by_id(held.number).sent_ms:
             raise lms_error("QUIZ_STILL_OPEN", submission=id_)
 
 

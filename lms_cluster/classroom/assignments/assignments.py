@@ -34,9 +34,7 @@ from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.pictures import check_pictures
-from lms_cluster.classroom.quiz_content.question_groups import (
-    question_count,
-)
+from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
 from lms_cluster.classroom.standing.grade_versions import count_grades

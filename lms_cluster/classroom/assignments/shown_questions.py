@@ -10,10 +10,7 @@ from lms_cluster.classroom.assignments.assignment_versions import earlier_versio
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.quiz_content.draws import Draw
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_line
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-    earlier_draw,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in, earlier_draw
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment

@@ -27,11 +27,7 @@ from lms_cluster.classroom.quizzes.answer_times import (
     time_of_typing,
     with_disclosure,
 )
-from lms_cluster.classroom.quizzes.drafts import (
-    fitting_text,
-    require_unanswered,
-    settle_drafts,
-)
+from lms_cluster.classroom.quizzes.drafts import fitting_text, require_unanswered, settle_drafts
 from lms_cluster.classroom.quizzes.open_questions import question_at_close
 from lms_cluster.classroom.quizzes.quiz_grades import hold, notify_staff, sheets_of
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE

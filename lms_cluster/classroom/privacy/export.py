@@ -18,10 +18,7 @@ from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.quiz_content.quiz_questions import chosen, stored_choices
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-    draws_of_work,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import BaseModel

@@ -10,9 +10,7 @@ from peewee import Expression, fn
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.quiz_questions import is_graded_by_staff, points_for, quizzes_of
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draws_of_work,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draws_of_work
 from protos import lms_pb2 as lms
 from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.submissions import Submission

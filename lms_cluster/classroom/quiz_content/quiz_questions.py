@@ -10,11 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.pictures import keep_pictures
-from lms_cluster.classroom.quiz_content.question_groups import (
-    check_groups,
-    one_attempt,
-    quiz_maximum,
-)
+from lms_cluster.classroom.quiz_content.question_groups import check_groups, one_attempt, quiz_maximum
 from lms_cluster.classroom.quiz_content.typed_answers import (
     is_number,
     is_right_number,

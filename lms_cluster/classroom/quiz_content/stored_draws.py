@@ -35,7 +35,9 @@ _of_work = CompiledSelect(
     .where(Submission.number.in_(LIST_PARAMETER))
     # The last row counts. While an attempt is being finished, it does not name its submission yet.
     .order_by(
-        fn.COALESCE(Attempt.submission == Submission.number, 0) + Attempt.number.in_(_late), Attempt.ordinal
+        fn.COALESCE(Attempt.submission == Submission.number, 0) + Attempt.number.in_(_late),
+        Attempt.ordinal,
+        Attempt.number,
     )
 )
 _any_answer = CompiledSelect(

@@ -19,11 +19,7 @@ from lms_cluster.classroom.quiz_content.earlier_questions import (
     stored_answer,
 )
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-    earlier_draw,
-    stored_draw,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in, earlier_draw, stored_draw
 from lms_cluster.classroom.quizzes.answer_times import possible_made_ms, time_of_typing, times_of_answer
 from lms_cluster.classroom.quizzes.attempt_rows import (
     Deadline,

@@ -10,10 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    fresh_draw,
-    stored_draw,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import fresh_draw, stored_draw
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
 from protos.shared.deadlines import FOREVER_MS, last_ms

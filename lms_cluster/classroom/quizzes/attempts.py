@@ -20,16 +20,11 @@ from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-    stored_draw,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in, stored_draw
 from lms_cluster.classroom.quizzes.answer_times import Times, latest_times, times_of_answer
 from lms_cluster.classroom.quizzes.attempt_rows import current_ordinal, find_attempt, unfinished_rows
 from lms_cluster.classroom.quizzes.drafts import confirm_drafts, delete_answers, require_unanswered
-from lms_cluster.classroom.quizzes.held_scores import (
-    holds_scores,
-)
+from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.open_questions import forget_open_question
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish

@@ -16,12 +16,8 @@ from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
-from lms_cluster.classroom.quiz_content.quiz_questions import (
-    quiz_of,
-)
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    newest_draws,
-)
+from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
+from lms_cluster.classroom.quiz_content.stored_draws import newest_draws
 from lms_cluster.classroom.quizzes.answer_times import Times
 from lms_cluster.classroom.quizzes.attempt_rows import (
     deadline_of,
@@ -30,10 +26,7 @@ from lms_cluster.classroom.quizzes.attempt_rows import (
     unfinished_rows,
 )
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
-from lms_cluster.classroom.quizzes.held_scores import (
-    held_scores,
-    quizzes_to_release,
-)
+from lms_cluster.classroom.quizzes.held_scores import held_scores, quizzes_to_release
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.quiz_grades import (

@@ -13,14 +13,8 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    newest_draws,
-)
-from lms_cluster.classroom.quizzes.answer_times import (
-    CLAIMED_MS,
-    TIME_COLUMNS,
-    Times,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import newest_draws
+from lms_cluster.classroom.quizzes.answer_times import CLAIMED_MS, TIME_COLUMNS, Times
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms

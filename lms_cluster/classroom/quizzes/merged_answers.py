@@ -12,9 +12,7 @@ from lms_cluster.classroom.assignments.assignment_versions import earlier_versio
 from lms_cluster.classroom.assignments.shown_questions import request_as_sent
 from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.earlier_questions import as_shown, moved_request, stored_answer
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in
 from lms_cluster.classroom.quizzes.answer_times import Times
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE

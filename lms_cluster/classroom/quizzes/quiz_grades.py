@@ -15,10 +15,7 @@ from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.essays import attempt_parts, essays_max, is_not_held
-from lms_cluster.classroom.quiz_content.question_groups import (
-    question_count,
-    quiz_maximum,
-)
+from lms_cluster.classroom.quiz_content.question_groups import question_count, quiz_maximum
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_key,
     answer_line,
@@ -26,18 +23,9 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     points_for,
     quiz_of,
 )
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draws_of_work,
-)
-from lms_cluster.classroom.quizzes.answer_times import (
-    TIME_COLUMNS,
-    Times,
-)
-from lms_cluster.classroom.quizzes.held_scores import (
-    held_scores,
-    holds_scores,
-    release_time,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draws_of_work
+from lms_cluster.classroom.quizzes.answer_times import TIME_COLUMNS, Times
+from lms_cluster.classroom.quizzes.held_scores import held_scores, holds_scores, release_time
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (

@@ -27,24 +27,12 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     right_pairs,
     without_right_answers,
 )
-from lms_cluster.classroom.quiz_content.stored_draws import (
-    draw_in,
-    draws_of_work,
-    earlier_draw,
-    stored_draw,
-)
+from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work, earlier_draw, stored_draw
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
-from lms_cluster.classroom.quizzes.answer_times import (
-    has_closed,
-)
+from lms_cluster.classroom.quizzes.answer_times import has_closed
 from lms_cluster.classroom.quizzes.attempt_rows import unfinished_rows
-from lms_cluster.classroom.quizzes.held_scores import (
-    holds_scores,
-)
-from lms_cluster.classroom.quizzes.open_questions import (
-    open_question,
-    question_at_close,
-)
+from lms_cluster.classroom.quizzes.held_scores import holds_scores
+from lms_cluster.classroom.quizzes.open_questions import open_question, question_at_close
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
@@ -55,8 +43,6 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
 
 NUMBERS_SHOWN = 5
-
-
 TEXTS_SHOWN = 15
 """Results list more texts than numbers, because instructors look for spellings that they should accept."""
 

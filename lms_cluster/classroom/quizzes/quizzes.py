@@ -14,18 +14,13 @@ from lms_cluster.classroom.assignments.assignment_versions import earlier_versio
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.quiz_content.pictures import asked_in
-from lms_cluster.classroom.quiz_content.question_groups import (
-    question_count,
-)
+from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     characters_max,
     checked_answer,
     fix_marking_rules,
 )
-from lms_cluster.classroom.quizzes.answer_times import (
-    Times,
-    latest_times,
-)
+from lms_cluster.classroom.quizzes.answer_times import Times, latest_times
 from lms_cluster.classroom.quizzes.attempts import finish_attempt, new_revision, require_replaceable
 from lms_cluster.classroom.quizzes.drafts import (
     ANSWER_COLUMNS,

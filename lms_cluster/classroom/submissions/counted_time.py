@@ -11,9 +11,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.quiz_content.question_groups import (
-    question_count,
-)
+from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of, quizzes_of
 from lms_cluster.classroom.rules_versions import MADE_TIME_VERSION, RIGHTS_VERSION
 from lms_cluster.errors import lms_error
