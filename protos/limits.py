@@ -88,6 +88,9 @@ GRADERS_MAX: Final = 100
 QUIZ_MINUTES_MAX: Final = 7 * 24 * 60
 EXTRA_TIME_PERCENT_MAX: Final = 500
 QUIZ_QUESTIONS_MAX: Final = 50
+"""The questions that one student gets."""
+QUIZ_POOL_MAX: Final = 200
+"""All questions of a quiz with groups."""
 QUIZ_QUESTION_CHARACTERS_MAX: Final = 1_000
 QUIZ_CHOICES_MIN: Final = 2
 QUIZ_CHOICES_MAX: Final = 12

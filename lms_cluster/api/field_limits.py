@@ -152,6 +152,7 @@ COUNTS: Mapping[str, int] = {
     "renames": limits.RENAMES_MAX,
     "tests": limits.REPORT_TESTS_MAX,
     "tokens": limits.JOIN_CHECKS_MAX,
+    "NewQuiz.questions": limits.QUIZ_POOL_MAX,
     "ReadChunksRequest.sha256": limits.CHUNKS_READ_MAX,
 }
 """The entries of a list or map."""

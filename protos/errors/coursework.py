@@ -191,6 +191,7 @@ FIELD_ERRORS = {
     "QUIZ_TOTAL": "must be {points}, the sum of the questions, you sent {sent}",
     "QUIZ_GROUPS": "must name each group of the questions once, and no other",
     "QUIZ_DRAW": "must draw 1 to {max} questions from {group}, you sent {sent}",
+    "QUIZ_DRAWN": "must give each student at most {max} questions, you sent {sent}",
     "QUIZ_GROUP_POINTS": "must give all questions of {group} the same points",
     "QUIZ_GROUPS_ANSWERED": "must keep its groups and how many are drawn, because students have answered",
     "QUIZ_CHOICES": "must have {min} to {max} different choices, and mark at least one as right",

@@ -26,7 +26,7 @@ from bot.commands.quizzes.new_quiz import (
 )
 from bot.content.quiz_formats.display import with_key
 from bot.content.quiz_formats.edited import EditedPicture, EditedQuestion, edited_from, question_from
-from bot.content.quiz_formats.groups import describe_groups, group_name, problem_of
+from bot.content.quiz_formats.groups import describe_groups, group_name, more_than, problem_of, too_many
 from bot.content.quiz_formats.pictures import Pictures, described, upload_pictures
 from bot.content.quiz_formats.settings import OPTIONS, describe_settings
 from bot.core import phrases
@@ -41,6 +41,7 @@ from protos.limits import (
     QUIZ_CHOICES_MAX,
     QUIZ_ESSAYS_MAX,
     QUIZ_PICTURES_MAX,
+    QUIZ_POOL_MAX,
     QUIZ_QUESTIONS_MAX,
     QUIZ_TEXTS_MAX,
 )
@@ -96,7 +97,7 @@ class QuizEdits(WhichQuiz):
 
     @property
     def uploads(self) -> set[str]:
-        questions = self.quiz.questions[:QUIZ_QUESTIONS_MAX]
+        questions = self.quiz.questions[:QUIZ_POOL_MAX]
         return {each.upload for question in questions for each in question.pictures[:QUIZ_PICTURES_MAX]}
 
 
@@ -109,7 +110,7 @@ class QuizToEdit:
     shown: Sequence[Text]
     """Each question with its right answers."""
     summary: Sequence[str]
-    questions_max: int = QUIZ_QUESTIONS_MAX
+    questions_max: int = QUIZ_POOL_MAX
     choices_max: int = QUIZ_CHOICES_MAX
     texts_max: int = QUIZ_TEXTS_MAX
     pictures_max: int = QUIZ_PICTURES_MAX
@@ -257,10 +258,13 @@ class _Reader:
             minutes = OPTIONS["minutes"].parse(typed.minutes.strip() or "0")
         with self._at("questions"):
             _check_counts(self._edited.questions)
-        for place, edited in enumerate(self._edited.questions[:QUIZ_QUESTIONS_MAX]):
+        for place, edited in enumerate(self._edited.questions[:QUIZ_POOL_MAX]):
             with self._at(f"question-{place}"):
                 questions.append(await self._question(edited))
         groups = self._groups(questions) if len(questions) == len(self._edited.questions) else ()
+        with self._at("questions"):
+            if not self.problems and (why := too_many(questions, groups)):
+                raise BadValue(why)
         if not self.problems:
             await upload_pictures(self._chat.lms, questions, self._pictures.contents)
         settings = QuizSettings(
@@ -349,13 +353,7 @@ def _required(words: str) -> str:
 def _check_counts(questions: Sequence[EditedQuestion]) -> None:
     if not questions:
         raise BadValue(_("There are no questions."))
-    if len(questions) > QUIZ_QUESTIONS_MAX:
-        raise BadValue(
-            _(
-                "A quiz has at most {count_max} questions; you sent {count}.",
-                count_max=QUIZ_QUESTIONS_MAX,
-                count=len(questions),
-            )
-        )
+    if why := more_than(QUIZ_POOL_MAX, len(questions)):
+        raise BadValue(why)
     if sum(each.kind == "essay" for each in questions) > QUIZ_ESSAYS_MAX:
         raise BadValue(_("A quiz has at most {count} essays.", count=QUIZ_ESSAYS_MAX))

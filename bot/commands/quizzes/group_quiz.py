@@ -28,7 +28,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold, join, lines, spoiler
 from bot.replies import button, card
-from protos.limits import QUIZ_QUESTIONS_MAX
+from protos.limits import QUIZ_POOL_MAX
 
 AT_ONCE = 10
 """Telegram allows twenty messages per minute in a group."""
@@ -48,7 +48,7 @@ class GroupQuizArgs(TypedDict):
     Arg(
         "first",
         N_("With which question do you want to start? Its number."),
-        parse=arguments.whole_number(1, QUIZ_QUESTIONS_MAX),
+        parse=arguments.whole_number(1, QUIZ_POOL_MAX),
         required=False,
     ),
     for_sender=True,

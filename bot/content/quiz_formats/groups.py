@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.client import QuestionGroup, QuizQuestion
+from bot.client import QuestionGroup, QuizQuestion, drawn_points
 from bot.core.i18n import _
 from bot.core.phrases import quoted
 from bot.core.richtext import without_control_characters
-from protos.limits import TITLE_CHARACTERS_MAX
+from protos.limits import QUIZ_POOL_MAX, QUIZ_QUESTIONS_MAX, TITLE_CHARACTERS_MAX
 
 
 def group_name(words: str) -> str:
@@ -30,6 +30,24 @@ def problem_of(group: QuestionGroup, questions: Sequence[QuizQuestion]) -> str:
     if len(set(points)) > 1:
         return _("All questions of the group “{name}” need the same points.", name=group.name)
     return ""
+
+
+def too_many(questions: Sequence[QuizQuestion], groups: Sequence[QuestionGroup]) -> str:
+    """Why the nodes would refuse so many questions; empty if they would not."""
+    if why := more_than(QUIZ_POOL_MAX if groups else QUIZ_QUESTIONS_MAX, len(questions)):
+        return why
+    if (count := len(drawn_points(questions, groups))) > QUIZ_QUESTIONS_MAX:
+        return _(
+            "A student gets at most {count_max} questions, and this quiz gives {count}.",
+            count_max=QUIZ_QUESTIONS_MAX,
+            count=count,
+        )
+    return ""
+
+
+def more_than(count_max: int, count: int) -> str:
+    why = _("A quiz has at most {count_max} questions; you sent {count}.", count_max=count_max, count=count)
+    return why if count > count_max else ""
 
 
 def fitted(

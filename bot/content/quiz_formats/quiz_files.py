@@ -27,7 +27,7 @@ from bot.content.quiz_formats.giveaways import (
     with_fixed_order,
     with_mixed_choices,
 )
-from bot.content.quiz_formats.groups import fitted
+from bot.content.quiz_formats.groups import fitted, more_than, too_many
 from bot.content.quiz_formats.imported import PICTURE, import_question
 from bot.content.quiz_formats.lettered import lettered_marks, read_lettered
 from bot.content.quiz_formats.markup import Element, XmlLines, parse_xml
@@ -48,7 +48,7 @@ from bot.core.richtext import without_control_characters
 from documents import text_files, worker
 from documents.errors import ExtractionError
 from documents.tables.workbook import is_workbook
-from protos.limits import FILE_BYTES_MAX, QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
+from protos.limits import FILE_BYTES_MAX, QUIZ_ESSAYS_MAX, QUIZ_POOL_MAX, QUIZ_QUESTIONS_MAX
 
 TEXT_BYTES_MAX = 500_000
 XML_BYTES_MAX = 10 * 1024 * 1024
@@ -118,14 +118,8 @@ def read_questions(
     all_right = [_are_all_right(each) for each in asked if each.choices]
     only_stars = len(all_right) > 1 and all(all_right)
     own = [_own(each, only_stars=only_stars) if isinstance(each, Imported) else each for each in parts]
-    if places == ALL and len(asked) > QUIZ_QUESTIONS_MAX:
-        raise BadValue(
-            _(
-                "A quiz has at most {count_max} questions; you sent {count}.",
-                count_max=QUIZ_QUESTIONS_MAX,
-                count=len(asked),
-            )
-        )
+    if places == ALL and (why := _too_many([each for each in parts if isinstance(each, Imported)])):
+        raise BadValue(why)
     return _quiz_of(Reading(lines, own), places, title, mix=False)
 
 
@@ -303,8 +297,7 @@ def _quiz_of(reading: Reading, places: range, title: str, *, mix: bool = True) -
     if not kept:
         reasons = [*left_out, *remarks][: csv_files.PROBLEMS_SHOWN]
         raise BadValue("\n".join([_("There are no questions."), *reasons]))
-    draws = {each.question.group: each.draw for each in kept if each.question and each.question.group}
-    questions, groups, dissolved = fitted([each.question for each in kept if each.question], draws)
+    questions, groups, dissolved = fitted([each.question for each in kept if each.question], _draws(kept))
     options = kept[0].options
     if mix and "shufflechoices" in options:
         questions = tuple(map(with_fixed_order, questions))
@@ -334,7 +327,8 @@ def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Impor
         elif place not in places:
             asides.append(Aside(ledger.claim_rest(each.all_lines), not_chosen))
             break
-        elif len(kept) == QUIZ_QUESTIONS_MAX or len(left_out) == LEFT_OUT_MAX:
+        elif _too_many([*kept, each]) or len(left_out) == LEFT_OUT_MAX:
+            most = QUIZ_POOL_MAX if len(kept) == QUIZ_POOL_MAX else QUIZ_QUESTIONS_MAX
             left_out.append(
                 _(
                     "Left out: question {number} (“{name}”) and all after it, {lines}. A quiz has at most "
@@ -342,8 +336,8 @@ def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Impor
                     number=place,
                     name=name,
                     lines=ledger.numbers(ledger.claim_rest(each.all_lines) or each.all_lines),
-                    count=QUIZ_QUESTIONS_MAX,
-                    last=place + QUIZ_QUESTIONS_MAX - 1,
+                    count=most,
+                    last=place + most - 1,
                 )
             )
             break
@@ -362,6 +356,17 @@ def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Impor
             ledger.claim(each.lines)
             kept.append(checked(each))
     return kept, left_out, asides
+
+
+def _draws(read: Sequence[Imported]) -> dict[str, int]:
+    return {each.question.group: each.draw for each in read if each.question and each.question.group}
+
+
+def _too_many(read: Sequence[Imported]) -> str:
+    asked, draws = [each.question for each in read if each.question], _draws(read)
+    if not draws or len(asked) <= QUIZ_QUESTIONS_MAX:
+        return more_than(QUIZ_QUESTIONS_MAX, len(asked))
+    return more_than(QUIZ_POOL_MAX, len(asked)) or too_many(*fitted(asked, draws)[:2])
 
 
 def _too_many_essays(read: Sequence[Imported]) -> str:

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_line, chosen, stored_choices
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
+from storage.state.sets import grouped
 
 
 class Draw(NamedTuple):
@@ -86,8 +87,9 @@ def new_draw(quiz: lms.NewQuiz, seed: str) -> Draw | None:
         return sorted(range(len(choices)), key=lambda at: rank("choice", place, choices[at]))
 
     mixed = sorted(range(len(quiz.questions)), key=lambda place: rank("draw", place))
-    places = [place for place in mixed if not quiz.questions[place].group]
+    members = grouped((quiz.questions[place].group, place) for place in mixed)
+    places = members[""]
     for group in quiz.groups:
-        places += [place for place in mixed if quiz.questions[place].group == group.name][: group.draw]
+        places += members[group.name][: group.draw]
     places.sort(key=(lambda place: rank("order", place)) if quiz.settings.shuffle_questions else None)
     return Draw(places, [order(place) for place in places])

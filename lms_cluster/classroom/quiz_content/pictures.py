@@ -8,7 +8,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import check_description
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.limits import QUIZ_PICTURE_BYTES_MAX, QUIZ_PICTURES_MAX, QUIZ_QUESTIONS_MAX
+from protos.limits import QUIZ_PICTURE_BYTES_MAX, QUIZ_PICTURES_MAX, QUIZ_POOL_MAX
 from storage.state import blobs
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
@@ -27,7 +27,7 @@ def asked_in(question: lms.QuizQuestion) -> str:
 
 def check_pictures(quiz: lms.NewQuiz, fields: Fields, context: ApplyContext) -> None:
     """The author must have uploaded a picture, unless a quiz has it: staff can read every quiz."""
-    questions = quiz.questions[:QUIZ_QUESTIONS_MAX]
+    questions = quiz.questions[:QUIZ_POOL_MAX]
     digests = [each.sha256 for question in questions for each in question.pictures[:QUIZ_PICTURES_MAX]]
     if not digests:
         return

@@ -5,7 +5,8 @@ from __future__ import annotations
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.limits import TITLE_CHARACTERS_MAX
+from protos.limits import QUIZ_QUESTIONS_MAX, TITLE_CHARACTERS_MAX
+from storage.state.sets import grouped
 
 
 def check_groups(quiz: lms.NewQuiz, fields: Fields) -> None:
@@ -19,14 +20,16 @@ def check_groups(quiz: lms.NewQuiz, fields: Fields) -> None:
             fields.wrong("quiz.groups", "QUIZ_DRAW", group=group.name, max=len(points), sent=group.draw)
         elif len(set(points)) > 1:
             fields.wrong("quiz.groups", "QUIZ_GROUP_POINTS", group=group.name)
+    if (count := question_count(quiz)) > QUIZ_QUESTIONS_MAX:
+        fields.wrong("quiz.groups", "QUIZ_DRAWN", max=QUIZ_QUESTIONS_MAX, sent=count)
 
 
 def one_attempt(quiz: lms.NewQuiz) -> list[lms.QuizQuestion]:
     """Returns the questions of a possible draw: the one with the fewest essays."""
-    questions = [each for each in quiz.questions if not each.group]
+    members = grouped((each.group, each) for each in quiz.questions)
+    questions = list(members[""])
     for group in quiz.groups:
-        members = (each for each in quiz.questions if each.group == group.name)
-        questions += sorted(members, key=lambda each: each.essay)[: group.draw]
+        questions += sorted(members[group.name], key=lambda each: each.essay)[: group.draw]
     return questions
 
 

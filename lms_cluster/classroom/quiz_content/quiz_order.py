@@ -141,14 +141,15 @@ def _require_same_forms(
 
 def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion], version: int) -> list[Move]:
     old_texts, new_texts = ([whole_text(each) for each in questions] for questions in (before, after))
+    old_forms, new_forms = ([form_of(each) for each in questions] for questions in (before, after))
+    pairs = cache(_pairs)
 
     def similarity(old: int, new: int) -> float:
-        if form_of(before[old]) != form_of(after[new]):
+        if old_forms[old] != new_forms[new]:
             return 0
         has_pictures = bool(before[old].pictures) and before[old].pictures == after[new].pictures
-        return (
-            (before[old].text == after[new].text) + has_pictures + _similarity(old_texts[old], new_texts[new])
-        )
+        shared = _similarity(pairs(old_texts[old]), pairs(new_texts[new]))
+        return (before[old].text == after[new].text) + has_pictures + shared
 
     moves = []
     for old, new in enumerate(_new_places(old_texts, new_texts, similarity)):
@@ -173,7 +174,7 @@ def _new_choices(
 
     def similarity(old: int, new: int) -> float:
         has_same_words = version >= LINE_BREAKS_VERSION and old_words[old] == new_words[new]
-        return has_same_words + _similarity(before[old], after[new])
+        return has_same_words + _similarity(_pairs(before[old]), _pairs(after[new]))
 
     return _new_places(before, after, similarity, is_sorted=is_sorted)
 
@@ -214,7 +215,10 @@ def _new_places(
     return [places[old] for old in range(len(before))]
 
 
-def _similarity(first: str, second: str) -> float:
-    """The Dice coefficient of their pairs of characters, from 0 to 1."""
-    one, other = (set(zip(f" {text}", f"{text} ", strict=True)) for text in (first, second))
+def _pairs(text: str) -> set[str]:
+    return {first + second for first, second in zip(f" {text}", f"{text} ", strict=True)}
+
+
+def _similarity(one: set[str], other: set[str]) -> float:
+    """The Dice coefficient of two texts' pairs of characters, from 0 to 1."""
     return 2 * len(one & other) / (len(one) + len(other))

@@ -34,6 +34,7 @@ from protos.limits import (
     QUIZ_ESSAY_CHARACTERS_MAX,
     QUIZ_ESSAYS_MAX,
     QUIZ_EXPLANATION_CHARACTERS_MAX,
+    QUIZ_POOL_MAX,
     QUIZ_QUESTION_CHARACTERS_MAX,
     QUIZ_QUESTIONS_MAX,
     QUIZ_TEXT_CHARACTERS_MAX,
@@ -50,11 +51,9 @@ NO_CHOICE = -1
 
 
 def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
-    questions = data.quiz.questions
-    if not 1 <= len(questions) <= QUIZ_QUESTIONS_MAX:
-        fields.wrong(
-            "quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=QUIZ_QUESTIONS_MAX, sent=len(questions)
-        )
+    questions, most = data.quiz.questions, QUIZ_POOL_MAX if data.quiz.groups else QUIZ_QUESTIONS_MAX
+    if not 1 <= len(questions) <= most:
+        fields.wrong("quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=most, sent=len(questions))
         return
     for place, question in enumerate(questions):
         _check_question(f"quiz.questions[{place}]", question, fields, version)

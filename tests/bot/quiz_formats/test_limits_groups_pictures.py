@@ -16,6 +16,7 @@ from bot.content.quiz_formats.edited import edited_from, question_from
 from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
+from bot.core.command import BadValue
 from tests.bot.course_folder.test_contents import zipped
 
 
@@ -198,3 +199,21 @@ def test_a_photo_is_turned_and_shrunk_once_and_loses_the_notes_of_its_camera() -
 def test_the_fields_of_the_editor_have_every_kind_of_question(key: str, points: str) -> None:
     (question,) = read_questions(f"Why? ({points} points)\n{key}\n> Because.").questions
     assert question_from(edited_from(question)) == question
+
+
+def pool(count: int, draw: int) -> str:
+    return f"[group Halves: draw {draw}]\n" + "".join(f"Half of {2 * at}?\n= {at}\n\n" for at in range(count))
+
+
+@pytest.mark.parametrize(
+    ("text", "why", "kept"),
+    [
+        pytest.param(pool(201, 5), "at most 200", 200, id="pool"),
+        pytest.param(pool(60, 50) + "[end group]\nOne?\n= 1", "at most 50", 60, id="drawn"),
+    ],
+)
+def test_a_pool_is_cut_only_at_its_own_limit_or_that_of_a_student(text: str, why: str, kept: int) -> None:
+    with pytest.raises(BadValue, match=why):
+        read_questions(text)
+    read = read_questions(text, range(1, 500))
+    assert (len(read.questions), len(read.groups), why in read.left_out[0]) == (kept, 1, True)

@@ -11,6 +11,8 @@ from bot.adapters.web import action_routes
 from bot.client import LmsError
 from bot.client.quizzes import QuizCalls
 from bot.core.context import MADE_AT
+from protos.limits import QUIZ_POOL_MAX
+from tests.bot.quiz_formats.test_limits_groups_pictures import pool
 from tests.bot.web.client import Json, Refused, text_of
 from tests.bot.web.test_quiz_fields import opened
 
@@ -93,3 +95,25 @@ async def test_a_late_answer_replaces_its_predecessor_although_it_claims_an_earl
     (held,) = await staff.submissions("A1", sent_earlier=True)
     text = (await staff.submission(held.id)).text
     assert [each in text for each in ("1. two", "Whole", "Half")] == [True, True, False]
+
+
+async def test_the_largest_pool_is_published_answered_and_corrected(room) -> None:
+    ada, page = await opened(room, pool(QUIZ_POOL_MAX, 3))
+    revisions = []
+    for place, question in enumerate(
+        (await room.classroom.client.as_user(room.classroom.open_session("ada")).quiz("A1")).questions
+    ):
+        half = str(int(question.text.split()[-1].rstrip("?")) // 2)
+        saved = await ada.act("save_answer", essay(half) | {"question": place, "kind": "number"})
+        revisions.append(saved["result"]["answer"]["revision"])
+    await ada.act("hand_in_quiz", {"shown": SHOWN, "revisions": revisions, "message": page["id"]})
+    grace = await room.open("grace")
+    quiz = (await grace.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]
+    for each in quiz["questions"]:
+        each["text"] += " Think."
+    edits = {"assignment": "A1", "version": 0, "quiz": quiz, "setsSettings": False}
+    preview = (await grace.act("preview_quiz", edits))["result"]
+    await grace.act("save_quiz", edits, effects=preview["effects"])
+    assert f"Question {QUIZ_POOL_MAX}" in text_of(await grace.say("/quiz Raft"))
+    result = text_of(await ada.say("/quiz Raft"))
+    assert ("3 / 3" in result, result.count("Think.")) == (True, 3)

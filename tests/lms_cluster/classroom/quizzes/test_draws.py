@@ -281,6 +281,8 @@ def test_errors_have_the_students_numbers(course: Course) -> None:
         (drawn([*POOL, like(POOL[0], group="other")]), "QUIZ_GROUPS"),
         (drawn([*POOL, like(POOL[0], group="easy")]), "QUIZ_GROUP_POINTS"),
         (drawn(POOL[1:]), "QUIZ_TOTAL"),
+        (drawn(POOL + 189 * [POOL[2]], easy=47), "QUIZ_DRAWN"),
+        (drawn(POOL + 190 * [POOL[2]]), "COUNT_OUT_OF_RANGE"),
     ],
 )
 def test_every_draw_must_have_the_points_of_the_quiz(course: Course, assignment, reason: str) -> None:
