@@ -2656,7 +2656,8 @@ Global___Quiz: _TypeAlias = Quiz  # noqa: Y015
 
 @_typing.final
 class TimedAttempt(_message.Message):
-    """When its time is up, it stays open for a minute, for answers that are on their way. With `lost_seconds`, it stays open until
+    """An answer whose `made_at` is in time counts until 15 seconds after the end. A later one gets a held submission.
+    When its time is up, it stays open for a minute, so staff can still add time. With `lost_seconds`, it stays open until
     staff decide or the student hands it in, for a day at most. Then the saved answers count.
     """
 
@@ -3019,6 +3020,7 @@ class Submission(_message.Message):
     HELD_FIELD_NUMBER: _builtins.int
     HELD_UNFINISHED_FIELD_NUMBER: _builtins.int
     UNMATCHED_FIELD_NUMBER: _builtins.int
+    OVERTIME_SECONDS_FIELD_NUMBER: _builtins.int
     SCORE_WAITS_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     CLAIMED_BY_FIELD_NUMBER: _builtins.int
@@ -3057,6 +3059,8 @@ class Submission(_message.Message):
     """
     unmatched: _builtins.bool
     """Only in the response to an answer: it fits no question any more, so it is held as a text."""
+    overtime_seconds: _builtins.int
+    """How long after the end of its time limit the last answer was given, as the client says."""
     score_waits: _builtins.bool
     """For its student: the score of this attempt at a quiz is held back until the close."""
     late_days: _builtins.int
@@ -3136,6 +3140,7 @@ class Submission(_message.Message):
         held: _builtins.bool = ...,
         held_unfinished: _builtins.bool = ...,
         unmatched: _builtins.bool = ...,
+        overtime_seconds: _builtins.int = ...,
         score_waits: _builtins.bool = ...,
         late_days: _builtins.int = ...,
         claimed_by: _builtins.str = ...,
@@ -3147,7 +3152,7 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "overtime_seconds", b"overtime_seconds", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1368,6 +1368,7 @@ class Submission:
     held: bool = False
     held_unfinished: bool = False
     unmatched: bool = False
+    overtime_seconds: int = 0
     score_waits: bool = False
     late_days: int = 0
     claimed_by: str = ""

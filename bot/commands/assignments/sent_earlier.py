@@ -55,6 +55,8 @@ def mark(submission: Submission) -> list[str]:
     """A short note for lists, if the work was sent earlier than it arrived."""
     if submission.if_accepted is None or submission.sent_declined:
         return [_("arrived later")] if submission.arrived_at else []
+    if submission.overtime_seconds:
+        return [_("after the time limit")]
     return [_("sent earlier") if submission.if_accepted.late else _("sent in time")]
 
 
@@ -93,6 +95,9 @@ def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
         sent = _("Sent on {when}: late penalty up to {percent}.", when=when, percent=percentage(then.percent))
     else:
         sent = _("Sent on {when}: after the due date.", when=when)
+    if submission.overtime_seconds:
+        over = _("Given {delay} after the time was up.", delay=duration(submission.overtime_seconds))
+        return [over, *([sent] if then.late else []), _state(submission, calendar)]
     return [sent, _state(submission, calendar)]
 
 

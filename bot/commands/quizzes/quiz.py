@@ -442,7 +442,7 @@ async def _keep_text(
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None
         if error.reason in {"QUESTION_ANSWERED", "ANSWER_CHANGED"} or (
-            error.reason == "ATTEMPT_FINISHED" and assignment.is_open
+            error.reason == "ATTEMPT_FINISHED" and assignment.is_open and not assignment.limit_minutes
         ):
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
@@ -576,8 +576,6 @@ async def _answer_in_place(
             # The nodes hold only an answer that names a revision.
             return await _answer(chat, assignment, quiz, asked, words, replaces=0)
         remarks = [error.message] if error.reason in _ANSWERED or not closed else []
-        if error.reason == "TIME_UP":
-            remarks = [_("This answer came too late, and is not saved.")]
         if error.reason == "QUESTION_ANSWERED" and quiz.can_change and not quiz.is_final(place):
             remarks = [
                 _(

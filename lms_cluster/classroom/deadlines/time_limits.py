@@ -7,7 +7,7 @@ from peewee import fn
 from protos.shared.deadlines import FOREVER_MS, first_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import Attempt, ExtraTime
+from storage.state.models.attempts import Attempt, ExtraTime, LateAnswer
 from storage.state.sets import grouped
 
 MINUTE_MS = 60_000
@@ -30,6 +30,11 @@ _moved_of_all = CompiledSelect(_moved.where(Attempt.assignment.in_(LIST_PARAMETE
 _moved_of_one = CompiledSelect(_moved.where(Attempt.student == PARAMETER))
 _any_open = CompiledSelect(
     Attempt.select(Attempt.number).where(IS_TIMED_AND_OPEN, Attempt.assignment == PARAMETER).limit(1)
+)
+_overtime = CompiledSelect(
+    LateAnswer.select(LateAnswer.submission, fn.MAX(LateAnswer.overtime_ms))
+    .where(LateAnswer.submission.in_(LIST_PARAMETER))
+    .group_by(LateAnswer.submission)
 )
 
 
@@ -69,3 +74,8 @@ class TimeLimits:
 
 def has_open_timed_attempt(assignment: Assignment) -> bool:
     return _any_open.row(assignment.number) is not None
+
+
+def overtime_seconds(submissions: list[int]) -> dict[int, int]:
+    """How long after its time limit the last late answer of each was given."""
+    return {number: -(-ms // 1000) for number, ms in _overtime.tuples(submissions)} if submissions else {}

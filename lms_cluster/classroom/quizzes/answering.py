@@ -1,5 +1,5 @@
-"""The one rule for answers: the last one that reaches its open attempt in time counts. One that was delayed
-beyond that is kept for staff. Only what the student gives knowing that it is too late is refused."""
+"""The one rule for answers: the last one that reaches its open attempt in time counts. A later one is kept
+for staff. Without a time limit, one that is given after the close is refused, as released clients expect."""
 
 from __future__ import annotations
 
@@ -48,6 +48,11 @@ from storage.state.models.attempts import Attempt
 _NAME_A_QUESTION = ("ANSWER_CHANGED", "ANSWER_FULL", "QUESTION_ANSWERED")
 ANSWER_AGAIN_MS = 15 * 60_000
 """With less time before the due date, nobody is expected to give a delayed choice or number again."""
+LIMIT_GRACE_MS = 15_000
+"""So long after a time limit, the client's word that it sent an answer in time counts. An election takes
+less."""
+LAST_MESSAGE_MS = 5 * 60_000
+"""So long after a time limit, a plain message in a chat is still taken for an answer."""
 
 
 # The audit log records the answer that finishes an attempt, as "submit".
@@ -115,9 +120,8 @@ def _answer(
     times = times_of_answer(
         assignment, deadline.dates, rows, context, time_of_typing(assignment, data, context)
     )
-    is_over = deadline.has_passed(
-        time_of_press(context, is_quiz=True) if deadline.end_ms else times.answered_ms
-    )
+    pressed_ms = max(time_of_press(context, is_quiz=True), context.now_ms - LIMIT_GRACE_MS)
+    is_over = deadline.has_passed(pressed_ms if deadline.end_ms else times.answered_ms)
     claimed_ms = _claimed_ms(assignment, data, deadline, context) if 0 < data.attempt <= ordinal else None
     is_late = is_over or (is_finished and data.HasField("typed_at"))
     if claimed_ms and is_late:
@@ -164,13 +168,9 @@ def _claimed_ms(
             else None
         )
     made_ms = typed_ms or possible_made_ms(assignment, context) or context.now_ms
-    # Who writes a text in a chat sees no clock.
-    is_just_after = bool(data.text) and made_ms <= deadline.end_ms + ANSWER_DELAY_MAX_MS
-    return (
-        made_ms
-        if (typed_ms and data.was_offline) or is_just_after or not deadline.has_passed(made_ms)
-        else None
-    )
+    if deadline.end_ms:
+        return None if data.draft and made_ms > deadline.end_ms + LAST_MESSAGE_MS else made_ms
+    return made_ms if (typed_ms and data.was_offline) or not deadline.has_passed(made_ms) else None
 
 
 def _after_change(

@@ -61,6 +61,9 @@ class Deadline(NamedTuple):
     def has_passed(self, time_ms: int) -> bool:
         return time_ms > self.end_ms if self.end_ms else self.dates.is_closed(time_ms)
 
+    def overtime_ms(self, time_ms: int) -> int:
+        return max(0, time_ms - self.end_ms) if self.end_ms else 0
+
     def missed(self, time_ms: int) -> int:
         """0 in time, and one more each for the due date and for the end."""
         return self.dates.is_late(time_ms) + self.has_passed(time_ms)

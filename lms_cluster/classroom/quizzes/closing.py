@@ -105,8 +105,9 @@ def settle_texts(
     if context.version < QUIZ_DRAFTS_VERSION:
         return set()
     undecided = take_undecided(assignment, attempts)
-    if not assignment.limit_minutes:  # there, running out of time before a text is ordinary
-        add_empty_drafts(assignment, quiz, attempts)
+    # With a time limit, stopping before a text is ordinary.
+    has_written = among(QuizAnswer.student, [student for student, *_ in undecided])
+    add_empty_drafts(assignment, quiz, attempts & has_written if assignment.limit_minutes else attempts)
     settle_drafts(assignment, quiz, attempts, undecided, marks=True)
     return note_undecided(assignment, undecided)
 

@@ -126,7 +126,7 @@ def _list_for_staff(
         if merged.add(*added):
             sent_ms = max(since_ms, *(each.claimed_ms for each in added))
             sheet = merged.sheet(student, Times(sent_ms, context.now_ms))
-            if 0 < deadline.end_ms < max(each.claimed_ms for each in added):
+            if any(deadline.overtime_ms(each.claimed_ms) for each in added):
                 sheet = sheet._replace(remarks=(*sheet.remarks, TIME_UP_NOTE))
             same = (each for each in before if (each.text, each.sent_ms) == (marker.text(sheet), sent_ms))
             if not (number := next((each.number for each in same), None)):
@@ -140,8 +140,13 @@ def _list_for_staff(
                 is_known = True
         for each in added:
             each.submission_id = number
-    links = [(each.submission_id, each.is_unmatched, each.number) for each in answers]
-    update_rows([LateAnswer.submission, LateAnswer.is_unmatched], [LateAnswer.number], links)
+    links = [
+        (each.submission_id, each.is_unmatched, deadline.overtime_ms(each.claimed_ms), each.number)
+        for each in answers
+    ]
+    update_rows(
+        [LateAnswer.submission, LateAnswer.is_unmatched, LateAnswer.overtime_ms], [LateAnswer.number], links
+    )
     _withdraw(
         {each.number for each in before if each.is_held} - {each.submission_id or 0 for each in answers}
     )

@@ -25,6 +25,7 @@ from lms_cluster.classroom.assignments.shown_questions import questions_as_shown
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
+from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
 from lms_cluster.classroom.files import all_attached, check_descriptions, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
@@ -511,6 +512,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     waiting = waiting_scores(numbers) if search.own else set()
     graders = {} if search.own else holders(map(piece_of, rows), search.now_ms, search.principal.username)
     questions = {} if search.own else questions_as_shown(rows)
+    overtime = overtime_seconds([row.number for row in rows if row.sent_ms])
     items = []
     for row in rows:
         number, dates = row.number, extensions.dates(row.assignment, row.student_id)
@@ -520,6 +522,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
         _describe_lateness(item.submission, row, dates, late_days(row.assignment.past_term))
         item.submission.graded, item.submission.score_waits = number in graded, number in waiting
         item.submission.text += questions.get(number, "")
+        item.submission.overtime_seconds = overtime.get(number, 0)
         for marked in answers.get(number, ()):
             item.submission.answer_places.extend(lms.NewSubmission.FromString(marked).answer_places)
         item.submission.same_files_as.extend(map(ids.SUBMISSION.id, same[number]))

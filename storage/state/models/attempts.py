@@ -130,6 +130,8 @@ class LateAnswer(BaseModel):
     submission_id: int | None
     is_unmatched = BooleanField(default=False)
     """That work has no question for it."""
+    overtime_ms = BigIntegerField(default=0)
+    """How long after the end of the time limit it was given, by `claimed_ms`."""
 
     class Meta:
         since = 12

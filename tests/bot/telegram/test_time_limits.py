@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import pytest_asyncio
 
+from bot.client import QuizQuestion
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.notifications import time_warnings
@@ -59,7 +60,10 @@ async def test_warnings_follow_added_time_and_outlive_the_bot(classroom, ada, gr
             classroom.now[0] += timedelta(minutes=minutes)
             await ada.hears(words)
         ada.vote(second, 1)
-        await ada.hears("This answer came too late")
+        await ada.hears("counts only if an instructor accepts it")
+        (held,) = await classroom.staff.submissions("A1", sent_earlier=True)
+        grace.say(f"/submissions {held.id}")
+        assert "Sent in time" not in (await grace.hears("after the time was up.\nIt arrived")).text
     assert sum("🔔" in each.text for each in ada.messages()) == 5
     assert [each.answered for each in await classroom.staff.timed_attempts()] == [1]
 
@@ -97,3 +101,27 @@ async def test_the_start_names_extra_time_and_an_earlier_close(classroom, ada, g
         ada.say("/quiz Raft")
         await ada.hears("only 7 min 59 s instead of 30 min")
     assert not await classroom.staff.timed_attempts()
+
+
+@pytest.mark.parametrize(
+    ("minutes", "reply"), [(23, "Given 3 min after"), (30, "I have not used this message")]
+)
+async def test_an_essay_after_the_end_is_never_called_saved(
+    classroom, ada, monkeypatch, minutes, reply
+) -> None:
+    monkeypatch.setattr(outages, "OUTAGE_MIN_MS", 10**9)
+    await publish(
+        classroom.staff,
+        classroom.now[0] + timedelta(days=1),
+        20,
+        [QuizQuestion(text="Why?", points=1, essay=True)],
+    )
+    async with classroom.bot():
+        ada.say("/quiz Raft")
+        ada.tap(await ada.hears("You have 20 min."), "Start")
+        await ada.hears("Why?")
+        classroom.now[0] += timedelta(minutes=minutes)
+        await ada.hears("for Raft is up")
+        classroom.run_scheduled()
+        ada.say("Any two majorities overlap in one node.")
+        assert "already saved" not in (await ada.hears(reply)).text

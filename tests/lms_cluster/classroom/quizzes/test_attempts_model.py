@@ -49,6 +49,7 @@ class Story:
     def __init__(self, course: Course, seed: int, kind: str) -> None:
         self.course, self.random, self.is_timed = course, Random(seed), kind == "timed"
         self.rules = SIXTH_RULES_VERSION if kind == "upgraded" else RULES_VERSION
+        self.is_shuffled = kind != "upgraded" and seed % 2 == 1
         self.questions = [
             like(QUORUM, text="How many nodes vote?"),
             like(QUORUM, text="Which term is it?", points=2),
@@ -74,6 +75,8 @@ class Story:
         new = quiz(*self.questions, due=at(self.close_ms), cutoff=at(self.close_ms), attempts_max=1)
         if self.is_timed:
             new.quiz.settings.limit_minutes = LIMIT_MINUTES
+        if self.is_shuffled:
+            new.quiz.settings.shuffle_questions = True
         return new
 
     @property
@@ -135,7 +138,9 @@ class Story:
             )
             is_in_time, item = was_open and self.course.now_ms <= self.end_ms, outcome.accepted.item
             if reason := outcome.details.reason:
-                is_knowingly_late = entry.typed_ms > self.end_ms and not request["was_offline"]
+                is_knowingly_late = entry.typed_ms > self.end_ms and not (
+                    request["was_offline"] or self.is_timed
+                )
                 assert reason in {"ANSWER_CHANGED", "QUESTION_CHANGED"} if is_in_time else is_knowingly_late
                 must_load = True
                 continue

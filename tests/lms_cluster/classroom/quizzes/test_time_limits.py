@@ -106,15 +106,14 @@ def test_the_saved_answers_count_when_the_time_is_up(course) -> None:
     )
     wait(course, 6)
     course.now_ms += 1
-    assert save(course, 2, choices=[0, 2]).details.reason == "TIME_UP"
-    assert course.refused("ann", answer_quiz=answer(2, 0, 2)).reason == "TIME_UP"
+    assert save(course, 0, clear=True).details.reason == "TIME_UP"
     wait(course, 1)
     assert (points(course), writing(course), scheduled(course)) == (1, [], [])
     assert (start(course), start(course, attempt=2)) == ("ATTEMPT_FINISHED", "ATTEMPTS_USED")
 
 
-@pytest.mark.parametrize(("delay_ms", "counts"), [(MINUTE_MS, True), (MINUTE_MS + 1, False)])
-def test_an_answer_can_be_on_its_way_for_a_minute_and_is_listed_after_that(course, delay_ms, counts) -> None:
+@pytest.mark.parametrize(("delay_ms", "counts"), [(15_000, True), (15_001, False), (2 * MINUTE_MS, False)])
+def test_an_answer_can_be_on_its_way_for_seconds_and_is_listed_after_that(course, delay_ms, counts) -> None:
     publish(course)
     start(course)
     wait(course, 10)
@@ -131,6 +130,40 @@ def test_a_text_from_just_after_the_end_is_listed_and_says_so(course) -> None:
     wait(course, 10 + 1 / 3)
     send(course, 0, "Two majorities")
     assert "after the time was up" in work(course, accept(course)).text
+
+
+@pytest.mark.parametrize("minutes", [0, 3, 48 * 60])
+@pytest.mark.parametrize("fields", [{}, {"replaces": 0}])
+def test_an_answer_after_the_end_is_listed_with_its_delay(course, minutes, fields) -> None:
+    publish(course)
+    start(course)
+    save(course, 0, choices=[0])
+    wait(course, 10)
+    outage(course, minutes)
+    course.now_ms += 1
+    request = {"assignment_id": "A1", "attempt": 1, "question": 1, "choices": [0, 2], **fields}
+    course.accepted("ann", answer_quiz=request)
+    wait(course, 2)
+    assert [work(course, each).overtime_seconds for each in held(course)] == [60 * minutes + 1]
+    assert (points(course, seen(course).submission_id), points(course, accept(course))) == (1, 3)
+
+
+def test_a_plain_message_long_after_the_end_reaches_nobody(course) -> None:
+    publish(course, ESSAY)
+    start(course)
+    wait(course, 16)
+    assert (send(course, 0, "That went badly").details.reason, held(course)) == ("ATTEMPT_FINISHED", [])
+
+
+@pytest.mark.parametrize("has_answer", [False, True])
+def test_staff_learn_of_a_message_that_was_undecided_at_the_end(course, has_answer) -> None:
+    publish(course, LEADER, ESSAY)
+    start(course)
+    if has_answer:
+        save(course, 0, choices=[0])
+    send(course, 1, "", undecided_sha256="a" * 64)
+    wait(course, 12)
+    assert ("A message was sent" in work(course).text, work(course).graded) == (True, False)
 
 
 def test_an_attempt_without_answers_is_used_up(course) -> None:
