@@ -142,14 +142,18 @@ def _require_same_forms(
 def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion], version: int) -> list[Move]:
     old_texts, new_texts = ([whole_text(each) for each in questions] for questions in (before, after))
     old_forms, new_forms = ([form_of(each) for each in questions] for questions in (before, after))
+    old_asked, new_asked = (
+        [(each.text, list(each.pictures)) for each in questions] for questions in (before, after)
+    )
     pairs = cache(_pairs)
 
     def similarity(old: int, new: int) -> float:
         if old_forms[old] != new_forms[new]:
             return 0
-        has_pictures = bool(before[old].pictures) and before[old].pictures == after[new].pictures
+        (text, pictures), (new_text, new_pictures) = old_asked[old], new_asked[new]
+        has_pictures = bool(pictures) and pictures == new_pictures
         shared = _similarity(pairs(old_texts[old]), pairs(new_texts[new]))
-        return (before[old].text == after[new].text) + has_pictures + shared
+        return (text == new_text) + has_pictures + shared
 
     moves = []
     for old, new in enumerate(_new_places(old_texts, new_texts, similarity)):

@@ -167,7 +167,7 @@ def _claimed_ms(
             if shown and (shown.attempt, shown.question) == (data.attempt, data.question)
             else None
         )
-    made_ms = typed_ms or possible_made_ms(assignment, context) or context.now_ms
+    made_ms = min(typed_ms or possible_made_ms(assignment, context) or context.now_ms, context.now_ms)
     if deadline.end_ms:
         return None if data.draft and made_ms > deadline.end_ms + LAST_MESSAGE_MS else made_ms
     return made_ms if (typed_ms and data.was_offline) or not deadline.has_passed(made_ms) else None

@@ -100,9 +100,8 @@ async def test_a_late_answer_replaces_its_predecessor_although_it_claims_an_earl
 async def test_the_largest_pool_is_published_answered_and_corrected(room) -> None:
     ada, page = await opened(room, pool(QUIZ_POOL_MAX, 3))
     revisions = []
-    for place, question in enumerate(
-        (await room.classroom.client.as_user(room.classroom.open_session("ada")).quiz("A1")).questions
-    ):
+    drawn = (await room.classroom.client.as_user(room.classroom.open_session("ada")).quiz("A1")).questions
+    for place, question in enumerate(drawn):
         half = str(int(question.text.split()[-1].rstrip("?")) // 2)
         saved = await ada.act("save_answer", essay(half) | {"question": place, "kind": "number"})
         revisions.append(saved["result"]["answer"]["revision"])
@@ -110,7 +109,8 @@ async def test_the_largest_pool_is_published_answered_and_corrected(room) -> Non
     grace = await room.open("grace")
     quiz = (await grace.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]
     for each in quiz["questions"]:
-        each["text"] += " Think."
+        if each["text"] in [question.text for question in drawn]:
+            each["text"] += " Think."
     edits = {"assignment": "A1", "version": 0, "quiz": quiz, "setsSettings": False}
     preview = (await grace.act("preview_quiz", edits))["result"]
     await grace.act("save_quiz", edits, effects=preview["effects"])
