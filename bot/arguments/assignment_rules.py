@@ -8,11 +8,13 @@ from datetime import datetime, timedelta
 
 from bot import arguments
 from bot.arguments.named_lists import named_items
+from bot.chat import Chat
 from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
 from bot.core.blocks import FactPair
 from bot.core.command import BadValue
-from bot.core.dates import Calendar
+from bot.core.dates import Calendar, elapsed
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
 from bot.core.inputs import Cells, Column, Kind, Rows
 from bot.core.parser import quote
@@ -278,3 +280,11 @@ def _late_by(span: timedelta) -> str:
 def due_question(calendar: Calendar) -> LazyText:
     zone = LazyTimeZone(calendar.course_zone)
     return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)
+
+
+async def corrections_to_offer(chat: Chat) -> list[tuple[str, str]]:
+    """The id and a button's label for the two most current assignments that the student can hand in again."""
+    assignments = await unless_failed(chat.lms.assignments()) or []
+    handed_in = [each for each in assignments if each.submissions and each.can_hand_in and not each.questions]
+    handed_in.sort(key=lambda each: abs(elapsed(each.due, chat.calendar.now())))
+    return [(each.id, _("Correct {assignment}", assignment=each.label)) for each in handed_in[:2]]

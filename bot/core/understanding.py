@@ -108,6 +108,11 @@ class StudyReading:
     handing_in: float = 0.0
     """The probability that it is about handing in, whatever its kind."""
 
+    @property
+    def may_be_on_handing_in(self) -> bool:
+        """Likely enough for a button or a question."""
+        return self.handing_in >= 0.1
+
 
 class Understanding(Protocol):
     async def read(

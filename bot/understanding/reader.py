@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice, pairwise, takewhile
 
+from bot.arguments.assignment_rules import corrections_to_offer
 from bot.arguments.titles import id_of
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
@@ -406,11 +407,23 @@ class _Message:
         may_be_personal = is_letter or for_staff >= PERSONAL_MIN or _CLAIM.search(whole.sentence.text)
         if self._chat.role is Role.STUDENT and may_be_personal:
             likelihood = for_staff + whole.probability_of(QUESTION)
+            if all(each.command != "submit" for each in offers):
+                choices += await self._new_attempt(whole)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
         is_question = self._has_tutor or (question and family(whole.intent) == QUESTION)
         if offers and (_may_have_password(whole) or not is_question):
             return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
         return question and replace(question, others=offers, is_code=has_code(whole.sentence.text))
+
+    async def _new_attempt(self, whole: Guess) -> tuple[Reading, ...]:
+        """A student who can still correct their work needs no instructor for that. An intent has one button."""
+        models = self._chat.registry.understanding
+        if models is None or not (await models.study_in(whole.sentence.text)).may_be_on_handing_in:
+            return ()
+        return tuple(
+            Reading(Sense.COMMAND, OFFERED_MIN, "submit", label, "submit", {"assignment": id_})
+            for id_, label in (await corrections_to_offer(self._chat))[:1]
+        )
 
     def _opening_for_staff(self, whole: Guess) -> list[Guess]:
         """The first clause of a student's message, if it surely begins a text for the instructors: "my grade

@@ -15,6 +15,7 @@ from hashlib import sha256
 
 from cachetools import LRUCache
 
+from bot.arguments.assignment_rules import corrections_to_offer
 from bot.chat import Chat
 from bot.client import Assignment, Part, Query
 from bot.commands.quizzes.practice_questions import is_about_course
@@ -23,7 +24,6 @@ from bot.content.study.items import assignments_named, has_tasks, mentions_work
 from bot.content.study.sheets import on_handing_in, stems_in
 from bot.content.study.tasks import Task, tasks_in, text_of
 from bot.core import phrases
-from bot.core.dates import elapsed
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
@@ -172,12 +172,7 @@ async def policies(chat: Chat) -> dict[str, str]:
 
 
 async def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
-    assignments = await unless_failed(chat.lms.assignments()) or []
-    handed_in = [each for each in assignments if each.submissions and each.can_hand_in and not each.questions]
-    handed_in.sort(key=lambda each: abs(elapsed(each.due, chat.calendar.now())))
-    corrections = [
-        button(_("Correct {assignment}", assignment=each.label), "submit", each.id) for each in handed_in[:2]
-    ]
+    corrections = [button(label, "submit", id_) for id_, label in await corrections_to_offer(chat)]
     to_instructor = chat.instead(_("Write to an instructor"), "personal", {"text": message})
     return card(
         _("Trouble with handing in"),

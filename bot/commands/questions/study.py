@@ -47,8 +47,6 @@ OUTLINED_MAX = 3
 """With more materials, the student chooses one."""
 RULES_ONLY_MIN = 0.8
 """A question that is less likely to be on handing in is searched for in all materials."""
-PLAUSIBLE_MIN = 0.1
-"""A message that is so likely to be on handing in gets unsure lecture notes only on request."""
 TITLE_WORDS_MAX = 6
 SHARED_WORDS_MIN, SHARE_MIN = 2, 0.6
 """A message that names no task is about a paragraph of a sheet that has so many of its words."""
@@ -131,7 +129,7 @@ async def both_ways(chat: Chat, query: Query) -> Reply | None:
     answer, models = query.tutor_answer, chat.registry.understanding
     if not (models and answer and answer.abstained and answer.citations and answer.next_steps):
         return None
-    if (await models.study_in(query.text)).handing_in < PLAUSIBLE_MIN:
+    if not (await models.study_in(query.text)).may_be_on_handing_in:
         return None
     passages = button(_("No, show the closest notes"), "questions", query.id)
     return card(_("Is this about handing in?"), buttons=[*handing_in_buttons(), passages])

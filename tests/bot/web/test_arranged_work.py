@@ -144,7 +144,7 @@ async def test_a_new_attempt_begins_with_the_pages_and_marks_of_the_last(room: R
     [
         "my submission is incomplete",
         "ich habe die falsche Datei abgegeben",
-        pytest.param("I forgot a page", marks=pytest.mark.xfail(strict=True, reason="the model misreads it")),
+        "I forgot a page",
     ],
 )
 async def test_a_student_who_says_that_the_work_is_wrong_is_led_to_it(
@@ -152,6 +152,8 @@ async def test_a_student_who_says_that_the_work_is_wrong_is_led_to_it(
 ) -> None:
     await send_photos(ada, photo(1), photo(2))
     await hand_in(room, ada)
+    for question in ("I forgot how to open a file", "why is my file path wrong?"):
+        assert "Correct Essay" not in str(buttons_of(await ada.say(question)))
     (correct,) = (each for each in buttons_of(await ada.say(line)) if each["label"] == "Correct Essay")
     await ada.post(press=correct["data"], blocks=True)
     await ada.poll()
