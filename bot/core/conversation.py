@@ -414,10 +414,12 @@ class ChatConversation:
 
     async def content_of(self, file: FileRef) -> Content:
         if file.sha256:
-            if self.has_history and not file.is_elsewhere:  # the bot's own disk has the upload
-                with suppress(FileUnavailable):
-                    if len(content := await self.adapter.fetch(file)) == file.size:
-                        return content
+            with suppress(FileUnavailable):
+                if file.is_editable:
+                    return await self.adapter.fetch(file)
+                is_on_disk = self.has_history and not file.is_elsewhere
+                if is_on_disk and len(content := await self.adapter.fetch(file)) == file.size:
+                    return content
             return await collected(self.lms.read(StoredFile("", file.sha256)))
         if file.is_elsewhere:  # the error names no file, so the draft keeps it
             raise FileUnavailable(

@@ -86,6 +86,16 @@ class FileRef:
     answers: tuple[tuple[str, int], ...] = ()
     """The criteria of the rubric that the student has marked in it, each with a page."""
 
+    @property
+    def is_editable(self) -> bool:
+        """Its handle is a path on the user's own computer, so it may have changed since it was stored."""
+        return not self.is_elsewhere and self.handle.startswith("/")
+
+    @property
+    def final_sha256(self) -> str:
+        """The digest of what a hand-in takes, if the nodes are known to have that."""
+        return "" if self.is_editable else self.sha256
+
 
 @dataclass(frozen=True, slots=True)
 class Absence:

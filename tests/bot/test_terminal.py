@@ -14,6 +14,7 @@ import pytest_asyncio
 from tests.bot.commands.conftest import Clock
 from tests.bot.terminal import TerminalProcess
 from tests.bot.test_pipe import Pipe
+from tests.bot.web.room import handed_in
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import PEOPLE, sign_in
 
@@ -284,3 +285,25 @@ async def test_a_person_is_told_of_work_that_came_after_its_solution(tmp_path: P
             terminal.type("/release S1\r")
             await terminal.shows("may have come after its solution")
         assert "Released the grade" in (await pipe.console(":as grace\n/release S1\n")).replies
+
+
+async def test_a_hand_in_takes_a_file_as_it_is_on_the_disk_or_else_as_it_was_attached(
+    desk: Desk, classroom: SoloClassroom, tmp_path: Path
+) -> None:
+    grace = classroom.client.as_user(classroom.open_session("grace"))
+    await grace.add_assignment("assignment", "Quorums", "", 10, datetime.now(UTC) + timedelta(days=7))
+    async with desk.terminal(rows=100) as terminal:
+        await log_in(terminal, "ada")
+        terminal.type("/submit Quorums\r")
+        await terminal.shows("Send your work")
+        for name in ("edited.txt", "unwanted.txt", "deleted.txt"):
+            (tmp_path / name).write_text("old")
+            terminal.type(f":file {tmp_path / name}\r")
+            await terminal.shows(f"Remove {name}")
+        terminal.type("remove unwanted.txt\r")
+        await terminal.shows("2. deleted.txt")
+        (tmp_path / "edited.txt").write_text("new")
+        (tmp_path / "deleted.txt").unlink()
+        terminal.type(":press Hand in\r")
+        await terminal.shows("Receipt")
+    assert await handed_in(classroom.client) == [("", [b"new", b"old"])]

@@ -84,7 +84,9 @@ async def same_file_warnings(
         ):
             continue
         try:
-            digest = reference.sha256 or await asyncio.to_thread(digest_of, await chat.content_of(reference))
+            digest = reference.final_sha256 or await asyncio.to_thread(
+                digest_of, await chat.content_of(reference)
+            )
         except FileUnavailable:
             continue  # reported when the work is handed in
         holder = holders.get(digest)

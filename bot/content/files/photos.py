@@ -140,7 +140,7 @@ async def _single(chat: Chat, file: FileRef) -> tuple[File, Content]:
     """No content if the nodes have it."""
     content: Content = b""
     stored = File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=file.size)
-    if file.turns or not file.sha256:
+    if file.turns or not file.final_sha256:
         media_type, content = await reduced(file, (await ready_file(chat, file)).content)
         if file.turns and (turned := await _converted(content, file.turns)):
             media_type, content = JPEG, turned
