@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container
 from dataclasses import replace
 from hashlib import sha256
@@ -18,6 +19,9 @@ from protos.limits import DRAFT_ENTRIES_MAX
 COMMAND = "submit"
 _WITH_SHARED_HANDLES = "telegram"
 """Every bot with the same token can fetch its files. In other services, a handle names a file on one disk."""
+_MESSAGE_ID = re.compile("[0-9]{0,18}")
+_TIME_MAX_MS = 10**14
+"""Python's dates end with the year 9999."""
 
 
 def assignment_id_of(draft: Dialog) -> str:
@@ -111,20 +115,18 @@ def as_dialog(draft: lms.Draft, username: str, service: str, own_handles: Contai
     """A student can store any entries with a client of their own, so only `own_handles` reach the adapter."""
 
     def message(entry: lms.DraftEntry) -> str:
-        is_own = entry.service == service and (entry.message_id or "0").isdecimal()
+        is_own = entry.service == service and _MESSAGE_ID.fullmatch(entry.message_id)
         return entry.message_id if is_own else f"{entry.service}{ELSEWHERE}{entry.message_id}"
 
     def file(entry: lms.DraftEntry) -> FileRef:
         is_near = entry.handle in own_handles or entry.service == service == _WITH_SHARED_HANDLES
         return FileRef(
-            *(
-                entry.file.name,
-                entry.file.media_type,
-                entry.file.size,
-                entry.handle,
-                message(entry),
-                entry.photo,
-            ),
+            entry.file.name,
+            entry.file.media_type,
+            entry.file.size,
+            entry.handle,
+            message(entry),
+            entry.photo,
             sha256=entry.file.sha256,
             is_elsewhere=not is_near,
             turns=entry.turns % 4,
@@ -138,7 +140,7 @@ def as_dialog(draft: lms.Draft, username: str, service: str, own_handles: Contai
         COMMAND,
         card.request_id,
         username,
-        card.open_until_ms / 1000,
+        _seconds(card.open_until_ms),
         {name: word for name, word in words.items() if word},
         tuple(safe_file(file(each)) for each in draft.entries if each.HasField("file")),
         effects=card.effects_digest,
@@ -146,15 +148,19 @@ def as_dialog(draft: lms.Draft, username: str, service: str, own_handles: Contai
         origin=draft.key,
         last_input=card.last_input,
         timing=Timing(
-            pressed_at=card.pressed_ms / 1000,
+            pressed_at=_seconds(card.pressed_ms),
             refused=card.refused,
-            sent={message(each): each.sent_ms / 1000 for each in draft.entries if each.sent_ms},
-            typed={message(each): each.typed_ms / 1000 for each in draft.entries if each.typed_ms},
+            sent={message(each): _seconds(each.sent_ms) for each in draft.entries if each.sent_ms},
+            typed={message(each): _seconds(each.typed_ms) for each in draft.entries if each.typed_ms},
         ),
     )
     if card.work_digest == version_of(dialog):
-        return dialog.with_timing(first_sent=card.first_sent_ms / 1000, made_at=card.made_ms / 1000)
+        return dialog.with_timing(first_sent=_seconds(card.first_sent_ms), made_at=_seconds(card.made_ms))
     return replace(dialog, request_id=_digest((draft.key, card.request_id, version_of(dialog))))
+
+
+def _seconds(ms: int) -> float:
+    return min(ms, _TIME_MAX_MS) / 1000
 
 
 def _ms(seconds: float) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+import json
 import re
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
@@ -15,6 +16,7 @@ import segno
 from bot.app import STORE_FILE
 from bot.client import LmsClient
 from bot.replies.links import QR_PIXELS
+from protos.lms_pb2 import SavedDrafts
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
@@ -25,7 +27,9 @@ from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.web.serving import serving
+from tests.bot.web.test_released_drafts import FILE, RELEASED
 from tests.solo.classroom import seated
+from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
 
@@ -167,3 +171,19 @@ async def test_buttons_in_telegram_move_rotate_and_remove_any_photo(both: Both) 
     await ada.sees(card, "Receipt")
     ((_text, (pdf,)),) = await handed_in(both.client)
     assert pages_of(pdf) == [(3, 90), (2, 0)]
+
+
+async def test_a_draft_from_telegram_in_0_6_0_can_be_handed_in_from_the_browser(both: Both) -> None:
+    section = json.loads(RELEASED["open"])["web"] | {"digests": {}}
+    section["drafts"][0]["files"][0]["handle"] = both.telegram.keep_file(FILE)
+    async with Page(both.url) as grace, Page(both.url) as laptop:
+        await grace.sign_in("grace")
+        await set_assignment(grace)
+        await enter(phone := Person(both.telegram, 1), "ada")
+        saved = SavedDrafts(version=1, document=json.dumps({"telegram": section}))
+        await both.client.as_user(await sign_in(both.client, "ada")).save_drafts(saved)
+        phone.say("/submit Essay")
+        await phone.hears("proof.txt")
+        await laptop.sign_in("ada")
+        await laptop.press("Hand in")
+    assert await handed_in(both.client) == [("First part.", [FILE])]

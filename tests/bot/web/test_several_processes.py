@@ -680,3 +680,15 @@ async def test_a_renamed_user_keeps_the_key_of_their_unsent_text(room: Room) -> 
         await root.say(f"/rename {old} {new} Ada")
         await root.press("Confirm")
         assert await room.classroom.client.as_user(room.classroom.open_session(new)).storage_key() == key
+
+
+async def test_a_draft_with_impossible_times_and_ids_does_not_stop_the_bot(room: Room, writer: Page) -> None:
+    ada, most = room.classroom.client.as_user(room.classroom.open_session("ada")), 2**64 - 1
+    (draft,) = (await ada.drafts()).own.drafts
+    entry = {"key": "odd", "text": TWO, "service": "web", "message_id": "9" * 30, "sent_ms": most}
+    card = {"open_until_ms": most, "pressed_ms": most}
+    await ada.change_draft(DraftChange(key=draft.key, assignment_id="A1", entries=[entry], card=card))
+    assert "Draft for" in text_of(await writer.say("/submissions"))
+    await room.restart()
+    await writer.load()
+    assert TWO in text_of(await writer.say("/submit Essay"))
