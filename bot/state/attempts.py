@@ -138,6 +138,8 @@ class NodeAttempts:
             return
         self._forget_uploads(sent)
         await self._show(chat, own, hands_in=hands_in)
+        if _to_upload(self.store.load(chat)) and not _to_upload(sent):
+            self._behind.add(chat)  # the upload was for an entry that has moved
         recent = recent_draft(self.store.load(chat), self.clock()) if reopens else None
         if recent and any((each.key, each.card.open_in) == (recent.origin, _id(chat)) for each in own.drafts):
             await self.engine.resume(chat, recent)
@@ -188,7 +190,7 @@ class NodeAttempts:
         except (LmsError, TimeoutError) as error:
             self._note_failure(chat, error)
             self._forget_uploads(sent, small)
-            return state, False
+            return _maybe_stored(state, self._changes(chat, state)), False
         self._forget_uploads(sent)
         return state, True
 
@@ -251,7 +253,9 @@ class NodeAttempts:
         shown = next((each for each in state.drafts if each.origin == draft.key), None)
         if shown and shown.username != state.username:
             return state
-        handles = {each.handle for each in shown.files if not each.is_elsewhere} if shown else ()
+        # Another device can have moved a file to this draft before this chat has uploaded it.
+        held = (*_drafts(state), *_drafts(self.store.load(chat)))
+        handles = {file.handle for each in held for file in each.files if not file.is_elsewhere}
         found = as_dialog(draft, state.username, self.store.adapter, handles)
         if shown and version_of(shown) == version_of(found):
             timing = found.timing if found.timing.pressed_at and not shown.timing.refused else shown.timing
@@ -338,6 +342,18 @@ def _upload_key(state: ChatState, file: FileRef) -> str:
 def _newest(own: lms.OwnDrafts, known: Container[str], count: int) -> Iterable[lms.Draft]:
     others = [each for each in own.drafts if each.entries and each.key not in known]
     return sorted(others, key=lambda each: each.card.open_until_ms)[max(0, len(others) - count) :]
+
+
+def _maybe_stored(state: ChatState, changes: Iterable[lms.DraftChange]) -> ChatState:
+    """The nodes may have these entries, so their removal must be sent. An empty digest repeats them."""
+    for change in changes:
+        known = _stored(state).get(change.key) or StoredDraft(
+            change.key, state.username, item=change.assignment_id
+        )
+        entries = known.entries | {each.key: "" for each in change.entries}
+        draft = next((each for each in state.drafts if each.origin == change.key), None)
+        state = _with(state, change.key, draft, replace(known, entries=entries))
+    return state
 
 
 def _with(state: ChatState, origin: str, draft: Dialog | None, stored: StoredDraft | None) -> ChatState:

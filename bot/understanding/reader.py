@@ -416,7 +416,7 @@ class _Message:
         return question and replace(question, others=offers, is_code=has_code(whole.sentence.text))
 
     async def _new_attempt(self, whole: Guess) -> tuple[Reading, ...]:
-        """A student who can still correct their work needs no instructor for that. An intent has one button."""
+        """A student who can still correct their work needs no instructor. An intent has one button."""
         models = self._chat.registry.understanding
         if models is None or not (await models.study_in(whole.sentence.text)).may_be_on_handing_in:
             return ()

@@ -66,7 +66,7 @@ async def press(page: Page, label: str) -> bool:
     return bool(button)
 
 
-@pytest.mark.parametrize("seed", seeds(30))
+@pytest.mark.parametrize("seed", seeds(6, in_every_run=4))
 async def test_each_file_is_removed_or_handed_in_as_its_card_has_shown_it(
     room: Room, monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:
@@ -99,4 +99,4 @@ async def test_each_file_is_removed_or_handed_in_as_its_card_has_shown_it(
         await ada.send(page)
         await ada.hand_in(page)
     stored = [[each.decode() for each in files] for _text, files in await handed_in(room.classroom.client)]
-    assert (stored, ada.waiting) == (ada.confirmed, set())
+    assert (stored, ada.waiting) == (ada.confirmed, set()), text_of(page.last)
