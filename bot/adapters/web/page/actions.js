@@ -25,6 +25,7 @@ const WAITING_MAX = 200;
  * @property {string} [effects] of the question to which the user has agreed
  * @property {string} [chain] an action that does not succeed cancels those of its chain behind it
  * @property {string} [label] for one whose outcome the user does not wait for: its failure stays until `dismiss`
+ * @property {number} [card] a message that already shows its effect: a later press on it waits for the outcome
  * @property {boolean} [isTransient] it ends with the page, because it has no work of the user
  * @property {any} [note] JSON that is kept with it, and not sent
  */

@@ -1,5 +1,6 @@
 // The messages and presses in the queue.
 
+import { lastingActions } from "./actions.js";
 import { RequestError, randomId } from "./api.js";
 import { chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, isEmpty, parked } from "./draft.js";
@@ -255,7 +256,16 @@ function refuse(item, { status, message: reason }) {
 /** A message waits for its uploads, and only later messages wait with it. */
 function next() {
   const item = outbox.state.items.find(isQueued);
-  return item?.files.every(({ state }) => state.id || state.error) ? item : undefined;
+  return item?.files.every(({ state }) => state.id || state.error) && !awaitsAction(item) ? item : undefined;
+}
+
+/**
+ * A press must not pass an action on its card: it would hand in a file that the sheet shows as removed.
+ * @param {Item} item
+ */
+function awaitsAction({ press, pressedOn, position = 0 }) {
+  const earlier = lastingActions().filter((each) => !each.failure && Number(each.position) < position);
+  return press && pressedOn && earlier.some(({ card }) => card === pressedOn);
 }
 
 /**

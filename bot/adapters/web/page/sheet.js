@@ -68,7 +68,8 @@ export function Sheet({ block, controls }) {
    */
   function change(name, data) {
     focused.current = document.activeElement;
-    void act(name, data, { label: _("Your draft") });
+    // Marks are optional and need the nodes, so they must not make a hand-in late.
+    void act(name, data, { label: _("Your draft"), card: name === "mark_pages" ? undefined : controls.id });
   }
 
   /** @type {(chosen: File[], arePhotos: boolean) => void} */

@@ -10,7 +10,7 @@ from playwright.async_api import expect
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.room import handed_in
+from tests.bot.web.room import handed_in, set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -65,3 +65,21 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
     await expect(desk.page.get_by_alt_text("Page 3 of 4")).to_be_in_viewport()
     await expect(desk.page.get_by_alt_text("Page 1 of 4")).not_to_be_in_viewport()
     await desk.check_screen("sheet-desk")
+
+
+async def test_hand_in_does_not_pass_a_removal_that_a_busy_server_has_put_off(site: Site) -> None:
+    await set_assignment(await site.other("grace"))
+    tab = await site.open("ada")
+    await tab.say("/submit Essay", "Send your work")
+    await add_photos(tab, 1, 2, 3)
+    await tab.shows("3 photos")
+    removal, tab.failures_allowed = "**/api/actions/remove_file", "503"
+    await tab.page.route(removal, lambda route: route.fulfill(status=503, json={"error": "Busy."}))
+    await tab.button("Remove Photo 2").click()
+    await tab.shows("Waiting for the connection")
+    await tab.button("Hand in").press("Enter")
+    await tab.page.unroute(removal)
+    await tab.shows("may differ from what you saw")
+    await tab.press("Hand in", "Receipt")
+    ((_text, (pdf,)),) = await handed_in(site.client)
+    assert pages_of(pdf) == [(1, 0), (3, 0)]
