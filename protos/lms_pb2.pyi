@@ -6875,6 +6875,7 @@ class PiecePart(_message.Message):
     GRADER_FIELD_NUMBER: _builtins.int
     QUESTION_FIELD_NUMBER: _builtins.int
     ANSWER_FIELD_NUMBER: _builtins.int
+    PICTURES_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """What Deduction.criterion and NewClaim.part call it."""
     maximum: _builtins.int
@@ -6886,6 +6887,10 @@ class PiecePart(_message.Message):
     question: _builtins.str
     """Only for an essay."""
     answer: _builtins.str
+    @_builtins.property
+    def pictures(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """Those of the question. Download has them with the id of the quiz."""
+
     def __init__(
         self,
         *,
@@ -6896,10 +6901,11 @@ class PiecePart(_message.Message):
         grader: _builtins.str = ...,
         question: _builtins.str = ...,
         answer: _builtins.str = ...,
+        pictures: _abc.Iterable[Global___File] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "earned", b"earned", "graded", b"graded", "grader", b"grader", "maximum", b"maximum", "name", b"name", "question", b"question"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "earned", b"earned", "graded", b"graded", "grader", b"grader", "maximum", b"maximum", "name", b"name", "pictures", b"pictures", "question", b"question"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -966,6 +966,7 @@ class PiecePart:
     grader: str = ""
     question: str = ""
     answer: str = ""
+    pictures: tuple[File, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

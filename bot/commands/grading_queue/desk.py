@@ -26,6 +26,7 @@ from bot.commands.grading_queue.regrade_previews import released_scores
 from bot.commands.grading_queue.requests import Wording
 from bot.commands.grading_queue.work import Work, marks_of, open_part, previous_call
 from bot.content.autograder import runs
+from bot.content.quiz_formats.pictures import for_page
 from bot.core.command import MAY_RELEASE, BadValue
 from bot.core.context import using
 from bot.core.effects import CONSENT
@@ -144,6 +145,7 @@ def _part(part: PiecePart, assignment: Assignment) -> DeskPart:
         graded=part.graded,
         grader=part.grader,
         question=with_formulas(part.question) if part.question else lines(),
+        pictures=for_page(part.pictures),
         answer=quote(part.answer) if part.answer else lines(),
         is_filled_by_tests=part.name == assignment.test_criterion,
     )

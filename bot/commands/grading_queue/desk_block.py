@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from bot.client import PieceKey
 from bot.client.values import MarkPlace
 from bot.commands.grading_queue.requests import WriteComment
+from bot.content.quiz_formats.pictures import QuestionPicture
 from bot.core.blocks import When
 from bot.core.messages import Button
 from bot.core.richtext import Block, Text, bold, lines
@@ -45,6 +46,7 @@ class DeskPart:
     graded: bool
     grader: str
     question: Text
+    pictures: Sequence[QuestionPicture]
     answer: Text
     is_filled_by_tests: bool
 

@@ -20,7 +20,7 @@ from bot.content.quiz_formats.display import (
     question_text,
 )
 from bot.content.quiz_formats.markdown import formatted
-from bot.content.quiz_formats.pictures import description_of
+from bot.content.quiz_formats.pictures import QuestionPicture, for_page
 from bot.core.blocks import Facts, Tone
 from bot.core.i18n import AnyText, _, decimal
 from bot.core.messages import Button, Reply
@@ -41,12 +41,6 @@ class Kind(Enum):
     NUMBER = "number"
     LINE = "line"
     ESSAY = "essay"
-
-
-@dataclass(frozen=True, slots=True)
-class QuestionPicture:
-    sha256: str
-    description: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +146,7 @@ def _question(assignment: Assignment, quiz: Quiz, place: int) -> Question:
         question.unit,
         essay_characters_max(essays) if question.essay else QUIZ_TEXT_CHARACTERS_MAX,
         quiz.is_final(place),
-        [QuestionPicture(each.sha256, description_of(each)) for each in question.pictures],
+        for_page(question.pictures),
     )
 
 

@@ -10,6 +10,7 @@ import asyncio
 import io
 import re
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
 
@@ -36,6 +37,12 @@ _KEPT_AS_IT_IS = re.compile(
 )
 
 FindFile = Callable[[str], bytes | None]
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionPicture:
+    sha256: str
+    description: str
 
 
 class Pictures:
@@ -111,6 +118,10 @@ def described(picture: File, description: str) -> File:
 def description_of(picture: File) -> str:
     words = picture.name.rpartition(".")[0]
     return "" if words == _UNDESCRIBED else words
+
+
+def for_page(pictures: Iterable[File]) -> list[QuestionPicture]:
+    return [QuestionPicture(each.sha256, description_of(each)) for each in pictures]
 
 
 def address_of(picture: File) -> str:

@@ -58,7 +58,7 @@ def _parts(queue: Queue, piece: OpenPiece, number: int, earned: Mapping[str, int
     graders = {name: row.grader_id for name, row in piece.graded_parts.items()}
     graders |= {each.part: each.grader_id for each in queue.live if each.submission_id == number}
     names = shown_names(graders.values()) if graders else {}
-    essays = {each.name: (each.place, each.question.text) for each in queue.parts if each.question}
+    essays = {each.name: (each.place, each.question) for each in queue.parts if each.question}
     given = QuizAnswer.select(QuizAnswer.question, QuizAnswer.text).where(
         QuizAnswer.submission == piece.number
     )
@@ -69,6 +69,7 @@ def _parts(queue: Queue, piece: OpenPiece, number: int, earned: Mapping[str, int
         if name in graders:
             part.grader = names[graders[name]]
         if name in essays and name in piece.scope:
-            place, part.question = essays[name]
-            part.answer = answers[place]
+            place, question = essays[name]
+            part.question, part.answer = question.text, answers[place]
+            part.pictures.extend(question.pictures)
         yield part

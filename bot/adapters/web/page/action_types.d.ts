@@ -123,6 +123,7 @@ export interface DeskPart {
   graded: boolean;
   grader: string;
   question: Span[];
+  pictures: QuestionPicture[];
   answer: Span[];
   isFilledByTests: boolean;
 }
@@ -459,6 +460,11 @@ export interface PlaceView {
 export interface PreviewedQuestion {
   place: number;
   text: Span[];
+}
+
+export interface QuestionPicture {
+  sha256: string;
+  description: string;
 }
 
 export interface QuizEdits {

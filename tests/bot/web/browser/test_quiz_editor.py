@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.async_api import expect
 
+from tests.bot.course_folder.test_contents import zipped
 from tests.bot.quiz_formats.test_limits_groups_pictures import RED
 from tests.bot.web.browser.tabs import PHONE
 
@@ -114,3 +115,19 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     stored = (await other.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]["questions"]
     assert [each["text"] for each in stored] == ["Two and two?", "One plus one?"]
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
+
+
+async def test_the_student_view_and_the_desk_show_the_picture_of_an_essay(site) -> None:
+    other, ada = await site.other("grace"), await site.other("ada")
+    files = zipped({"quiz.txt": "What is this?\n![A flag](a.png)\n[essay]", "a.png": RED})
+    await other.say("/newquiz Flags +7d", files=[await other.upload("quiz.zip", files)])
+    await other.press("Confirm")
+    assert await other.download(*(await other.say("/assignments A1 preview=yes"))["files"]) == RED
+    for line in ("/quiz Flags", "A red flag."):
+        await ada.say(line)
+    await ada.press("Save")
+    grace = await site.open("grace")
+    await grace.send("/gradenext A1")
+    await grace.desk_shows("S1")
+    await expect(grace.page.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
+    await grace.check_screen("desk-picture")

@@ -6,6 +6,7 @@ import { Composer } from "../composer.js";
 import { input } from "../focus.js";
 import { IconButton, icon } from "../icons.js";
 import { CHAT, choose, go } from "../navigation.js";
+import { QuizPictures } from "../quiz_pictures.js";
 import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -228,7 +229,7 @@ function Piece({ desk, work, isFolded, onFold }) {
             ? html`<${Work} key="part ${desk.part}" item=${work.submission} marks=${marks} pending=${typedAt(editing.state.key)?.place ?? null}
                 shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
                 onMark=${(/** @type {string} */ id) => focus(`[data-comment="${CSS.escape(id)}"] input`)} />`
-            : html`<${Essays} key=${piece} essays=${essays} />`
+            : html`<${Essays} key=${piece} quiz=${desk.assignment} essays=${essays} />`
         }
       </div>
       ${editing.state.key && html`<${Editor} key=${editing.state.key} desk=${desk} piece=${work.piece} comments=${comments} />`}
@@ -261,8 +262,8 @@ function Piece({ desk, work, isFolded, onFold }) {
     </main>`;
 }
 
-/** @param {{essays: DeskWork["parts"]}} props */
-function Essays({ essays }) {
+/** @param {{quiz: string, essays: DeskWork["parts"]}} props */
+function Essays({ quiz, essays }) {
   return html`
     <section class="desk-essays" tabindex="0" aria-label=${_("Answers")}>
       ${essays.length === 0 && html`<p class="placeholder">${_("There is nothing to show here.")}</p>`}
@@ -270,10 +271,12 @@ function Essays({ essays }) {
         ({
           name,
           question,
+          pictures,
           answer,
         }) => html`<article class="card" onClick=${() => getSelection()?.isCollapsed && beginComment(null, name)}>
           <h2>${name}</h2>
           <div class="desk-question"><${Spans} spans=${question} /></div>
+          <div onClick=${(/** @type {Event} */ event) => event.stopPropagation()}><${QuizPictures} quiz=${quiz} pictures=${pictures} /></div>
           <${Spans} spans=${answer} />
         </article>`,
       )}
