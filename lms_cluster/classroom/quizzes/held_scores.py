@@ -9,6 +9,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import HeldScore
 from storage.state.models.submissions import Submission
@@ -21,7 +22,7 @@ def holds_scores(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> bool
     is_wanted = settings.hold_scores if settings.HasField("hold_scores") else settings.limit_minutes
     if quiz.practice or not is_wanted:
         return False
-    if now_ms < (assignment.cutoff_ms or 0):
+    if not has_passed_ms(assignment.cutoff_ms or 0, now_ms):
         return True
     return not has_closed(assignment, Extensions([assignment.number]).of_class(assignment), now_ms)
 
