@@ -28,7 +28,7 @@ _ITEM = re.compile(r"- |\(?(?:\d\d?[a-h]?|[a-h])[.)] ")
 _HEADING = re.compile(r"#+.*|[A-Z][\w-]+(?: [\w-]+)?!?|[A-Z]{4}.*:")
 _LATE = re.compile(r"\b(?:late|penalt|lose|deduct)|spät", re.IGNORECASE)
 _THOUSANDS = re.compile(r"(?<=\d),(?=\d{3}\b)")
-_HANDS_IN = re.compile(
+HANDS_IN = re.compile(
     r"\b(?:(?:re)?submi[ts]\w*|upload\w*|(?:hand|turn)(?:ed|ing)?[ -](?:\w+ )?in|e-?mail (?:\w+ ){0,2}to"
     r"|abgabe\w*|abgeben|hochladen)\b",
     re.IGNORECASE,
@@ -114,18 +114,18 @@ def closest_block(asked: set[str], text: str) -> str:
 
 def on_handing_in(message: str, text: str) -> list[Match]:
     """Returns the blocks that say how to hand in, the closest to the message first."""
-    blocks = [each.strip() for each in blocks_in(text) if _HANDS_IN.search(each)]
+    blocks = [each.strip() for each in blocks_in(text) if HANDS_IN.search(each)]
     blocks = [each for each in blocks if _LATE.search(each) or not _LATE.search(message)]
     found = [
         Match(each.score + 1.5 * bool(_SAYS_HOW.search(each.text)), each.words, _around_rule(each.text))
-        for each in matches(stems_in(_HANDS_IN.sub("", message)), blocks)
+        for each in matches(stems_in(HANDS_IN.sub("", message)), blocks)
     ]
     best = max((each.score for each in found), default=0.0)
     return sorted((each for each in found if each.score >= 0.7 * best), reverse=True)[:RULES_MAX]
 
 
 def _around_rule(block: str) -> str:
-    rule = _HANDS_IN.search(block)
+    rule = HANDS_IN.search(block)
     is_late = rule and rule.start() > RULE_CHARACTERS * 0.8
     start = block.rfind(". ", 0, rule.start()) + 1 if rule and is_late else 0
     return phrases.excerpt(block[start:].strip(), RULE_CHARACTERS)

@@ -9,10 +9,12 @@ from pathlib import Path
 import numpy as np
 from tokenizers import Tokenizer
 
+from bot.content.study.sheets import HANDS_IN
 from bot.core.understanding import StudyKind, StudyReading
 from bot.understanding.distress.encoder import Encoder, Floats
 from bot.understanding.distress.model import as_read, load_distress_model
 from bot.understanding.distress.wording import features
+from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.languages import ENGLISH, GERMAN, language_of
 from protos.shared.typed_text import has_code
 
@@ -38,6 +40,12 @@ HANDING_IN_MIN = 0.45
 
 _TEST_RESULT = re.compile(r"\btests? (?:\d|case|fail)|\bfail\w* (?:\w+ ){0,2}tests?\b", re.IGNORECASE)
 """Work that fails a test has arrived."""
+
+
+def _reports_failing_code(message: str) -> bool:
+    """The model confuses a program that fails with an upload that fails."""
+    code = None if HANDS_IN.search(message) else read_code_in_prose(message)
+    return bool(_TEST_RESULT.search(message) or (code and code.needs_program))
 
 
 def softmax(scores: Floats) -> Floats:
@@ -67,7 +75,7 @@ class KindModel:
         if message.strip() and language_of(message) in {ENGLISH, GERMAN, None}:
             reading = self._read(message)
             is_prose = len(message) <= CHARACTERS_MAX and not ("\n" in message and has_code(message))
-            if not _TEST_RESULT.search(message) if reading.kind is StudyKind.TROUBLE else is_prose:
+            if not _reports_failing_code(message) if reading.kind is StudyKind.TROUBLE else is_prose:
                 return reading
         return StudyReading(StudyKind.QUESTION, 0.0, message)
 

@@ -163,3 +163,9 @@ def test_of_a_long_task_the_step_with_the_words_of_the_message_is_shown() -> Non
 def test_the_rule_that_says_how_to_hand_in_is_preferred() -> None:
     sheet = "- Bake a loaf.\n- Taste it before you submit.\n- Submit one file named loaf.pdf."
     assert [each.text for each in on_handing_in("it fails", sheet)] == ["- Submit one file named loaf.pdf."]
+
+
+def test_failing_code_is_no_trouble_with_handing_in() -> None:
+    for message in ("my loop doesn't work", "my program crashes", "my n = int(input()) gives an error"):
+        assert not has_trouble_handing_in(message)
+    assert has_trouble_handing_in("uploading my code fails")
