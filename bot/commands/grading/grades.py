@@ -183,8 +183,15 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
     assignment = await chat.lms.assignment(grade.assignment_id)
     files, file_buttons = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
     is_zero_without_work = grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper)
+    requests = [
+        each for each in await chat.lms.regrades(pending=False) if each.assignment_id == grade.assignment_id
+    ]
+    waiting = next((each for each in requests if not each.resolved), None)
+    rows = [replace(_regrade_row(chat, each), title=_("Regrade request")) for each in requests]
+    new_request = button(_("Request a regrade"), "regrade", grade.assignment_id)
     return card(
         f"{grade.assignment_label}, {grade_points(grade)}",
+        *([Listing(rows)] if rows else []),
         *([_("It was not handed in here.")] if is_zero_without_work else []),
         *late_days_spent(grade.late_days),
         *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
@@ -199,7 +206,7 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
         buttons=[
             *file_buttons,
             *commented_pdf_buttons(grade),
-            button(_("Request a regrade"), "regrade", grade.assignment_id),
+            *(_request_buttons(waiting, chat.role) if waiting else [new_request]),
             menu_button("grades"),
         ],
         files=files,

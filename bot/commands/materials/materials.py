@@ -327,7 +327,11 @@ async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
         label=N_("Title"),
     ),
     Option(
-        "topic", N_("What is its topic?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX), label=N_("Topic")
+        "topic",
+        N_("What is its topic?"),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
+        label=N_("Week or topic"),
+        hint=N_("For example Week 5. The material is listed there."),
     ),
     Arg(
         "notify",

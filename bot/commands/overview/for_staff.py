@@ -110,7 +110,12 @@ def _course(chat: Chat) -> Listing:
         (menu_button("materials"), menu_button("upload"), menu_button("sync")),
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
         (people, menu_button("invite"), menu_button("teams")),
-        (button(_("Course total"), "weights"), menu_button("letters"), menu_button("latedays")),
+        (
+            button(_("Course total"), "weights"),
+            menu_button("weights"),
+            menu_button("letters"),
+            menu_button("latedays"),
+        ),
     )
     return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))
 

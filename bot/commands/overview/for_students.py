@@ -42,9 +42,7 @@ EXCERPT_CHARACTERS = 140
 _ABOUT_EVERYTHING = frozenset(
     {lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED}
 )
-_WITHOUT_WORK = frozenset(
-    {"ask", "followup", "note_look", "personal", "rate", "regrade", "resolve", "settings"}
-)
+_WITHOUT_WORK = frozenset({"ask", "followup", "note_look", "personal", "rate", "settings"})
 """Frequent writes that change neither what is due nor a grade."""
 
 Item = TypeVar("Item", Announcement, Assignment, Material, Query)

@@ -6,7 +6,9 @@ from dataclasses import replace
 
 from bot.arguments.people import require_instructor
 from bot.chat import Chat
+from bot.client import Grade, Progress
 from bot.commands.gradebook.statistics import own_progress, progress_of, student_card, student_row
+from bot.commands.grading.grades import counting_grades, grade_row
 from bot.commands.people.users import user_card, user_row
 from bot.commands.places import router
 from bot.commands.places.views import (
@@ -19,7 +21,7 @@ from bot.commands.places.views import (
     name_term,
 )
 from bot.commands.routing import menu_button
-from bot.core.blocks import Listing
+from bot.core.blocks import Listing, Row
 from bot.core.command import ADMINISTRATORS, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
@@ -30,13 +32,30 @@ from bot.replies import button
 async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         require_instructor(chat, request.item, "/progress")
-        card = await student_card(chat, await progress_of(chat, request.item), None)
-        return card_view(card, button(_("Students"), "progress"))
+        return await _student(chat, await progress_of(chat, request.item))
     if chat.role is not Role.STUDENT:
         return await in_sections(chat, request, _students)
     if own := await chat.lms.progress():
         return card_view(await own_progress(chat, own[0]), button(_("Grades"), "grades"))
     return PlaceView(_("Progress"), details(_("You have no grades yet.")))
+
+
+async def _student(chat: Chat, progress: Progress) -> PlaceView:
+    view = card_view(await student_card(chat, progress, None), button(_("Students"), "progress"))
+    grades = counting_grades(await chat.lms.grades(student=progress.student)).values()
+    rows = [
+        _graded_work(chat, each) for each in sorted(grades, key=lambda each: each.graded_at, reverse=True)
+    ]
+    return replace(view, groups=[Listing(rows, _("Grades"))] if rows else [])
+
+
+def _graded_work(chat: Chat, grade: Grade) -> Row:
+    row = grade_row(chat, grade)
+    return replace(
+        row,
+        details=[*row.details, *([] if grade.released else [_("draft")])],
+        button=button(grade.assignment_label, "submissions", grade.submission_id),
+    )
 
 
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:

@@ -147,3 +147,49 @@ async def test_only_staff_see_the_instructions_as_written(room) -> None:
     shown = (await place(grace, "assignments", item="A1"))["details"][-1]
     assert shown["kind"] == "Listing" and "Name an animal. <!-- zebra -->" in json.dumps(shown)
     assert "zebra" not in json.dumps(await place(ada, "assignments", item="A1"))
+
+
+async def test_a_grade_shows_its_regrade_request_and_offers_to_withdraw_it(room) -> None:
+    grace, ada, linus = await room.open("grace"), await room.open("ada"), await room.open("linus")
+    await set_assignment(grace)
+    for submission, student in ("S1", ada), ("S2", linus):
+        await hand_in(student)
+        await grace.say(f"/grade {submission} 8")
+        await grace.say(f"/release {submission}")
+
+    async def shown(page: Page) -> list[str]:
+        view = json.dumps(await place(page, "grades", item="A1"))
+        words = "Waiting", "Withdrawn", "Closed", "Request a regrade", "Withdraw the request"
+        return [each for each in words if each in view]
+
+    before = await overview(ada)
+    await ada.say("/regrade A1 See page 2.")
+    assert (await overview(ada))["revisions"] != before["revisions"]
+    assert await shown(ada) == ["Waiting", "Withdraw the request"]
+    assert await shown(linus) == ["Request a regrade"]
+    await ada.press("Withdraw the request")
+    assert await shown(ada) == ["Withdrawn", "Request a regrade"]
+    await linus.say("/regrade A1 See page 3.")
+    await grace.say("/resolve R2 The grade stays.")
+    assert await shown(linus) == ["Closed", "Request a regrade"]
+
+
+async def test_a_students_place_lists_their_grades_and_marks_drafts(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await hand_in(await room.open("ada"))
+    await grace.say("/grade S1 7.25")
+    for is_draft in (True, False):
+        (row,) = (await place(grace, "progress", item="ada"))["groups"][0]["rows"]
+        assert (row["title"], row["button"]["data"]) == ("Essay", "submissions:S1")
+        assert "7.25" in json.dumps(row)
+        assert ("draft" in json.dumps(row)) == is_draft
+        await grace.say("/release S1")
+    assert titles(await place(grace, "progress", item="linus")) == []
+
+
+async def test_the_form_of_a_material_says_how_it_gets_into_a_week(room) -> None:
+    grace = await room.open("grace")
+    assert "For example Week 5." in json.dumps(await grace.say("/upload"))
+    await grace.say('/upload Clocks topic="Week 5" notify=no', files=[await grace.upload("a.md", b"Tick.")])
+    assert "Week 5 · This week" in str((await place(grace, "materials"))["groups"])

@@ -51,7 +51,15 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
     await expect(recipient(tab)).to_have_count(0)
     assert REASON in text_of(await grace.say("/regrades R1"))
     await tab.screenshot("recipient-receipt")
-    await tab.press("Withdraw the request", "Withdrew your regrade request")
+
+    # The grade shows the request, and follows it.
+    await tab.page.evaluate("location.hash = 'grades/A1'")
+    grade = tab.page.get_by_role("region", name="Essay")
+    await expect(grade).to_contain_text("Waiting")
+    await grade.get_by_role("button", name="Withdraw the request").click()
+    await expect(tab.page.get_by_role("region", name="Messages")).to_contain_text("Withdrew your regrade")
+    await tab.page.go_back()
+    await expect(grade).to_contain_text("Withdrawn")
 
 
 async def test_closing_the_recipient_loses_no_work_and_adds_none(site: Site) -> None:
