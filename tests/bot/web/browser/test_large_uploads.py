@@ -10,10 +10,20 @@ from playwright.async_api import expect
 from bot.core.messages import MB
 from tests.bot.web.documents import Course
 from tests.bot.web.room import handed_in
+from tests.lms_cluster.cluster import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 NO_STORAGE = "indexedDB.open = () => { throw new Error('full'); }"
+IS_STORED = """() => new Promise((resolve) => {
+  const opening = indexedDB.open(`homeroom:${location.pathname}`);
+  opening.onupgradeneeded = () => opening.result.createObjectStore("files");
+  opening.onsuccess = () => {
+    const counting = opening.result.transaction("files").objectStore("files").count();
+    counting.onsuccess = () => resolve(counting.result > 0);
+    opening.result.close();
+  };
+})"""
 
 
 @pytest.mark.parametrize("fault", ["restart", "reload", "reload without storage", "other process"])
@@ -31,6 +41,8 @@ async def test_an_interrupted_upload_continues(site, tmp_path, fault: str) -> No
     async with page.expect_request(f"**/*offset={8 * MB}"):
         await picker.set_input_files(path)
     await expect(page.locator(".attachments")).to_contain_text("MB of 25 MB")
+    if fault == "reload":
+        await eventually(lambda: page.evaluate(IS_STORED))
     if fault.startswith("reload"):
         await page.reload()
     else:
