@@ -301,9 +301,9 @@ RecipientName = Callable[[Mapping[str, str], str], str]
 """Gets the words so far, and the title of the first argument's item if there is one. May return nothing."""
 
 
-def with_item(name: LazyText) -> RecipientName:
-    """For a name that contains {item}."""
-    return lambda words, item: item and _(name.message, item=item)
+def with_item(name: Callable[[str], str]) -> RecipientName:
+    """A name that needs the title of the item."""
+    return lambda _words, item: item and name(item)
 
 
 @dataclass(frozen=True, slots=True)

@@ -249,10 +249,13 @@ NOT_SHOWN = {
     *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
     "the my for der die das mein meine fuer",
     "a an the it is are",
+    "upper center",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""
 OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
+IN_GAPS = {"does not change", "equally fast"}
+"""Choices for a gap in an English sentence of the materials."""
 IN_FILES = {
     "(read only)",
     '<meta charset="utf-8">\n',
@@ -267,13 +270,14 @@ IN_FILES = {
 
 @pytest.mark.slow
 def test_every_text_in_the_commands_is_marked_for_translation() -> None:
-    packages = "commands core arguments replies files reading tables quiz_formats course_folder"
-    packages += " autograder submission_archives"
-    sources = {path for each in packages.split() for path in (BOT / each).rglob("*.py")}
-    sources |= {BOT / "notifications.py", BOT / "chat.py"}
+    content = "files reading tables quiz_formats course_folder autograder submission_archives"
+    packages = ["commands", "core", "arguments", *(f"content/{each}" for each in content.split())]
+    assert all((BOT / each).is_dir() for each in packages)
+    sources = {path for each in packages for path in (BOT / each).rglob("*.py")}
+    sources |= {*(BOT / "replies").glob("*.py"), BOT / "notifications/event_messages.py", BOT / "chat.py"}
     for path in sources:
         for line, words in _unmarked(ast.parse(path.read_text("utf-8"))):
-            if words not in NOT_SHOWN | OF_CANVAS | IN_FILES and not words.startswith("/"):
+            if words not in NOT_SHOWN | OF_CANVAS | IN_GAPS | IN_FILES and not words.startswith("/"):
                 assert not re.search(r"[a-z]{2,},? [a-z]{2,}", words, re.IGNORECASE), (
                     f"{path.name}:{line} does not mark “{words}” for translation"
                 )

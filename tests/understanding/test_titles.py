@@ -62,7 +62,7 @@ def test_text_of_a_user_is_never_a_reference() -> None:
             "okonkwo",
             ['/weights Rest 50: A1; "Five logs" 50: "Five logs"'],
             "Calculate the course total like this? • Rest · 50% · Clocks on paper "
-            '• "Five logs" · 50% · Five logs',
+            "• Five logs · 50% · Five logs",
         ),
     ],
 )

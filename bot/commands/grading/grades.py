@@ -282,7 +282,7 @@ class RegradeArgs(TypedDict):
     ),
     DEDUCTION,
     lists=("grades",),
-    recipient=with_item(N_("Regrade request for {item}")),
+    recipient=with_item(lambda item: _("Regrade request for {item}", item=item)),
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.request_regrade(

@@ -130,7 +130,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | 
     confirms=N_("Asks for confirmation before it sends files or earlier messages."),
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
-    recipient=with_item(N_("To the instructors, about {item}")),
+    recipient=with_item(lambda item: _("To the instructors, about {item}", item=item)),
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}

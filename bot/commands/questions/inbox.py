@@ -184,7 +184,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
         "that names a student."
     ),
     lists=("inbox",),
-    recipient=with_item(N_("Answer to {item}")),
+    recipient=with_item(lambda item: _("Answer to {item}", item=item)),
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]

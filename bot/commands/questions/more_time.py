@@ -166,7 +166,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     confirm_label=N_("Send"),
     takes_any_text=True,
     label=N_("Ask for more time"),
-    recipient=with_item(N_("Request for more time for {item}")),
+    recipient=with_item(lambda item: _("Request for more time for {item}", item=item)),
 )
 async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""

@@ -123,7 +123,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     confirm=ask_before_closing,
     confirms=N_("Asks first if the new grade of a regrade request is not released."),
     lists=("questions", "regrades"),
-    recipient=with_item(N_("Answer to {item}")),
+    recipient=with_item(lambda item: _("Answer to {item}", item=item)),
 )
 async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     if values["item"].startswith("R"):

@@ -304,7 +304,7 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
-    recipient=with_item(N_("Your work for {item}")),
+    recipient=with_item(lambda item: _("Your work for {item}", item=item)),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])
