@@ -144,7 +144,8 @@ def test_a_draft_with_foreign_words_is_not_shown(check: Check) -> None:
 
 @pytest.mark.parametrize(("gap", "is_chosen"), [(1.0, True), (FINDER_GAP_MAX + 1.0, False)])
 def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: float, is_chosen: bool) -> None:
-    first, second = "A Lamport clock is famous.", f"A Lamport clock is {ANSWER}."
+    """Both have the form of a definition, so only the reranker's gap separates them."""
+    first, second = "A Lamport clock is a famous idea.", f"A Lamport clock is {ANSWER}."
     reranker = FixedScores({first: Relevance(IN_DOUBT), second: Relevance(IN_DOUBT - gap)})
     pipeline = Pipeline(reranker, weighted(0.3, unit=1.0, found=0.5))
     question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
