@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 from tokenizers import Tokenizer
 
+from bot.content.study.items import mentions_work
 from bot.content.study.sheets import HANDS_IN
 from bot.core.understanding import StudyKind, StudyReading
 from bot.understanding.distress.encoder import Encoder, Floats
@@ -94,7 +95,9 @@ class KindModel:
         # These two get much the same reply, so doubt between them does not count.
         handing_in = float(shares[HANDING_IN].sum())
         probability = handing_in if best in HANDING_IN else float(shares[best])
-        least = SHORT_PROBABILITY_MIN if len(text.split()) <= SHORT_WORDS else PROBABILITY_MIN
+        names_its_work = KINDS[best] is StudyKind.TASK and mentions_work(message)
+        may_follow_up = len(text.split()) <= SHORT_WORDS and not names_its_work
+        least = SHORT_PROBABILITY_MIN if may_follow_up else PROBABILITY_MIN
         if probability < (HANDING_IN_MIN if best in HANDING_IN else least):
             return StudyReading(StudyKind.QUESTION, 0.0, message, handing_in)
         return StudyReading(KINDS[best], probability, subject, handing_in)
