@@ -325,7 +325,7 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     collects=True,
     arrange=arranging.change,
     with_controls=arranging.with_controls,
-    recipient=with_item(N_("Your work for {item}")),
+    recipient=with_item(lambda item: _("Your work for {item}", item=item)),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])
