@@ -3029,6 +3029,7 @@ class Submission(_message.Message):
     DISCLOSED_AT_FIELD_NUMBER: _builtins.int
     ESSAY_ATTEMPT_FIELD_NUMBER: _builtins.int
     ANSWER_PLACES_FIELD_NUMBER: _builtins.int
+    HANDED_IN_BY_NAME_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -3069,6 +3070,8 @@ class Submission(_message.Message):
     """Only for staff: the name of the grader who has claimed it, until the claim lapses."""
     own_claim: _builtins.bool
     """The caller has claimed it or one of its parts, also to change its grade."""
+    handed_in_by_name: _builtins.str
+    """The name of the member of staff who handed it in for the student. Empty if a student handed it in."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -3149,10 +3152,11 @@ class Submission(_message.Message):
         disclosed_at: _timestamp_pb2.Timestamp | None = ...,
         essay_attempt: Global___EssayAttempt | None = ...,
         answer_places: _abc.Iterable[Global___AnswerPlace] | None = ...,
+        handed_in_by_name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "overtime_seconds", b"overtime_seconds", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "handed_in_by_name", b"handed_in_by_name", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "overtime_seconds", b"overtime_seconds", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1378,6 +1378,7 @@ class Submission:
     disclosed_at: datetime | None = None
     essay_attempt: EssayAttempt | None = None
     answer_places: tuple[AnswerPlace, ...] = ()
+    handed_in_by_name: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -287,7 +287,7 @@ def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
 def _add_with_receipts(work: Sequence[NewWork], context: ApplyContext) -> range:
     numbers = add_work(work)
     digests = zip(numbers, (submission_digest(each.text, ()) for each in work), strict=True)
-    insert_rows(RECEIPT_COLUMNS, ((*each, context.index, context.term) for each in digests))
+    insert_rows(RECEIPT_COLUMNS, ((*each, context.index, context.term, "") for each in digests))
     return numbers
 
 

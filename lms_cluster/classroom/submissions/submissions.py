@@ -27,7 +27,7 @@ from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
 from lms_cluster.classroom.files import all_attached, check_descriptions, files_of
-from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.name_lists import places_by_name, usernames_fitting
@@ -513,6 +513,8 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     graders = {} if search.own else holders(map(piece_of, rows), search.now_ms, search.principal.username)
     questions = {} if search.own else questions_as_shown(rows)
     overtime = overtime_seconds([row.number for row in rows if row.sent_ms])
+    senders = {number: each.handed_in_by for number, each in receipts.items() if each.handed_in_by}
+    staff_names = shown_names(senders.values()) if senders else {}
     items = []
     for row in rows:
         number, dates = row.number, extensions.dates(row.assignment, row.student_id)
@@ -523,6 +525,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
         item.submission.graded, item.submission.score_waits = number in graded, number in waiting
         item.submission.text += questions.get(number, "")
         item.submission.overtime_seconds = overtime.get(number, 0)
+        item.submission.handed_in_by_name = staff_names.get(senders.get(number, ""), "")
         for marked in answers.get(number, ()):
             item.submission.answer_places.extend(lms.NewSubmission.FromString(marked).answer_places)
         item.submission.same_files_as.extend(map(ids.SUBMISSION.id, same[number]))

@@ -15,7 +15,7 @@ from peewee import (
 )
 
 from protos.lms_pb2 import NewSubmission
-from storage.state.columns import PastTimeField, since
+from storage.state.columns import PastTimeField, UsernameField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
@@ -96,6 +96,8 @@ class SubmissionReceipt(BaseModel):
     sha256 = impersonal(TextField())
     log_index = BigIntegerField()
     term = BigIntegerField()
+    handed_in_by = since(12, UsernameField(default=""))
+    """The member of staff who handed in for the student. Empty if a student handed in."""
 
     class Meta:
         personal = Owned("submission", Fate.DELETED)
