@@ -239,6 +239,8 @@ def _grading(course: LocalCourse, size: Size) -> None:
     regrade = course.send(student, request_regrade=lms.NewRegrade(assignment_id=RELEASED, reason="Page 3."))
     course.send(student, withdraw_regrade=lms.NewRegradeWithdrawal(regrade_id=regrade.item.id))
     course.send(INSTRUCTOR, divide_grading=lms.NewDivision(assignment_id=UNGRADED, evenly=True))
+    name_field = lms.MarkPlace(page=1, width=5000, height=1000)
+    course.send(ASSISTANT, set_region=lms.NewRegion(assignment_id=UNGRADED, place=name_field))
     piece = course.send(ASSISTANT, claim=lms.NewClaim(assignment_id=UNGRADED)).piece
     grade = lms.NewPieceGrade(submission_id=piece.submission_id, earned=piece.earned)
     course.send(ASSISTANT, grade_piece=grade)

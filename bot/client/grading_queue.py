@@ -10,7 +10,7 @@ from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
 from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import Comment, Division, MarkPlace, Piece
+from bot.client.values import Comment, Division, MarkPlace, Piece, Regions
 from protos import lms_pb2
 
 
@@ -132,3 +132,14 @@ class GradingQueueCalls(Calls):
         """`graders`: usernames; by default all assistants."""
         new = lms_pb2.NewDivision(assignment_id=assignment_id, evenly=evenly, graders=graders)
         return await self._write(Division, request_id, new)
+
+    async def regions(self, assignment_id: str) -> Regions:
+        return await self._one(Regions, lms_pb2.KIND_REGIONS, assignment_id)
+
+    async def set_region(
+        self, request_id: str, assignment_id: str, criterion: str, place: MarkPlace | None
+    ) -> Receipt[Regions]:
+        """An empty criterion means the name field. None removes the region."""
+        sent = to_message(lms_pb2.MarkPlace, place) if place else None
+        new = lms_pb2.NewRegion(assignment_id=assignment_id, criterion=criterion, place=sent)
+        return await self._write(Regions, request_id, new)

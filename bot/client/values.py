@@ -104,6 +104,7 @@ __all__ = [
     "QuoteMark",
     "Rating",
     "Recipient",
+    "Regions",
     "Regrade",
     "RegradeMessage",
     "Rerun",
@@ -1134,6 +1135,13 @@ class Rating(Enum):
 class Recipient(Enum):
     TUTOR = "tutor"
     INSTRUCTOR = "instructor"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Regions:
+    id: str = ""
+    name_field: MarkPlace | None = None
+    answers: tuple[AnswerPlace, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

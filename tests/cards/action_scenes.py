@@ -13,7 +13,7 @@ from tests.cards.scenes import SCENES, Scene
 
 CONFIRM_NOTHING = {
     *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes"),
-    *("give_comment", "take_back_comment", "adjust_points", "set_feedback"),
+    *("give_comment", "take_back_comment", "adjust_points", "set_feedback", "set_region"),
     *("save_answer", "hand_in_quiz"),
     *("remove_file", "move_file", "rotate_file", "mark_pages"),
 }

@@ -34,6 +34,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.grading.moved_essays import move_comments
+from lms_cluster.classroom.grading.regions import move_regions
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -106,6 +107,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     keep_version(assignment, version, before, context)
     old = Assignment(**assignment.__data__)
     notified = _store(assignment, after, context, new_due="due" in fields)
+    move_regions(assignment, before.rubric, after.rubric)
     quiz_grades = 0
     if "quiz" in fields:
         moves = context.version >= FAIR_POINTS_VERSION

@@ -31,6 +31,7 @@ from storage.state.models.submissions import Submission
 from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among
 
+without_effects("set_region")
 without_effects("correct_grades", "claim", "divide_grading", "request_regrade", "withdraw_regrade")
 
 

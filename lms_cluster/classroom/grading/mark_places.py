@@ -43,3 +43,14 @@ def checked_place(sent: lms.MarkPlace, submission: int) -> lms.MarkPlace:
         fields.between("place.last_line", place.last_line, 1, lines)
     fields.done()
     return place
+
+
+def check_rectangle(place: lms.MarkPlace) -> None:
+    """Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    fields.between("place.page", place.page, 1, _PAGES_MAX)
+    fields.between("place.width", place.width, 1, _PAGE_SIZE)
+    fields.between("place.height", place.height, 1, _PAGE_SIZE)
+    if max(place.x + place.width, place.y + place.height) > _PAGE_SIZE:
+        fields.wrong("place", "OUTSIDE_OF_PAGE")
+    fields.done()

@@ -28,6 +28,23 @@ class EvenGrader(BaseModel):
         personal = Owned("grader", Fate.DELETED)
 
 
+class Region(BaseModel):
+    """Where every paper has the answer to a question, or the name. The units are those of MarkPlace."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    criterion = written(TextField())
+    """Empty for the name field."""
+    page = IntegerField()
+    x = IntegerField()
+    y = IntegerField()
+    width = IntegerField()
+    height = IntegerField()
+
+    class Meta:
+        since = 12
+        primary_key = CompositeKey("assignment", "criterion")
+
+
 class Claim(BaseModel):
     """A grader is working on a submission, or has skipped it."""
 

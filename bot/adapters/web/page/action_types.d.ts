@@ -25,6 +25,7 @@ export interface Actions {
   save_piece: { data: SavePiece; result: DeskResult };
   save_quiz: { data: QuizEdits; result: WhichQuiz };
   set_feedback: { data: SetFeedback; result: DeskResult };
+  set_region: { data: SetRegion; result: MarkedRegions };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   write_comment: { data: WriteCommentData; result: DeskResult };
 }
@@ -42,6 +43,7 @@ export interface Queries {
   quiz_attempt: { data: ShownAttempt; result: StoredAttempt };
   quiz_to_edit: { data: WhichQuizData; result: QuizToEdit };
   quiz_writers: { data: FindWritersData; result: Writers };
+  regions: { data: WhichRegions; result: MarkedRegions };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
 }
@@ -377,6 +379,11 @@ export interface MarkPlaceData {
   name?: string;
 }
 
+export interface MarkedRegions {
+  nameField: Region | null;
+  questions: QuestionRegion[];
+}
+
 export interface MoveFile {
   draft: string;
   file: string;
@@ -467,6 +474,11 @@ export interface QuestionPicture {
   description: string;
 }
 
+export interface QuestionRegion {
+  criterion: string;
+  region: Region | null;
+}
+
 export interface QuizEdits {
   assignment: string | null;
   version: number;
@@ -492,6 +504,22 @@ export interface QuizToEdit {
   choicesMax: number;
   textsMax: number;
   picturesMax: number;
+}
+
+export interface Region {
+  page: number;
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+}
+
+export interface RegionData {
+  page: number;
+  x: number;
+  y: number;
+  width: number;
+  height: number;
 }
 
 export interface RewordComment {
@@ -561,6 +589,12 @@ export interface SetFeedback {
   replaces?: string[];
 }
 
+export interface SetRegion {
+  assignment: string;
+  criterion: string;
+  region: RegionData | null;
+}
+
 export interface SheetAnswer {
   criterion: string;
   page: number;
@@ -624,6 +658,10 @@ export interface WhichQuiz {
 
 export interface WhichQuizData {
   assignment: string | null;
+}
+
+export interface WhichRegions {
+  assignment: string;
 }
 
 export interface Wording {

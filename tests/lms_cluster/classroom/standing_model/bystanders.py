@@ -35,6 +35,7 @@ def _grading(run: Run) -> Iterator[Example]:
     yield "ann", "request_regrade", {"assignment_id": "A1", "reason": "See page 3."}
     yield "ann", "withdraw_regrade", {"regrade_id": "R2"}
     yield "grace", "divide_grading", {"assignment_id": "A1", "evenly": True}
+    yield "grace", "set_region", {"assignment_id": "A1", "place": {"page": 1, "width": 9, "height": 9}}
     comment = {"text": "No tests.", "deductions": [{"amount": 100}]}
     yield "grace", "claim", {"submission_id": "S2", "new_comment": comment}
     # No grade has this comment. marks_model covers the grades that follow one.

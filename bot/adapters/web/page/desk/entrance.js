@@ -61,6 +61,15 @@ export function openDesk(message, block, isFresh = false) {
 }
 
 /**
+ * Opens one submission, graded or not.
+ * @param {string} assignment
+ * @param {string} submissionId
+ */
+export function openWork(assignment, submissionId) {
+  enter({ message: 0, isOpen: true, piece: { submissionId, part: "" }, pile: { assignment } }, {});
+}
+
+/**
  * @param {Partial<Bookmark>} bookmark
  * @param {{block?: Desk}} visit
  */

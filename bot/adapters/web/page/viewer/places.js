@@ -43,3 +43,38 @@ export function rotated({ x, y, width, height }, turns) {
   if (turns % 4 === 0) return { x, y, width, height };
   return rotated({ x: WHOLE - y - height, y: x, width: height, height: width }, turns - 1);
 }
+
+/** @param {number} value */
+export function withinPage(value) {
+  return Math.max(0, Math.min(WHOLE, Math.round(value)));
+}
+
+/**
+ * @param {HTMLElement} page
+ * @param {{clientX: number, clientY: number}} pointer
+ */
+export function pointIn(page, { clientX, clientY }) {
+  const { left, top, width, height } = page.getBoundingClientRect();
+  const [x, y] = [(clientX - left) / width, (clientY - top) / height].map((each) => withinPage(each * WHOLE));
+  return { x, y };
+}
+
+/**
+ * @param {{x: number, y: number}} from
+ * @param {{x: number, y: number}} to
+ */
+export function boxBetween(from, to) {
+  const [x, y] = [Math.min(from.x, to.x), Math.min(from.y, to.y)];
+  return { x, y, width: Math.abs(from.x - to.x), height: Math.abs(from.y - to.y) };
+}
+
+/**
+ * Positions an element on its page.
+ * @param {Box} box
+ */
+export function boxStyle(box) {
+  const [left, top, width, height] = [box.x, box.y, box.width, box.height].map(
+    (each) => `${(100 * each) / WHOLE}%`,
+  );
+  return { left, top, width, height };
+}

@@ -2,7 +2,7 @@
 // Each page, line and cell has the attribute data-spot, and lies in an element whose data-file names its file.
 
 import { useLayoutEffect, useRef, useState } from "../ui.js";
-import { completed, rotated, WHOLE } from "./places.js";
+import { boxBetween, completed, pointIn, rotated, WHOLE, withinPage } from "./places.js";
 import { inView, readingHeight } from "./position.js";
 
 /** @import { Place } from "./view.js" */
@@ -126,20 +126,13 @@ function spotOf({ target, button, altKey }) {
   return /** @type {HTMLElement | null} */ (target.closest(SPOT));
 }
 
-/** @param {number} value */
-function withinPage(value) {
-  return Math.max(0, Math.min(WHOLE, Math.round(value)));
-}
-
 /**
  * @param {HTMLElement} spot
  * @param {{clientX: number, clientY: number}} pointer
  * @returns {End}
  */
-function endAt(spot, { clientX, clientY }) {
-  const { left, top, width, height } = spot.getBoundingClientRect();
-  const [x, y] = [(clientX - left) / width, (clientY - top) / height].map((each) => withinPage(each * WHOLE));
-  return { spot, x, y };
+function endAt(spot, pointer) {
+  return { spot, ...pointIn(spot, pointer) };
 }
 
 /** @param {Element | null} parent */
@@ -180,12 +173,6 @@ function moved(body, { from, to }, [right, down], hasShift) {
 }
 
 /** @param {Span} span */
-function boxOf({ from, to }) {
-  const [x, y] = [Math.min(from.x, to.x), Math.min(from.y, to.y)];
-  return { x, y, width: Math.abs(from.x - to.x), height: Math.abs(from.y - to.y) };
-}
-
-/** @param {Span} span */
 function placeOf(span) {
   const { dataset } = span.from.spot;
   const file = JSON.parse(span.from.spot.closest("[data-file]")?.getAttribute("data-file") ?? "{}");
@@ -194,5 +181,9 @@ function placeOf(span) {
   );
   if (dataset.spot === "cell") return completed({ ...file, cell: first });
   if (dataset.spot === "line") return completed({ ...file, first_line: first, last_line: last });
-  return completed({ ...file, page: first, ...rotated(boxOf(span), -Number(dataset.turns)) });
+  return completed({
+    ...file,
+    page: first,
+    ...rotated(boxBetween(span.from, span.to), -Number(dataset.turns)),
+  });
 }

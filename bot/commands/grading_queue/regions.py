@@ -1,0 +1,71 @@
+"""The page reads and marks where all papers have the name and the answer to each question."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from typing import Annotated
+
+from bot.arguments import item_id
+from bot.chat import Chat
+from bot.client import MarkPlace, Regions
+from bot.commands.grading_queue import router
+from bot.core.command import STAFF
+
+
+@dataclass(frozen=True, slots=True)
+class Region:
+    """The units are those of MarkPlace."""
+
+    page: int
+    x: int
+    y: int
+    width: int
+    height: int
+
+    @classmethod
+    def of(cls, place: MarkPlace | None) -> Region | None:
+        return cls(place.page, place.x, place.y, place.width, place.height) if place else None
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionRegion:
+    criterion: str
+    region: Region | None
+
+
+@dataclass(frozen=True, slots=True)
+class MarkedRegions:
+    name_field: Region | None
+    questions: Sequence[QuestionRegion]
+
+
+@dataclass(frozen=True, slots=True)
+class WhichRegions:
+    assignment: Annotated[str, item_id("A")]
+
+
+@dataclass(frozen=True, slots=True)
+class SetRegion(WhichRegions):
+    criterion: str
+    """It is empty for the name field."""
+    region: Region | None
+
+
+@router.query("regions", STAFF)
+async def read_regions(chat: Chat, request: WhichRegions) -> MarkedRegions:
+    return await _marked(chat, request.assignment, await chat.lms.regions(request.assignment))
+
+
+@router.action("set_region", STAFF)
+async def set_region(chat: Chat, request: SetRegion) -> MarkedRegions:
+    place = MarkPlace(**asdict(request.region)) if request.region else None
+    receipt = await chat.lms.set_region(chat.request_id, request.assignment, request.criterion, place)
+    return await _marked(chat, request.assignment, receipt.item)
+
+
+async def _marked(chat: Chat, assignment_id: str, regions: Regions) -> MarkedRegions:
+    places = {each.criterion: each.place for each in regions.answers}
+    rubric = (await chat.lms.assignment(assignment_id)).rules.rubric
+    questions = [QuestionRegion(line.criterion, Region.of(places.get(line.criterion))) for line in rubric]
+    return MarkedRegions(Region.of(regions.name_field), questions)
