@@ -101,6 +101,12 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     KIND_REGRADE: _Kind.ValueType  # 11
     KIND_FAQ: _Kind.ValueType  # 12
     """Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
+    KIND_THREAD: _Kind.ValueType  # 1500
+    """Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+    KIND_FORUM: _Kind.ValueType  # 1501
+    """The setting for class threads, and the caller's counts. One item, with the id "forum"."""
+    KIND_PASSAGE: _Kind.ValueType  # 1502
+    """What the tutor would quote for the question in Filter.words. One item, with the id "passage", or none. Nothing is stored."""
     KIND_AUDIT: _Kind.ValueType  # 13
     """Only for administrators."""
     KIND_STATISTICS: _Kind.ValueType  # 14
@@ -172,6 +178,12 @@ KIND_EXTENSION: Kind.ValueType  # 10
 KIND_REGRADE: Kind.ValueType  # 11
 KIND_FAQ: Kind.ValueType  # 12
 """Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
+KIND_THREAD: Kind.ValueType  # 1500
+"""Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+KIND_FORUM: Kind.ValueType  # 1501
+"""The setting for class threads, and the caller's counts. One item, with the id "forum"."""
+KIND_PASSAGE: Kind.ValueType  # 1502
+"""What the tutor would quote for the question in Filter.words. One item, with the id "passage", or none. Nothing is stored."""
 KIND_AUDIT: Kind.ValueType  # 13
 """Only for administrators."""
 KIND_STATISTICS: Kind.ValueType  # 14
@@ -494,6 +506,108 @@ RATING_HELPFUL: Rating.ValueType  # 1
 RATING_WRONG: Rating.ValueType  # 2
 Global___Rating: _TypeAlias = Rating  # noqa: Y015
 
+class _ThreadAudience:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ThreadAudienceEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ThreadAudience.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    THREAD_AUDIENCE_UNSPECIFIED: _ThreadAudience.ValueType  # 0
+    THREAD_AUDIENCE_CLASS: _ThreadAudience.ValueType  # 1
+    THREAD_AUDIENCE_STAFF: _ThreadAudience.ValueType  # 2
+    """The asker, instructors and assistants."""
+    THREAD_AUDIENCE_INSTRUCTORS: _ThreadAudience.ValueType  # 3
+    """A personal message: the asker and the instructors. It always has the asker's name."""
+    THREAD_AUDIENCE_ASKER: _ThreadAudience.ValueType  # 4
+    """A conversation with the tutor that only the asker reads. Not for NewThread."""
+
+class ThreadAudience(_ThreadAudience, metaclass=_ThreadAudienceEnumTypeWrapper): ...
+
+THREAD_AUDIENCE_UNSPECIFIED: ThreadAudience.ValueType  # 0
+THREAD_AUDIENCE_CLASS: ThreadAudience.ValueType  # 1
+THREAD_AUDIENCE_STAFF: ThreadAudience.ValueType  # 2
+"""The asker, instructors and assistants."""
+THREAD_AUDIENCE_INSTRUCTORS: ThreadAudience.ValueType  # 3
+"""A personal message: the asker and the instructors. It always has the asker's name."""
+THREAD_AUDIENCE_ASKER: ThreadAudience.ValueType  # 4
+"""A conversation with the tutor that only the asker reads. Not for NewThread."""
+Global___ThreadAudience: _TypeAlias = ThreadAudience  # noqa: Y015
+
+class _PostState:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _PostStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_PostState.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    POST_STATE_UNSPECIFIED: _PostState.ValueType  # 0
+    POST_STATE_SHOWN: _PostState.ValueType  # 1
+    """To the thread's audience."""
+    POST_STATE_HELD: _PostState.ValueType  # 2
+    """It waits for approval. Only its author and the staff read it, as with the next one."""
+    POST_STATE_HIDDEN: _PostState.ValueType  # 3
+    POST_STATE_PRIVATE: _PostState.ValueType  # 4
+    """Written while the staff had made the thread private. Only the asker and the staff ever read it."""
+
+class PostState(_PostState, metaclass=_PostStateEnumTypeWrapper): ...
+
+POST_STATE_UNSPECIFIED: PostState.ValueType  # 0
+POST_STATE_SHOWN: PostState.ValueType  # 1
+"""To the thread's audience."""
+POST_STATE_HELD: PostState.ValueType  # 2
+"""It waits for approval. Only its author and the staff read it, as with the next one."""
+POST_STATE_HIDDEN: PostState.ValueType  # 3
+POST_STATE_PRIVATE: PostState.ValueType  # 4
+"""Written while the staff had made the thread private. Only the asker and the staff ever read it."""
+Global___PostState: _TypeAlias = PostState  # noqa: Y015
+
+class _ThreadSelection:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ThreadSelectionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ThreadSelection.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    THREAD_SELECTION_UNSPECIFIED: _ThreadSelection.ValueType  # 0
+    THREAD_SELECTION_UNANSWERED: _ThreadSelection.ValueType  # 1
+    THREAD_SELECTION_UNREAD: _ThreadSelection.ValueType  # 2
+    THREAD_SELECTION_FOLLOWED: _ThreadSelection.ValueType  # 3
+    """The caller's own and followed threads."""
+    THREAD_SELECTION_ENDORSED: _ThreadSelection.ValueType  # 4
+    THREAD_SELECTION_NEEDS_REVIEW: _ThreadSelection.ValueType  # 5
+
+class ThreadSelection(_ThreadSelection, metaclass=_ThreadSelectionEnumTypeWrapper): ...
+
+THREAD_SELECTION_UNSPECIFIED: ThreadSelection.ValueType  # 0
+THREAD_SELECTION_UNANSWERED: ThreadSelection.ValueType  # 1
+THREAD_SELECTION_UNREAD: ThreadSelection.ValueType  # 2
+THREAD_SELECTION_FOLLOWED: ThreadSelection.ValueType  # 3
+"""The caller's own and followed threads."""
+THREAD_SELECTION_ENDORSED: ThreadSelection.ValueType  # 4
+THREAD_SELECTION_NEEDS_REVIEW: ThreadSelection.ValueType  # 5
+Global___ThreadSelection: _TypeAlias = ThreadSelection  # noqa: Y015
+
+class _ForumMode:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ForumModeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ForumMode.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    FORUM_MODE_UNSPECIFIED: _ForumMode.ValueType  # 0
+    FORUM_MODE_OPEN: _ForumMode.ValueType  # 1
+    FORUM_MODE_HELD: _ForumMode.ValueType  # 2
+    """Students' posts to the class wait for approval."""
+    FORUM_MODE_OFF: _ForumMode.ValueType  # 3
+    """Students cannot post to the class. They still read earlier threads, and write to the staff."""
+
+class ForumMode(_ForumMode, metaclass=_ForumModeEnumTypeWrapper): ...
+
+FORUM_MODE_UNSPECIFIED: ForumMode.ValueType  # 0
+FORUM_MODE_OPEN: ForumMode.ValueType  # 1
+FORUM_MODE_HELD: ForumMode.ValueType  # 2
+"""Students' posts to the class wait for approval."""
+FORUM_MODE_OFF: ForumMode.ValueType  # 3
+"""Students cannot post to the class. They still read earlier threads, and write to the staff."""
+Global___ForumMode: _TypeAlias = ForumMode  # noqa: Y015
+
 class _TimeRequestState:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -526,6 +640,47 @@ TIME_REQUEST_STATE_REPLACED: TimeRequestState.ValueType  # 5
 TIME_REQUEST_STATE_LAPSED: TimeRequestState.ValueType  # 6
 """The assignment was withdrawn, or its term has ended, before a decision."""
 Global___TimeRequestState: _TypeAlias = TimeRequestState  # noqa: Y015
+
+class _Moderation:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ModerationEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Moderation.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    MODERATION_UNSPECIFIED: _Moderation.ValueType  # 0
+    MODERATION_ENDORSE: _Moderation.ValueType  # 1
+    """A thread has one endorsed answer. In a thread for the staff, this publishes the question and that answer, unless it is private."""
+    MODERATION_UNENDORSE: _Moderation.ValueType  # 2
+    MODERATION_PIN: _Moderation.ValueType  # 3
+    MODERATION_UNPIN: _Moderation.ValueType  # 4
+    MODERATION_CLOSE: _Moderation.ValueType  # 5
+    MODERATION_REOPEN: _Moderation.ValueType  # 6
+    """Also undoes a merge."""
+    MODERATION_MERGE: _Moderation.ValueType  # 7
+    """Closes the thread, and its followers follow `merge_into`, which the class must be able to read. No post moves."""
+    MODERATION_HIDE: _Moderation.ValueType  # 8
+    """Hides a post from the class. For post 0, the thread becomes private."""
+    MODERATION_SHOW: _Moderation.ValueType  # 9
+    """Approves a held post, shows a hidden one again, or keeps a reported one."""
+
+class Moderation(_Moderation, metaclass=_ModerationEnumTypeWrapper): ...
+
+MODERATION_UNSPECIFIED: Moderation.ValueType  # 0
+MODERATION_ENDORSE: Moderation.ValueType  # 1
+"""A thread has one endorsed answer. In a thread for the staff, this publishes the question and that answer, unless it is private."""
+MODERATION_UNENDORSE: Moderation.ValueType  # 2
+MODERATION_PIN: Moderation.ValueType  # 3
+MODERATION_UNPIN: Moderation.ValueType  # 4
+MODERATION_CLOSE: Moderation.ValueType  # 5
+MODERATION_REOPEN: Moderation.ValueType  # 6
+"""Also undoes a merge."""
+MODERATION_MERGE: Moderation.ValueType  # 7
+"""Closes the thread, and its followers follow `merge_into`, which the class must be able to read. No post moves."""
+MODERATION_HIDE: Moderation.ValueType  # 8
+"""Hides a post from the class. For post 0, the thread becomes private."""
+MODERATION_SHOW: Moderation.ValueType  # 9
+"""Approves a held post, shows a hidden one again, or keeps a reported one."""
+Global___Moderation: _TypeAlias = Moderation  # noqa: Y015
 
 class _Study:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -604,6 +759,16 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The tutor has been unreachable for some time. The question still waits."""
     EVENT_KIND_EXTENSION_GRANTED: _EventKind.ValueType  # 9
     EVENT_KIND_QUERY_FOLLOWED_UP: _EventKind.ValueType  # 10
+    EVENT_KIND_THREAD_STARTED: _EventKind.ValueType  # 1500
+    """These four are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
+    For everybody but the author: for counts and digests, and not for a notification of its own.
+    """
+    EVENT_KIND_THREAD_REPLIED: _EventKind.ValueType  # 1501
+    """For those who follow the thread. ThreadPost.posted_at is the time of the event."""
+    EVENT_KIND_THREAD_MODERATED: _EventKind.ValueType  # 1502
+    """Staff have approved, hidden or endorsed the receiver's post, or have merged a thread of any audience that they follow."""
+    EVENT_KIND_THREAD_NEEDS_REVIEW: _EventKind.ValueType  # 1503
+    """For staff: a post is held or reported."""
     EVENT_KIND_REGRADE_REQUESTED: _EventKind.ValueType  # 11
     EVENT_KIND_REGRADE_REPLIED: _EventKind.ValueType  # 12
     EVENT_KIND_ANSWER_REVIEWED: _EventKind.ValueType  # 13
@@ -705,6 +870,16 @@ EVENT_KIND_TUTOR_DELAYED: EventKind.ValueType  # 8
 """The tutor has been unreachable for some time. The question still waits."""
 EVENT_KIND_EXTENSION_GRANTED: EventKind.ValueType  # 9
 EVENT_KIND_QUERY_FOLLOWED_UP: EventKind.ValueType  # 10
+EVENT_KIND_THREAD_STARTED: EventKind.ValueType  # 1500
+"""These four are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
+For everybody but the author: for counts and digests, and not for a notification of its own.
+"""
+EVENT_KIND_THREAD_REPLIED: EventKind.ValueType  # 1501
+"""For those who follow the thread. ThreadPost.posted_at is the time of the event."""
+EVENT_KIND_THREAD_MODERATED: EventKind.ValueType  # 1502
+"""Staff have approved, hidden or endorsed the receiver's post, or have merged a thread of any audience that they follow."""
+EVENT_KIND_THREAD_NEEDS_REVIEW: EventKind.ValueType  # 1503
+"""For staff: a post is held or reported."""
 EVENT_KIND_REGRADE_REQUESTED: EventKind.ValueType  # 11
 EVENT_KIND_REGRADE_REPLIED: EventKind.ValueType  # 12
 EVENT_KIND_ANSWER_REVIEWED: EventKind.ValueType  # 13
@@ -4112,6 +4287,244 @@ class Query(_message.Message):
 Global___Query: _TypeAlias = Query  # noqa: Y015
 
 @_typing.final
+class ThreadPost(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    ANONYMOUS_FIELD_NUMBER: _builtins.int
+    BY_STAFF_FIELD_NUMBER: _builtins.int
+    BY_TUTOR_FIELD_NUMBER: _builtins.int
+    BY_ASKER_FIELD_NUMBER: _builtins.int
+    OWN_FIELD_NUMBER: _builtins.int
+    POSTED_AT_FIELD_NUMBER: _builtins.int
+    EDITED_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    ENDORSED_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    UNREAD_FIELD_NUMBER: _builtins.int
+    REPORTS_FIELD_NUMBER: _builtins.int
+    MAY_EDIT_FIELD_NUMBER: _builtins.int
+    CITATIONS_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    """0 for the question. It never changes."""
+    text: _builtins.str
+    """Markdown, as typed. Empty if it only passed a question from the tutor to the staff."""
+    author: _builtins.str
+    """A display name, or a pseudonym for this thread. Empty for the tutor, and in an excerpt."""
+    anonymous: _builtins.bool
+    by_staff: _builtins.bool
+    by_tutor: _builtins.bool
+    by_asker: _builtins.bool
+    own: _builtins.bool
+    edited: _builtins.bool
+    endorsed: _builtins.bool
+    state: Global___PostState.ValueType
+    unread: _builtins.bool
+    may_edit: _builtins.bool
+    @_builtins.property
+    def posted_at(self) -> _timestamp_pb2.Timestamp:
+        """For a post that was held: when it was approved. Absent in an excerpt."""
+
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """Download them with the thread's id. Those of an anonymous author have neutral names."""
+
+    @_builtins.property
+    def reports(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only for staff: the reason of each open report, which may be empty. Nobody learns who reported."""
+
+    @_builtins.property
+    def citations(self) -> _containers.RepeatedCompositeFieldContainer[Global___Citation]:
+        """The sources of the tutor's answer."""
+
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        text: _builtins.str = ...,
+        author: _builtins.str = ...,
+        anonymous: _builtins.bool = ...,
+        by_staff: _builtins.bool = ...,
+        by_tutor: _builtins.bool = ...,
+        by_asker: _builtins.bool = ...,
+        own: _builtins.bool = ...,
+        posted_at: _timestamp_pb2.Timestamp | None = ...,
+        edited: _builtins.bool = ...,
+        files: _abc.Iterable[Global___File] | None = ...,
+        endorsed: _builtins.bool = ...,
+        state: Global___PostState.ValueType = ...,
+        unread: _builtins.bool = ...,
+        reports: _abc.Iterable[_builtins.str] | None = ...,
+        may_edit: _builtins.bool = ...,
+        citations: _abc.Iterable[Global___Citation] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["posted_at", b"posted_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["anonymous", b"anonymous", "author", b"author", "by_asker", b"by_asker", "by_staff", b"by_staff", "by_tutor", b"by_tutor", "citations", b"citations", "edited", b"edited", "endorsed", b"endorsed", "files", b"files", "may_edit", b"may_edit", "number", b"number", "own", b"own", "posted_at", b"posted_at", "reports", b"reports", "state", b"state", "text", b"text", "unread", b"unread"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ThreadPost: _TypeAlias = ThreadPost  # noqa: Y015
+
+@_typing.final
+class Thread(_message.Message):
+    """A question and its replies, as the caller may read them."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    AUDIENCE_FIELD_NUMBER: _builtins.int
+    SUBJECT_ID_FIELD_NUMBER: _builtins.int
+    POSTS_FIELD_NUMBER: _builtins.int
+    REPLY_COUNT_FIELD_NUMBER: _builtins.int
+    UNREAD_FIELD_NUMBER: _builtins.int
+    ACTIVE_AT_FIELD_NUMBER: _builtins.int
+    UNANSWERED_FIELD_NUMBER: _builtins.int
+    ANSWERED_BY_STAFF_FIELD_NUMBER: _builtins.int
+    ENDORSED_FIELD_NUMBER: _builtins.int
+    PINNED_FIELD_NUMBER: _builtins.int
+    CLOSED_FIELD_NUMBER: _builtins.int
+    MERGED_INTO_FIELD_NUMBER: _builtins.int
+    ME_TOO_FIELD_NUMBER: _builtins.int
+    FOLLOWING_FIELD_NUMBER: _builtins.int
+    OWN_FIELD_NUMBER: _builtins.int
+    OWN_NAME_FIELD_NUMBER: _builtins.int
+    MAY_REPLY_FIELD_NUMBER: _builtins.int
+    EXCERPT_FIELD_NUMBER: _builtins.int
+    NEEDS_REVIEW_FIELD_NUMBER: _builtins.int
+    STARTED_FOR_CLASS_FIELD_NUMBER: _builtins.int
+    TIME_REQUEST_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    """The beginning of the question, in one line."""
+    audience: Global___ThreadAudience.ValueType
+    subject_id: _builtins.str
+    """An assignment or a material."""
+    reply_count: _builtins.int
+    unread: _builtins.int
+    """The number of posts that the caller has not read."""
+    unanswered: _builtins.bool
+    """It waits for an answer. In a class thread, that of a classmate counts."""
+    answered_by_staff: _builtins.bool
+    endorsed: _builtins.bool
+    """It has an endorsed answer. Unless it is private, it is then in the FAQ, also in later terms."""
+    pinned: _builtins.bool
+    closed: _builtins.bool
+    merged_into: _builtins.str
+    """The id of the thread that continues it."""
+    me_too: _builtins.int
+    """The number of students who have the same question."""
+    following: _builtins.bool
+    own: _builtins.bool
+    """Started by the caller."""
+    own_name: _builtins.str
+    """The name or pseudonym that the caller has in this thread. Empty if they can still choose."""
+    may_reply: _builtins.bool
+    excerpt: _builtins.bool
+    """The caller reads only the question and the endorsed answer: the thread is of another term, or was not for the class."""
+    needs_review: _builtins.bool
+    """Only for staff: a post is held or reported."""
+    started_for_class: _builtins.bool
+    """Also if it is private now. KIND_QUERY does not have such a thread, and the posts for questions refuse it."""
+    @_builtins.property
+    def posts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ThreadPost]:
+        """Oldest first. A list has only the question, without files."""
+
+    @_builtins.property
+    def active_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def time_request(self) -> Global___TimeRequest: ...
+    def __init__(
+        self,
+        *,
+        title: _builtins.str = ...,
+        audience: Global___ThreadAudience.ValueType = ...,
+        subject_id: _builtins.str = ...,
+        posts: _abc.Iterable[Global___ThreadPost] | None = ...,
+        reply_count: _builtins.int = ...,
+        unread: _builtins.int = ...,
+        active_at: _timestamp_pb2.Timestamp | None = ...,
+        unanswered: _builtins.bool = ...,
+        answered_by_staff: _builtins.bool = ...,
+        endorsed: _builtins.bool = ...,
+        pinned: _builtins.bool = ...,
+        closed: _builtins.bool = ...,
+        merged_into: _builtins.str = ...,
+        me_too: _builtins.int = ...,
+        following: _builtins.bool = ...,
+        own: _builtins.bool = ...,
+        own_name: _builtins.str = ...,
+        may_reply: _builtins.bool = ...,
+        excerpt: _builtins.bool = ...,
+        needs_review: _builtins.bool = ...,
+        started_for_class: _builtins.bool = ...,
+        time_request: Global___TimeRequest | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "time_request", b"time_request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "answered_by_staff", b"answered_by_staff", "audience", b"audience", "closed", b"closed", "endorsed", b"endorsed", "excerpt", b"excerpt", "following", b"following", "may_reply", b"may_reply", "me_too", b"me_too", "merged_into", b"merged_into", "needs_review", b"needs_review", "own", b"own", "own_name", b"own_name", "pinned", b"pinned", "posts", b"posts", "reply_count", b"reply_count", "started_for_class", b"started_for_class", "subject_id", b"subject_id", "time_request", b"time_request", "title", b"title", "unanswered", b"unanswered", "unread", b"unread"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Thread: _TypeAlias = Thread  # noqa: Y015
+
+@_typing.final
+class Forum(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MODE_FIELD_NUMBER: _builtins.int
+    UNREAD_FIELD_NUMBER: _builtins.int
+    UNANSWERED_FIELD_NUMBER: _builtins.int
+    NEEDS_REVIEW_FIELD_NUMBER: _builtins.int
+    mode: Global___ForumMode.ValueType
+    unread: _builtins.int
+    """Numbers of threads. Counting stops at 100."""
+    unanswered: _builtins.int
+    needs_review: _builtins.int
+    def __init__(
+        self,
+        *,
+        mode: Global___ForumMode.ValueType = ...,
+        unread: _builtins.int = ...,
+        unanswered: _builtins.int = ...,
+        needs_review: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "needs_review", b"needs_review", "unanswered", b"unanswered", "unread", b"unread"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Forum: _TypeAlias = Forum  # noqa: Y015
+
+@_typing.final
+class TutorPassage(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CITATIONS_FIELD_NUMBER: _builtins.int
+    SURE_FIELD_NUMBER: _builtins.int
+    sure: _builtins.bool
+    """False if the passages only may help."""
+    @_builtins.property
+    def citations(self) -> _containers.RepeatedCompositeFieldContainer[Global___Citation]:
+        """Students get no quotes while the tutor gives only hints."""
+
+    def __init__(
+        self,
+        *,
+        citations: _abc.Iterable[Global___Citation] | None = ...,
+        sure: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["citations", b"citations", "sure", b"sure"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TutorPassage: _TypeAlias = TutorPassage  # noqa: Y015
+
+@_typing.final
 class TimeRequest(_message.Message):
     """A student's request for a later due date."""
 
@@ -5257,6 +5670,9 @@ class Item(_message.Message):
     SUBMISSION_FIELD_NUMBER: _builtins.int
     GRADE_FIELD_NUMBER: _builtins.int
     QUERY_FIELD_NUMBER: _builtins.int
+    THREAD_FIELD_NUMBER: _builtins.int
+    FORUM_FIELD_NUMBER: _builtins.int
+    TUTOR_PASSAGE_FIELD_NUMBER: _builtins.int
     ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
     USER_FIELD_NUMBER: _builtins.int
     PROGRESS_FIELD_NUMBER: _builtins.int
@@ -5307,6 +5723,12 @@ class Item(_message.Message):
     def grade(self) -> Global___Grade: ...
     @_builtins.property
     def query(self) -> Global___Query: ...
+    @_builtins.property
+    def thread(self) -> Global___Thread: ...
+    @_builtins.property
+    def forum(self) -> Global___Forum: ...
+    @_builtins.property
+    def tutor_passage(self) -> Global___TutorPassage: ...
     @_builtins.property
     def announcement(self) -> Global___Announcement: ...
     @_builtins.property
@@ -5388,6 +5810,9 @@ class Item(_message.Message):
         submission: Global___Submission | None = ...,
         grade: Global___Grade | None = ...,
         query: Global___Query | None = ...,
+        thread: Global___Thread | None = ...,
+        forum: Global___Forum | None = ...,
+        tutor_passage: Global___TutorPassage | None = ...,
         announcement: Global___Announcement | None = ...,
         user: Global___User | None = ...,
         progress: Global___Progress | None = ...,
@@ -5424,11 +5849,11 @@ class Item(_message.Message):
         timed_attempt: Global___TimedAttempt | None = ...,
         extra_time: Global___ExtraTime | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "regions", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "regions", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -7679,6 +8104,226 @@ class NewRegradeReply(_message.Message):
 Global___NewRegradeReply: _TypeAlias = NewRegradeReply  # noqa: Y015
 
 @_typing.final
+class NewThread(_message.Message):
+    """Staff start threads only for the class, and always write under their names."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TEXT_FIELD_NUMBER: _builtins.int
+    AUDIENCE_FIELD_NUMBER: _builtins.int
+    NAMED_FIELD_NUMBER: _builtins.int
+    SUBJECT_ID_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    text: _builtins.str
+    audience: Global___ThreadAudience.ValueType
+    named: _builtins.bool
+    """Otherwise classmates and staff see a pseudonym."""
+    subject_id: _builtins.str
+    """An assignment or a material."""
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """Their content may show who asks: warn the student."""
+
+    def __init__(
+        self,
+        *,
+        text: _builtins.str = ...,
+        audience: Global___ThreadAudience.ValueType = ...,
+        named: _builtins.bool = ...,
+        subject_id: _builtins.str = ...,
+        files: _abc.Iterable[Global___File] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "files", b"files", "named", b"named", "subject_id", b"subject_id", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewThread: _TypeAlias = NewThread  # noqa: Y015
+
+@_typing.final
+class NewReply(_message.Message):
+    """Goes to the audience of the thread. Its author then follows the thread."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    THREAD_ID_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    NAMED_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    thread_id: _builtins.str
+    text: _builtins.str
+    named: _builtins.bool
+    """A student's first post in a thread decides; another choice is refused later. Absent: as before, or else a pseudonym."""
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
+    def __init__(
+        self,
+        *,
+        thread_id: _builtins.str = ...,
+        text: _builtins.str = ...,
+        named: _builtins.bool | None = ...,
+        files: _abc.Iterable[Global___File] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "named", b"named"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "files", b"files", "named", b"named", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__named: _TypeAlias = _typing.Literal["named"]  # noqa: Y015
+    _WhichOneofArgType__named: _TypeAlias = _typing.Literal["_named", b"_named"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__named) -> _WhichOneofReturnType__named | None: ...
+
+Global___NewReply: _TypeAlias = NewReply  # noqa: Y015
+
+@_typing.final
+class NewPostEdit(_message.Message):
+    """By the post's author. A student's reply loses its endorsement."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    THREAD_ID_FIELD_NUMBER: _builtins.int
+    POST_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    REMOVE_FILES_FIELD_NUMBER: _builtins.int
+    thread_id: _builtins.str
+    post: _builtins.int
+    text: _builtins.str
+    remove_files: _builtins.bool
+    def __init__(
+        self,
+        *,
+        thread_id: _builtins.str = ...,
+        post: _builtins.int = ...,
+        text: _builtins.str = ...,
+        remove_files: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["post", b"post", "remove_files", b"remove_files", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPostEdit: _TypeAlias = NewPostEdit  # noqa: Y015
+
+@_typing.final
+class NewThreadMark(_message.Message):
+    """Changes the caller's own marks."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    THREAD_ID_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    READ_UNTIL_FIELD_NUMBER: _builtins.int
+    FOLLOW_FIELD_NUMBER: _builtins.int
+    thread_id: _builtins.str
+    """Empty with `read`: all threads."""
+    read: _builtins.bool
+    follow: _builtins.bool
+    """For a student other than the asker, following counts as "me too"."""
+    @_builtins.property
+    def read_until(self) -> _timestamp_pb2.Timestamp:
+        """With `read`: Thread.active_at as the caller saw it, so that later posts stay unread. Absent: now."""
+
+    def __init__(
+        self,
+        *,
+        thread_id: _builtins.str = ...,
+        read: _builtins.bool = ...,
+        read_until: _timestamp_pb2.Timestamp | None = ...,
+        follow: _builtins.bool | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_follow", b"_follow", "follow", b"follow", "read_until", b"read_until"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_follow", b"_follow", "follow", b"follow", "read", b"read", "read_until", b"read_until", "thread_id", b"thread_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__follow: _TypeAlias = _typing.Literal["follow"]  # noqa: Y015
+    _WhichOneofArgType__follow: _TypeAlias = _typing.Literal["_follow", b"_follow"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__follow) -> _WhichOneofReturnType__follow | None: ...
+
+Global___NewThreadMark: _TypeAlias = NewThreadMark  # noqa: Y015
+
+@_typing.final
+class NewPostReport(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    THREAD_ID_FIELD_NUMBER: _builtins.int
+    POST_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    thread_id: _builtins.str
+    post: _builtins.int
+    reason: _builtins.str
+    """May be empty."""
+    def __init__(
+        self,
+        *,
+        thread_id: _builtins.str = ...,
+        post: _builtins.int = ...,
+        reason: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["post", b"post", "reason", b"reason", "thread_id", b"thread_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPostReport: _TypeAlias = NewPostReport  # noqa: Y015
+
+@_typing.final
+class NewModeration(_message.Message):
+    """By staff."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    THREAD_ID_FIELD_NUMBER: _builtins.int
+    ACTION_FIELD_NUMBER: _builtins.int
+    POST_FIELD_NUMBER: _builtins.int
+    MERGE_INTO_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    thread_id: _builtins.str
+    action: Global___Moderation.ValueType
+    post: _builtins.int
+    merge_into: _builtins.str
+    text: _builtins.str
+    """For endorsing and showing: the post's text as the caller saw it. Fails with ABORTED if it was edited since. Empty: any."""
+    def __init__(
+        self,
+        *,
+        thread_id: _builtins.str = ...,
+        action: Global___Moderation.ValueType = ...,
+        post: _builtins.int = ...,
+        merge_into: _builtins.str = ...,
+        text: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "merge_into", b"merge_into", "post", b"post", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewModeration: _TypeAlias = NewModeration  # noqa: Y015
+
+@_typing.final
+class NewForumMode(_message.Message):
+    """By an instructor. Held posts stay held."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MODE_FIELD_NUMBER: _builtins.int
+    mode: Global___ForumMode.ValueType
+    def __init__(
+        self,
+        *,
+        mode: Global___ForumMode.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewForumMode: _TypeAlias = NewForumMode  # noqa: Y015
+
+@_typing.final
 class NewQuery(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -8050,19 +8695,23 @@ class NewReveal(_message.Message):
 
     DESCRIPTOR: _descriptor.Descriptor
 
+    POST_FIELD_NUMBER: _builtins.int
     QUERY_ID_FIELD_NUMBER: _builtins.int
     REASON_FIELD_NUMBER: _builtins.int
+    post: _builtins.int
+    """ThreadPost.number, for the author of a reply."""
     query_id: _builtins.str
     reason: _builtins.str
     def __init__(
         self,
         *,
+        post: _builtins.int = ...,
         query_id: _builtins.str = ...,
         reason: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "reason", b"reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["post", b"post", "query_id", b"query_id", "reason", b"reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -8732,6 +9381,13 @@ class PostRequest(_message.Message):
     REGRADE_REPLY_FIELD_NUMBER: _builtins.int
     REGRADE_WITHDRAWAL_FIELD_NUMBER: _builtins.int
     FOLLOW_UP_FIELD_NUMBER: _builtins.int
+    THREAD_FIELD_NUMBER: _builtins.int
+    REPLY_FIELD_NUMBER: _builtins.int
+    POST_EDIT_FIELD_NUMBER: _builtins.int
+    THREAD_MARK_FIELD_NUMBER: _builtins.int
+    POST_REPORT_FIELD_NUMBER: _builtins.int
+    MODERATION_FIELD_NUMBER: _builtins.int
+    FORUM_MODE_FIELD_NUMBER: _builtins.int
     RESOLUTION_FIELD_NUMBER: _builtins.int
     ENDORSEMENT_FIELD_NUMBER: _builtins.int
     CORRECTION_FIELD_NUMBER: _builtins.int
@@ -8873,6 +9529,22 @@ class PostRequest(_message.Message):
     def regrade_withdrawal(self) -> Global___NewRegradeWithdrawal: ...
     @_builtins.property
     def follow_up(self) -> Global___NewFollowUp: ...
+    @_builtins.property
+    def thread(self) -> Global___NewThread:
+        """The item in the responses of these has only its id. Get returns the thread."""
+
+    @_builtins.property
+    def reply(self) -> Global___NewReply: ...
+    @_builtins.property
+    def post_edit(self) -> Global___NewPostEdit: ...
+    @_builtins.property
+    def thread_mark(self) -> Global___NewThreadMark: ...
+    @_builtins.property
+    def post_report(self) -> Global___NewPostReport: ...
+    @_builtins.property
+    def moderation(self) -> Global___NewModeration: ...
+    @_builtins.property
+    def forum_mode(self) -> Global___NewForumMode: ...
     @_builtins.property
     def resolution(self) -> Global___NewResolution: ...
     @_builtins.property
@@ -9058,6 +9730,13 @@ class PostRequest(_message.Message):
         regrade_reply: Global___NewRegradeReply | None = ...,
         regrade_withdrawal: Global___NewRegradeWithdrawal | None = ...,
         follow_up: Global___NewFollowUp | None = ...,
+        thread: Global___NewThread | None = ...,
+        reply: Global___NewReply | None = ...,
+        post_edit: Global___NewPostEdit | None = ...,
+        thread_mark: Global___NewThreadMark | None = ...,
+        post_report: Global___NewPostReport | None = ...,
+        moderation: Global___NewModeration | None = ...,
+        forum_mode: Global___NewForumMode | None = ...,
         resolution: Global___NewResolution | None = ...,
         endorsement: Global___NewEndorsement | None = ...,
         correction: Global___NewCorrection | None = ...,
@@ -9136,13 +9815,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -9889,6 +10568,9 @@ class Filter(_message.Message):
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     OWN_SHARE_FIELD_NUMBER: _builtins.int
     TOTAL_QUESTION_FIELD_NUMBER: _builtins.int
+    SUBJECT_ID_FIELD_NUMBER: _builtins.int
+    THREADS_FIELD_NUMBER: _builtins.int
+    SIMILAR_FIELD_NUMBER: _builtins.int
     COMMENT_ID_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
@@ -9939,6 +10621,11 @@ class Filter(_message.Message):
     """For KIND_BEHIND: so many days without activity are too many. 0: 14."""
     own_share: _builtins.bool
     """With `assignment_id`: only the submissions that the caller is to grade by the assignment's Division."""
+    subject_id: _builtins.str
+    """The threads about this assignment or material."""
+    threads: Global___ThreadSelection.ValueType
+    similar: _builtins.bool
+    """For threads: `words` is a new question. Returns at most three threads that may ask the same, the most similar first."""
     comment_id: _builtins.str
     """The grades that have this comment. Staff get none that a later attempt supersedes."""
     @_builtins.property
@@ -9990,11 +10677,14 @@ class Filter(_message.Message):
         quiet_days: _builtins.int = ...,
         own_share: _builtins.bool = ...,
         total_question: Global___TotalQuestion | None = ...,
+        subject_id: _builtins.str = ...,
+        threads: Global___ThreadSelection.ValueType = ...,
+        similar: _builtins.bool = ...,
         comment_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "lacks_zeros", b"lacks_zeros", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "state_of", b"state_of", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "lacks_zeros", b"lacks_zeros", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015
