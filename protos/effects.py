@@ -73,6 +73,7 @@ LISTED: Mapping[str, str] = {
     "REPLACES_WEIGHTS": "This replaces the course total: {groups}.",
     "REPLACES_LETTERS": "This replaces the letter grades: {letters}.",
     "REPLACES_LATE_DAYS": "Free late days until now: {count}.",
+    "REPLACES_REGRADE_DAYS": "Days for regrade requests until now: {count}.",
     "REPLACES_EXTRA_LATE_DAYS": "Extra late days of {student} until now: {count}.",
     "REPLACES_CONTACT": "This replaces the contact “{text}”.",
     "REPLACES_FAQ_ANSWER": "This replaces the answer in the FAQ: “{text}”",

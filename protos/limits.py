@@ -146,6 +146,8 @@ SECTIONS_MAX = 30
 """The sections of one person, announcement or request."""
 
 LATE_DAYS_MAX = 100
+REGRADE_DAYS_MAX = 365
+SCORE_EDITS_MAX = 1000
 LETTERS_MAX = 30
 LETTER_CHARACTERS_MAX = 20
 

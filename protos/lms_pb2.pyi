@@ -3463,6 +3463,8 @@ class Grade(_message.Message):
     WAIVED_FIELD_NUMBER: _builtins.int
     PREVIOUS_SCORE_FIELD_NUMBER: _builtins.int
     OTHER_GRADERS_FIELD_NUMBER: _builtins.int
+    REGRADE_UNTIL_FIELD_NUMBER: _builtins.int
+    REGRADE_CLOSED_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -3513,6 +3515,7 @@ class Grade(_message.Message):
     """
     previous_score: _builtins.int
     """With `marks`: the score of the last version that was released before this one, in hundredths of a point. An excuse has none."""
+    regrade_closed: _builtins.bool
     @_builtins.property
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -3534,6 +3537,10 @@ class Grade(_message.Message):
     @_builtins.property
     def other_graders(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """If several people have graded its parts: their names, without `grader`."""
+
+    @_builtins.property
+    def regrade_until(self) -> _timestamp_pb2.Timestamp:
+        """Only for the student, with CourseRules.regrade_days: the last minute for a new regrade request, and whether it has passed."""
 
     def __init__(
         self,
@@ -3572,10 +3579,12 @@ class Grade(_message.Message):
         waived: _builtins.int = ...,
         previous_score: _builtins.int | None = ...,
         other_graders: _abc.Iterable[_builtins.str] | None = ...,
+        regrade_until: _timestamp_pb2.Timestamp | None = ...,
+        regrade_closed: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "previous_score", b"previous_score", "released_at", b"released_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "previous_score", b"previous_score", "regrade_until", b"regrade_until", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "regrade_closed", b"regrade_closed", "regrade_until", b"regrade_until", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__previous_score: _TypeAlias = _typing.Literal["previous_score"]  # noqa: Y015
     _WhichOneofArgType__previous_score: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score"]  # noqa: Y015
@@ -5342,6 +5351,9 @@ class CourseRules(_message.Message):
 
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     LETTERS_FIELD_NUMBER: _builtins.int
+    REGRADE_DAYS_FIELD_NUMBER: _builtins.int
+    regrade_days: _builtins.int
+    """Students can request a regrade for so many times 24 hours after each release of their grade. 0: until the term ends."""
     @_builtins.property
     def late_days(self) -> Global___LateDayBudget: ...
     @_builtins.property
@@ -5351,10 +5363,11 @@ class CourseRules(_message.Message):
         *,
         late_days: Global___LateDayBudget | None = ...,
         letters: Global___LetterScale | None = ...,
+        regrade_days: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7979,8 +7992,10 @@ class NewCourseRules(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     LATE_DAYS_FIELD_NUMBER: _builtins.int
+    REGRADE_DAYS_FIELD_NUMBER: _builtins.int
     LETTERS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    regrade_days: _builtins.int
     dry_run: _builtins.bool
     """Returns the effects without changing anything."""
     @_builtins.property
@@ -7991,14 +8006,17 @@ class NewCourseRules(_message.Message):
         self,
         *,
         late_days: Global___LateDayBudget | None = ...,
+        regrade_days: _builtins.int | None = ...,
         letters: Global___LetterScale | None = ...,
         dry_run: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "dry_run", b"dry_run", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__regrade_days: _TypeAlias = _typing.Literal["regrade_days"]  # noqa: Y015
+    _WhichOneofArgType__regrade_days: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__regrade_days) -> _WhichOneofReturnType__regrade_days | None: ...
 
 Global___NewCourseRules: _TypeAlias = NewCourseRules  # noqa: Y015
 

@@ -27,12 +27,14 @@ class SyllabusCalls(Calls):
         *,
         late_days: LateDayBudget | None = None,
         letters: LetterScale | None = None,
+        regrade_days: int | None = None,
         dry_run: bool = False,
     ) -> Receipt[ChangedRules]:
         """A part that is None stays as it is, and an empty one is removed."""
         new = lms_pb2.NewCourseRules(
             late_days=None if late_days is None else to_message(lms_pb2.LateDayBudget, late_days),
             letters=None if letters is None else to_message(lms_pb2.LetterScale, letters),
+            regrade_days=regrade_days,
             dry_run=dry_run,
         )
         response = await self._post(post_request(request_id, new))

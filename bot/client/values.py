@@ -62,6 +62,8 @@ __all__ = [
     "File",
     "FileDecision",
     "FollowUp",
+    "Forum",
+    "ForumMode",
     "Gap",
     "GapQuestion",
     "GradeGroup",
@@ -96,6 +98,7 @@ __all__ = [
     "Piece",
     "PiecePart",
     "Placement",
+    "PostState",
     "QueryState",
     "QuestionGroup",
     "QuestionResults",
@@ -138,11 +141,15 @@ __all__ = [
     "TestStatus",
     "TestVisibility",
     "TextEdit",
+    "Thread",
+    "ThreadAudience",
+    "ThreadPost",
     "TimeRequestState",
     "TimedAttempt",
     "TotalPart",
     "Trial",
     "Turn",
+    "TutorPassage",
     "TutorPolicy",
     "Tutoring",
 ]
@@ -433,6 +440,7 @@ class CourseRules:
     id: str = ""
     late_days: LateDayBudget
     letters: LetterScale
+    regrade_days: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -603,6 +611,21 @@ class FollowUp:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Forum:
+    id: str = ""
+    mode: ForumMode
+    unread: int = 0
+    unanswered: int = 0
+    needs_review: int = 0
+
+
+class ForumMode(Enum):
+    OPEN = "open"
+    HELD = "held"
+    OFF = "off"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Gap:
     id: str = ""
     query_ids: tuple[str, ...] = ()
@@ -654,6 +677,8 @@ class GradeFields:
     waived: int = 0
     previous_score: int | None = None
     other_graders: tuple[str, ...] = ()
+    regrade_until: datetime | None = None
+    regrade_closed: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -976,6 +1001,13 @@ class Placement:
     week: int | None = None
     week_start: datetime | None = None
     embedded: tuple[EmbeddedFile, ...] = ()
+
+
+class PostState(Enum):
+    SHOWN = "shown"
+    HELD = "held"
+    HIDDEN = "hidden"
+    PRIVATE = "private"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1532,6 +1564,61 @@ class TextEdit:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Thread:
+    id: str = ""
+    title: str = ""
+    audience: ThreadAudience
+    subject_id: str = ""
+    posts: tuple[ThreadPost, ...] = ()
+    reply_count: int = 0
+    unread: int = 0
+    active_at: datetime | None = None
+    unanswered: bool = False
+    answered_by_staff: bool = False
+    endorsed: bool = False
+    pinned: bool = False
+    closed: bool = False
+    merged_into: str = ""
+    me_too: int = 0
+    following: bool = False
+    own: bool = False
+    own_name: str = ""
+    may_reply: bool = False
+    excerpt: bool = False
+    needs_review: bool = False
+    started_for_class: bool = False
+    time_request: TimeRequest | None = None
+
+
+class ThreadAudience(Enum):
+    CLASS = "class"
+    STAFF = "staff"
+    INSTRUCTORS = "instructors"
+    ASKER = "asker"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ThreadPost:
+    number: int = 0
+    text: str = ""
+    author: str = ""
+    anonymous: bool = False
+    by_staff: bool = False
+    by_tutor: bool = False
+    by_asker: bool = False
+    own: bool = False
+    posted_at: datetime | None = None
+    edited: bool = False
+    files: tuple[File, ...] = ()
+    endorsed: bool = False
+    state: PostState
+    unread: bool = False
+    reports: tuple[str, ...] = ()
+    may_edit: bool = False
+    citations: tuple[Citation, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class TimeRequestFields:
     assignment_id: str = ""
     assignment_title: str = ""
@@ -1598,6 +1685,13 @@ class Trial:
 class Turn:
     text: str = ""
     answer: Answer
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TutorPassage:
+    id: str = ""
+    citations: tuple[Citation, ...] = ()
+    sure: bool = False
 
 
 class TutorPolicy(Enum):

@@ -17,7 +17,8 @@ from bot.client import (
 )
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, facts
-from bot.core.i18n import N_, _, percentage
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button
 from bot.core.richtext import Content, join, quote
 from bot.replies import button
@@ -133,6 +134,25 @@ def essay_points(grade: Grade) -> list[str]:
             automatic_max=phrases.format_points(parts.automatic_max),
         )
     ]
+
+
+def regrade_rule(days: int) -> str:
+    if not days:
+        return _("Regrades can be requested until the term ends.")
+    return ngettext(
+        "Regrades can be requested for {count} day after each release of a grade.",
+        "Regrades can be requested for {count} days after each release of a grade.",
+        days,
+    )
+
+
+def regrade_deadline(grade: Grade, calendar: Calendar) -> list[str]:
+    if grade.regrade_until is None or grade.excused or grade.outdone:
+        return []
+    when = calendar.absolute(grade.regrade_until)
+    if grade.regrade_closed:
+        return [_("Regrade requests closed on {when}.", when=when)]
+    return [_("You can request a regrade until {when}.", when=when)]
 
 
 def excuse_warning(excuse: Grade) -> str:

@@ -150,6 +150,10 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "{submission} is an earlier attempt; the grade that counts is that of {newest}.",
     ),
+    "REGRADES_CLOSED": (
+        Code.FAILED_PRECONDITION,
+        "Regrade requests for {assignment} closed on {cutoff}. You can still write to your instructors.",
+    ),
     "NO_RELEASED_GRADE": (
         Code.FAILED_PRECONDITION,
         "No grade of {assignment} was released to you yet, so there is none to look at again.",

@@ -86,6 +86,7 @@ SCENES = {
     "tests, settings": Scene(
         "grace: /tests A5 seconds=9", "alan: /tests A5 seconds=7 | [Confirm]", "by Alan"
     ),
+    "regradewindow": Scene("grace: /regradewindow 7", "alan: /regradewindow 9 | [Confirm]", "9"),
     "latedays": Scene("grace: /latedays 5", LATE_DAYS, "9"),
     "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]"),
     "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]"),

@@ -21,7 +21,7 @@ from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice, with_item
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import lines, quote
@@ -47,6 +47,7 @@ from bot.replies.grade_lines import (
     grade_points,
     is_from_tests,
     out_of,
+    regrade_deadline,
     release_one_button,
     whole_feedback,
 )
@@ -188,7 +189,9 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
     ]
     waiting = next((each for each in requests if not each.resolved), None)
     rows = [replace(_regrade_row(chat, each), title=_("Regrade request")) for each in requests]
-    new_request = button(_("Request a regrade"), "regrade", grade.assignment_id)
+    new_request = (
+        [] if grade.regrade_closed else [button(_("Request a regrade"), "regrade", grade.assignment_id)]
+    )
     return card(
         f"{grade.assignment_label}, {grade_points(grade)}",
         *([Listing(rows)] if rows else []),
@@ -203,10 +206,11 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
             ),
             (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
         ),
+        *([] if waiting else regrade_deadline(grade, chat.calendar)),
         buttons=[
             *file_buttons,
             *commented_pdf_buttons(grade),
-            *(_request_buttons(waiting, chat.role) if waiting else [new_request]),
+            *(_request_buttons(waiting, chat.role) if waiting else new_request),
             menu_button("grades"),
         ],
         files=files,
@@ -313,10 +317,12 @@ def withdraw_button(regrade: Regrade) -> Button:
 
 async def withdraw_regrade(chat: Chat, regrade_id: str) -> Reply:
     receipt = await chat.lms.withdraw_regrade(chat.request_id, regrade_id)
+    grades = counting_grades(await unless_failed(chat.lms.grades(receipt.item.assignment_id)) or ())
+    deadline = [line for each in grades.values() for line in regrade_deadline(each, chat.calendar)]
     return saved_card(
         receipt,
         _("Withdrew your regrade request for {work}", work=_regrade_label(chat, receipt.item)),
-        _("You can request a regrade again."),
+        *(deadline or [_("You can request a regrade again.")]),
         buttons=[menu_button("grades")],
     )
 

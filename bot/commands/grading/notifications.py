@@ -10,7 +10,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Text, lines
-from bot.replies.grade_lines import OUTDONE, grade_points, whole_feedback
+from bot.replies.grade_lines import OUTDONE, grade_points, regrade_deadline, whole_feedback
 from bot.replies.mark_lines import about_mark
 from bot.replies.notices import excerpt_of, of_event
 from protos import lms_pb2 as lms
@@ -35,6 +35,8 @@ def released(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     elif grade.previous_score is not None:
         before = phrases.format_points(grade.previous_score)
         details = lines(_("Your previous score was {points}.", points=before), details)
+    if deadline := regrade_deadline(grade, calendar):
+        details = lines(details, *deadline)
     return _grade_notice(grade, headline, details)
 
 

@@ -42,6 +42,7 @@ async def mark_card(chat: Chat, assignment_id: str, mark_id: str) -> Reply:
     grade, mark = await own_mark(chat, assignment_id, mark_id)
     chat.opened_id = grade.id
     has_tutor = (await chat.lms.tutoring()).policy is not TutorPolicy.OFF
+    request = button(_("Request a regrade of it"), "regrade", assignment_id, f"deduction={mark.id}")
     ask = button(_("Ask the tutor about it"), "ask", "tutor", f"deduction={assignment_id}/{mark.id}")
     return card(
         _("A comment on your work for {assignment}", assignment=grade.assignment_label),
@@ -49,7 +50,7 @@ async def mark_card(chat: Chat, assignment_id: str, mark_id: str) -> Reply:
         facts((_("Where"), "; ".join([*mark.parts, *place_texts(mark)]))),
         buttons=[
             *([ask.primary] if has_tutor else []),
-            button(_("Request a regrade of it"), "regrade", assignment_id, f"deduction={mark.id}"),
+            *([] if grade.regrade_closed else [request]),
             button(_("The whole grade"), "grades", assignment_id),
             *(commented_pdf_buttons(grade) if mark.places else []),
         ],

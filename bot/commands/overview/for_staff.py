@@ -115,6 +115,7 @@ def _course(chat: Chat) -> Listing:
             menu_button("weights"),
             menu_button("letters"),
             menu_button("latedays"),
+            menu_button("regradewindow"),
         ),
     )
     return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))

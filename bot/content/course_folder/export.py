@@ -147,6 +147,7 @@ class _Export:
             "start": weeks.start,
             "late_days": rules.late_days.days,
             "late_days_per_assignment": rules.late_days.per_assignment,
+            "regrade_days": rules.regrade_days,
             "letters": scale_text(rules.letters),
             "round": rules.letters.rounded,
         }

@@ -12,10 +12,10 @@ from bot.content.course_folder.course_file import CourseFile, Table
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
-from protos.limits import LATE_DAYS_MAX, WEIGHTS_ROUNDING_MAX
+from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared.numbers import parse_percent
 
-SYLLABUS_KEYS = ("group", "late_days", "late_days_per_assignment", "letters", "round")
+SYLLABUS_KEYS = ("group", "late_days", "late_days_per_assignment", "letters", "round", "regrade_days")
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +26,7 @@ class FolderSyllabus:
     """Without their assignments."""
     late_days: LateDayBudget | None
     letters: LetterScale | None
+    regrade_days: int | None
 
 
 def read_syllabus(file: CourseFile) -> FolderSyllabus:
@@ -47,6 +48,7 @@ def read_syllabus(file: CourseFile) -> FolderSyllabus:
         groups,
         None if days is None else LateDayBudget(days=days, per_assignment=(each or 0) if days else 0),
         None if letters is None else LetterScale(letters=letters, rounded=rounded),
+        top.get("regrade_days", arguments.whole_number(0, REGRADE_DAYS_MAX)),
     )
 
 

@@ -14,6 +14,7 @@ from bot.content.course_folder.lines import Line, Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import _
+from bot.replies.grade_lines import regrade_rule
 from bot.replies.late_day_lines import budget_lines
 
 _WEIGHTS = "weights"
@@ -21,13 +22,17 @@ _WEIGHTS = "weights"
 
 async def plan_rules(plan: Plan) -> None:
     wanted = plan.contents.syllabus
-    if wanted.late_days is None and wanted.letters is None:
+    if wanted.late_days is None and wanted.letters is None and wanted.regrade_days is None:
         return
     old = await plan.lms.course_rules()
     if (budget := wanted.late_days) is not None:
         details = budget_lines(budget) if budget.days else [_("none")]
         section = Section.CHANGE if old.late_days.days else Section.PUBLISH
         await _set_rule(plan, Line(section, _("Late days"), details, "late_days"), budget, old.late_days)
+    if (days := wanted.regrade_days) is not None:
+        section = Section.CHANGE if old.regrade_days else Section.PUBLISH
+        line = Line(section, _("Regrade window"), [regrade_rule(days)], "regrade_days")
+        await _set_rule(plan, line, days, old.regrade_days)
     if (scale := wanted.letters) is not None:
         section = Section.CHANGE if old.letters.letters else Section.PUBLISH
         line = Line(section, _("Letter grades"), [scale_text(scale) or _("none")], "letters")

@@ -183,6 +183,8 @@ def _setting_weights(data: lms.NewGradeWeights, context: ApplyContext) -> Iterat
 @effects_of("set_course_rules")
 def _setting_rules(data: lms.NewCourseRules, context: ApplyContext) -> Iterator[Effect]:
     rules = course_rules(0)
+    if data.HasField("regrade_days") and rules.regrade_days:
+        yield Effect("REPLACES_REGRADE_DAYS", count=rules.regrade_days)
     if data.HasField("late_days") and rules.late_days.days:
         yield Effect("REPLACES_LATE_DAYS", rules.late_days, count=rules.late_days.days)
     if data.HasField("letters") and rules.letters.letters:

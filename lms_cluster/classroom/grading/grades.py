@@ -39,6 +39,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     outdone_attempts,
     write_versions,
 )
+from lms_cluster.classroom.standing.stored_rules import course_rules, regrade_deadline_ms
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.submissions.submissions import (
     newest_submission,
@@ -54,6 +55,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX, FILES_MAX
+from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, RubricLine
 from storage.state.models.files import StoredFile
@@ -142,6 +144,7 @@ def find_grades(search: Search) -> list[lms.Item]:
     of_best = [row.submission for row in rows if assignments[row.submission.assignment_id].best_attempt]
     outdone = _outdone(of_best, released=search.own) if of_best else set()
     essays = visible_essay_attempts([row.submission for row in rows], search)
+    rules = course_rules(0) if search.own else lms.CourseRules()
     items = []
     for row in rows:
         assignment = assignments[row.submission.assignment_id]
@@ -151,6 +154,9 @@ def find_grades(search: Search) -> list[lms.Item]:
             item.grade.essay_attempt.CopyFrom(essays[row.submission_id])
         if search.own and not has_opened(assignment, search.now_ms):
             item.grade.ClearField("rubric")
+        if not assignment.past_term and (until_ms := regrade_deadline_ms(rules, row.released_ms)):
+            item.grade.regrade_until.FromMilliseconds(until_ms)
+            item.grade.regrade_closed = has_passed_ms(until_ms, search.now_ms)
         items.append(item)
     return items
 

@@ -12,12 +12,14 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.standing.markings import markings
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, counting_grades, newest_grades
+from lms_cluster.classroom.standing.stored_rules import course_rules, regrade_deadline_ms
 from lms_cluster.classroom.submissions.submissions import of_students
-from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.shared.deadlines import has_passed_ms
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import Regrade, RegradeMark, RegradeMessage
@@ -49,6 +51,9 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
     if regrade is None:
         if not grades:
             raise lms_error("NO_RELEASED_GRADE", assignment=ids.ASSIGNMENT.id(assignment.number))
+        until_ms = regrade_deadline_ms(course_rules(0), grades[0].released_ms)
+        if until_ms and has_passed_ms(until_ms, context.now_ms):
+            raise lms_error("REGRADES_CLOSED", assignment=data.assignment_id, cutoff=utc(until_ms))
         regrade = Regrade.create(submission=grades[0].submission, resolved=False, requested_ms=context.now_ms)
     place = _add_message(regrade, data.reason, context)
     if data.mark_id:

@@ -26,6 +26,13 @@ def course_rules(past_term: int) -> lms.CourseRules:
     return lms.CourseRules.FromString(bytes(row[0]) if row else b"")
 
 
+def regrade_deadline_ms(rules: lms.CourseRules, released_ms: int | None) -> int | None:
+    """Returns the minute until which a student can request a regrade, or None if there is no limit."""
+    if not rules.regrade_days or released_ms is None:
+        return None
+    return (released_ms // 60_000 + rules.regrade_days * 24 * 60) * 60_000
+
+
 def store_rules(rules: lms.CourseRules) -> None:
     """Replaces the rules of the current term."""
     CourseRules.delete().where(CourseRules.past_term == 0).execute()

@@ -17,7 +17,7 @@ from lms_cluster.classroom.standing.stored_rules import course_rules, store_rule
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import LATE_DAYS_MAX
+from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
@@ -35,12 +35,14 @@ RULES_ID = "rules"
     action="set late days and letter grades",
     label="the rules of the course are set",
     since=9,
+    new_fields={"NewCourseRules.regrade_days": 13},
 )
 def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
     """Nobody is notified of a part that stays the same."""
     fields = Fields()
     fields.points("late_days.days", data.late_days.days, LATE_DAYS_MAX)
     fields.points("late_days.per_assignment", data.late_days.per_assignment, LATE_DAYS_MAX)
+    fields.points("regrade_days", data.regrade_days, REGRADE_DAYS_MAX)
     check_scale(data.letters, fields)
     fields.done()
     before = course_rules(0)
@@ -49,6 +51,7 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
     rules = lms.CourseRules(
         late_days=budget if budget.days else None, letters=scale if scale.letters else None
     )
+    rules.regrade_days = data.regrade_days if data.HasField("regrade_days") else before.regrade_days
     store_rules(rules)
     response = context.accepted(lms.Item(id=RULES_ID, course_rules=rules))
     author = context.author.username
@@ -56,7 +59,7 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
         context.notify(lms.EVENT_KIND_LETTERS_CHANGED, RULES_ID, Audience.STUDENTS, author)
     if rules.late_days != before.late_days:
         context.notify(lms.EVENT_KIND_LATE_DAYS_CHANGED, RULES_ID, Audience.STUDENTS, author)
-    response.effects.notified = rules != before
+    response.effects.notified = (rules.letters, rules.late_days) != (before.letters, before.late_days)
     return response
 
 

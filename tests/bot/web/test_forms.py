@@ -38,6 +38,7 @@ FILLED = {
     "/announce": {"text": TEXT, "section": "Lab", "at": DUE},
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
+    "/regradewindow": {"days": "7"},
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"'},
     "/letters": {"scale": "A 89.5; F 0", "round": "yes"},
@@ -162,7 +163,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
         assert typed == words.keys(), line
         reply = await submit(page, empty, **kept, **words)
-        if line in {"/latedays", "/weights", "/letters"}:
+        if line in {"/latedays", "/regradewindow", "/weights", "/letters"}:
             assert column(reply, "value") == words
             reply = await page.press("Confirm")
         wanted = {name: word for name, word in words.items() if word}
