@@ -60,7 +60,7 @@ class StudentFiles:
             each
             for item in items
             if item.WhichOneof("data") not in _UNFILTERED_ITEMS
-            for each in _with_names(item.id, _files_in(item))
+            for each in _with_names(item.id, files_in(item))
         ]
         public = self._public_digests(file for file, _ in files)
         files = [(file, name) for file, name in files if file.sha256 not in public]
@@ -157,14 +157,14 @@ def _with_names(item_id: str, files: Iterable[lms.File]) -> Iterator[tuple[lms.F
         yield file, sha256(f"{item_id}/{file.name}/{namesakes[file.name]}".encode()).hexdigest()
 
 
-def _files_in(message: Message) -> Iterator[lms.File]:
+def files_in(message: Message) -> Iterator[lms.File]:
     if isinstance(message, lms.File):
         yield message
         return
     for field, value in message.ListFields():
         if field.message_type and _has_files(field.message_type):
             for part in [value] if isinstance(value, Message) else value:
-                yield from _files_in(part)
+                yield from files_in(part)
 
 
 @cache

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -22,13 +22,15 @@ from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.files import require_size
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
+from lms_cluster.api.student_files import files_in
+from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import invalid_field, lms_error, violation
+from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.purge import STRAGGLER_SECONDS
 from lms_cluster.node.replication import IN_TOUCH_SECONDS, Proposer, Reader
@@ -81,6 +83,9 @@ class Writes:
         response = await self._post(kind, request, command, deadline)
         if solution and request.preview_effects:
             solution.add_to(response.preview)
+        if not (request.preview or request.preview_effects) and any(files_in(request)):
+            with suppress(LmsError):  # the write is stored, and the leader marks it when the bucket is back
+                await Marks(self.reader, self.proposer).add()
         return response
 
     async def _post(

@@ -1,6 +1,6 @@
 """Notices another copy of the course that uses the same prefix, such as one on cloned servers.
 
-A mark is a random name, which the leader first commits and then stores as an object. So a mark in the bucket
+A mark is a random name, which a node first commits and then stores as an object. So a mark in the bucket
 that the state lacks comes from another history. All functions raise LmsError.
 """
 
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+import time
 from dataclasses import dataclass
 
 from lms_cluster.api.limits import Deadline
@@ -18,8 +19,8 @@ from storage.state.bucket_chunks import IN_USE, Use, current_use
 MARK_SECONDS = 10.0
 ANSWER_SECONDS = 30.0
 """In this time, a copy that runs sees a new mark and stores its own."""
-LATE_MARKS = 8
-"""So many of the latest marks stay known, because a call that has failed can still store its object."""
+LATE_SECONDS = 80.0
+"""A mark stays known for at least this time, because a call that has failed can still store its object."""
 
 
 @dataclass(eq=False, repr=False)
@@ -31,24 +32,25 @@ class Marks:
         self._bucket = self.reader.contents.bucket
         self._turn = asyncio.Lock()
         self._last, self._last_index = "", 0
+        self._known_since: dict[str, float] = {}
+
+    async def add(self) -> None:
+        """Shows every copy that lacks the writes so far that it does, even if this cluster stops next."""
+        if prefix := self.reader.read_now(current_use).prefix:
+            self._bucket.require_no_failure()
+            await self._store(prefix, BucketMark())
 
     async def renew(self) -> bool:
-        """Replaces the mark after any write, so that a copy which lacks that write can tell, also while this
-        cluster is down. Returns whether no other copy is known."""
+        """Replaces the marks by one after any write. Returns whether no other copy is known."""
         async with self._turn:
             use, found = await self._read()
-            own = use.marks.split()
+            now = time.monotonic()
+            own = self._known_since = {each: self._known_since.get(each, now) for each in use.marks.split()}
             is_shared = use.is_shared or not found.issubset(own)
             has_written = self.proposer.raft_node.status().commit_index > self._last_index
             if use.prefix and (has_written or self._last not in found or is_shared != use.is_shared):
-                mark = BucketMark(
-                    name=secrets.token_hex(8),
-                    gone=[each for each in own[:-LATE_MARKS] if each not in found],
-                    found_other=is_shared != use.is_shared,
-                )
-                response = await self.proposer.propose_own(Command(move_files=MoveFiles(mark=mark)))
-                self._last, self._last_index = mark.name, response.index
-                await self._bucket.put(use.prefix + IN_USE + mark.name, b"A course uses this prefix.\n")
+                gone = [each for each in own if each not in found and now - own[each] > LATE_SECONDS]
+                await self._store(use.prefix, BucketMark(gone=gone, found_other=is_shared != use.is_shared))
                 await self._delete(use, found.intersection(own))
             return not is_shared
 
@@ -69,6 +71,12 @@ class Marks:
         async with self._turn:
             await self._delete(*await self._read())
             await self.proposer.propose_own(Command(move_files=MoveFiles(leave=True)))
+
+    async def _store(self, prefix: str, mark: BucketMark) -> None:
+        mark.name = secrets.token_hex(8)
+        response = await self.proposer.propose_own(Command(move_files=MoveFiles(mark=mark)))
+        self._last, self._last_index = mark.name, response.index
+        await self._bucket.put(prefix + IN_USE + mark.name, b"A course uses this prefix.\n")
 
     async def _read(self) -> tuple[Use, set[str]]:
         """The marks in the bucket, and a state that has all own ones among them."""

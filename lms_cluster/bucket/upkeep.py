@@ -116,6 +116,7 @@ class BucketUpkeep:
                 return
             if to_bucket:
                 await self._moves.to_bucket(batch)
+                await self._marks.add()
             else:
                 self.proposer.disk.require_room(RESERVE_BYTES)  # hand-ins get the last of the disk
                 await self._moves.to_folders(batch)

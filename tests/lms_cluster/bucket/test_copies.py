@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from dataclasses import replace
 
@@ -69,6 +70,25 @@ async def test_an_earlier_copy_keeps_the_files_of_a_course_that_is_down(
     await course.lmsctl("move-files", "--to", "nodes", "--only-copy")
     await course.alerts("bucket_shared", expected=False)
     assert bucket.page("homeroom/")[0] == {}
+
+
+@pytest.mark.parametrize("has_upload", [False, True])
+async def test_a_copy_that_lacks_only_the_last_receipt_deletes_nothing(
+    course, bucket, tmp_path, sweeps, monkeypatch, has_upload
+):
+    await course.move("bucket")
+    assignment, content = await course.new_assignment(), os.urandom(600_000)
+    file = await course.people["ada"].upload(content) if has_upload else None
+    with monkeypatch.context() as patch:  # the course stops before its leader stores another mark
+        patch.setattr(BucketUpkeep, "mark", BucketUpkeep.watch)
+        patch.setattr(BucketUpkeep, "lead", BucketUpkeep.watch)
+        await restart(course, course.folder, tmp_path / "earlier")
+        ada = course.people["ada"]
+        await ada.post(submission={"assignment_id": assignment, "files": [file or await ada.upload(content)]})
+    await restart(course, tmp_path / "earlier", course.folder)
+    await course.alerts("bucket_shared")
+    await until(lambda: not sweeps)
+    assert set(course.in_bucket(bucket)) >= set(digests(content))
 
 
 async def test_a_copy_that_believes_it_is_alone_keeps_the_files_of_an_idle_course(
