@@ -71,6 +71,8 @@ LISTED: Mapping[str, str] = {
     "REPLACES_TIME_REQUEST": "It replaces your request for {when}.",
     "REPLACES_SEPARATE_WORK": "This replaces attempt {attempt} of {student}, who has handed in without you.",
     "REPLACES_WEIGHTS": "This replaces the course total: {groups}.",
+    "REPLACES_TOTAL_RULES": "Rules of the course total until now: {count}.",
+    "REPLACES_FINAL_GRADE": "This replaces the final grade of {student}: {text}",
     "REPLACES_LETTERS": "This replaces the letter grades: {letters}.",
     "REPLACES_LATE_DAYS": "Free late days until now: {count}.",
     "REPLACES_REGRADE_DAYS": "Days for regrade requests until now: {count}.",

@@ -68,6 +68,8 @@ ANSWER_DELAY_MAX_MS: Final = 60_000
 long."""
 GROUPS_MAX: Final = 20
 GROUP_NAME_MAX: Final = 50
+TOTAL_RULES_MAX: Final = 30
+FINAL_REASON_CHARACTERS_MAX: Final = 200
 TEAMS_MAX: Final = 500
 """The teams in one request."""
 TEAM_SIZE_MAX: Final = 50

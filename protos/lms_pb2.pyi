@@ -641,6 +641,81 @@ TIME_REQUEST_STATE_LAPSED: TimeRequestState.ValueType  # 6
 """The assignment was withdrawn, or its term has ended, before a decision."""
 Global___TimeRequestState: _TypeAlias = TimeRequestState  # noqa: Y015
 
+class _RuleKind:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _RuleKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_RuleKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    RULE_KIND_UNSPECIFIED: _RuleKind.ValueType  # 0
+    RULE_KIND_CURVE: _RuleKind.ValueType  # 1
+    """Adds `amount` to each score above 0."""
+    RULE_KIND_FULL: _RuleKind.ValueType  # 2
+    """`amount` counts as 100 %, and more adds nothing. For a group, it applies to the result of RULE_KIND_RANKS."""
+    RULE_KIND_REPLACE: _RuleKind.ValueType  # 3
+    """The percentage of `source` takes the place of the scores that `replaces` names."""
+    RULE_KIND_EQUAL: _RuleKind.ValueType  # 4
+    """Each assignment of a group weighs the same, whatever its points."""
+    RULE_KIND_RANKS: _RuleKind.ValueType  # 5
+    """The percentages in a group have `weights`, the lowest first. The last weight is also that of all higher ones."""
+    RULE_KIND_WEIGHTING: _RuleKind.ValueType  # 6
+    """Another weighting, in which these groups have `weights` and the others keep theirs. The highest total counts."""
+    RULE_KIND_MINIMUM: _RuleKind.ValueType  # 7
+    """The percentage of the work together must be at least `amount`."""
+    RULE_KIND_MISSED: _RuleKind.ValueType  # 8
+    """At most `count` assignments may have 0 points."""
+
+class RuleKind(_RuleKind, metaclass=_RuleKindEnumTypeWrapper):
+    """The rules apply in this order, whatever their order in the list. None lets a higher score lower a total."""
+
+RULE_KIND_UNSPECIFIED: RuleKind.ValueType  # 0
+RULE_KIND_CURVE: RuleKind.ValueType  # 1
+"""Adds `amount` to each score above 0."""
+RULE_KIND_FULL: RuleKind.ValueType  # 2
+"""`amount` counts as 100 %, and more adds nothing. For a group, it applies to the result of RULE_KIND_RANKS."""
+RULE_KIND_REPLACE: RuleKind.ValueType  # 3
+"""The percentage of `source` takes the place of the scores that `replaces` names."""
+RULE_KIND_EQUAL: RuleKind.ValueType  # 4
+"""Each assignment of a group weighs the same, whatever its points."""
+RULE_KIND_RANKS: RuleKind.ValueType  # 5
+"""The percentages in a group have `weights`, the lowest first. The last weight is also that of all higher ones."""
+RULE_KIND_WEIGHTING: RuleKind.ValueType  # 6
+"""Another weighting, in which these groups have `weights` and the others keep theirs. The highest total counts."""
+RULE_KIND_MINIMUM: RuleKind.ValueType  # 7
+"""The percentage of the work together must be at least `amount`."""
+RULE_KIND_MISSED: RuleKind.ValueType  # 8
+"""At most `count` assignments may have 0 points."""
+Global___RuleKind: _TypeAlias = RuleKind  # noqa: Y015
+
+class _Replaced:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ReplacedEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Replaced.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    REPLACED_UNSPECIFIED: _Replaced.ValueType  # 0
+    REPLACED_LOWER: _Replaced.ValueType  # 1
+    """Each lower score. Of a group, its percentage as a whole."""
+    REPLACED_EXCUSED: _Replaced.ValueType  # 2
+    REPLACED_LOWER_OR_EXCUSED: _Replaced.ValueType  # 3
+    REPLACED_LOWEST: _Replaced.ValueType  # 4
+    """One lower score: that which raises the total most."""
+    REPLACED_LOWEST_IF_ALL_TAKEN: _Replaced.ValueType  # 5
+    """The same, unless one of the assignments is excused or has 0 points."""
+
+class Replaced(_Replaced, metaclass=_ReplacedEnumTypeWrapper): ...
+
+REPLACED_UNSPECIFIED: Replaced.ValueType  # 0
+REPLACED_LOWER: Replaced.ValueType  # 1
+"""Each lower score. Of a group, its percentage as a whole."""
+REPLACED_EXCUSED: Replaced.ValueType  # 2
+REPLACED_LOWER_OR_EXCUSED: Replaced.ValueType  # 3
+REPLACED_LOWEST: Replaced.ValueType  # 4
+"""One lower score: that which raises the total most."""
+REPLACED_LOWEST_IF_ALL_TAKEN: Replaced.ValueType  # 5
+"""The same, unless one of the assignments is excused or has 0 points."""
+Global___Replaced: _TypeAlias = Replaced  # noqa: Y015
+
 class _Moderation:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -830,6 +905,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_LETTERS_CHANGED: _EventKind.ValueType  # 172
     EVENT_KIND_LATE_DAYS_GRANTED: _EventKind.ValueType  # 171
     """The receiver has got another number of extra late days. The item is their LateDays."""
+    EVENT_KIND_FINAL_GRADE_SET: _EventKind.ValueType  # 1580
+    """To the student. The item is a FinalGrade."""
     EVENT_KIND_JOIN_REQUESTED: _EventKind.ValueType  # 210
     """People wait for approval. Sent once after each decision, and at most hourly without one. The item is the invitation."""
     EVENT_KIND_ANSWER_COMPLETED: _EventKind.ValueType  # 220
@@ -941,6 +1018,8 @@ EVENT_KIND_LATE_DAYS_CHANGED: EventKind.ValueType  # 170
 EVENT_KIND_LETTERS_CHANGED: EventKind.ValueType  # 172
 EVENT_KIND_LATE_DAYS_GRANTED: EventKind.ValueType  # 171
 """The receiver has got another number of extra late days. The item is their LateDays."""
+EVENT_KIND_FINAL_GRADE_SET: EventKind.ValueType  # 1580
+"""To the student. The item is a FinalGrade."""
 EVENT_KIND_JOIN_REQUESTED: EventKind.ValueType  # 210
 """People wait for approval. Sent once after each decision, and at most hourly without one. The item is the invitation."""
 EVENT_KIND_ANSWER_COMPLETED: EventKind.ValueType  # 220
@@ -4897,6 +4976,7 @@ class Progress(_message.Message):
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     PARTS_FIELD_NUMBER: _builtins.int
     NEEDED_FIELD_NUMBER: _builtins.int
+    PROPOSED_TOTAL_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     materials: _builtins.int
@@ -4926,6 +5006,10 @@ class Progress(_message.Message):
     def needed(self) -> Global___NeededScores:
         """Absent without a goal in Filter.total_question, without a course total, and for a letter that the scale does not have."""
 
+    @_builtins.property
+    def proposed_total(self) -> Global___CourseTotal:
+        """What `draft_total` would be with Filter.proposal."""
+
     def __init__(
         self,
         *,
@@ -4944,10 +5028,11 @@ class Progress(_message.Message):
         hundredths_max: _builtins.int = ...,
         parts: _abc.Iterable[Global___TotalPart] | None = ...,
         needed: Global___NeededScores | None = ...,
+        proposed_total: Global___CourseTotal | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "total", b"total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "proposed_total", b"proposed_total", "total", b"total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "proposed_total", b"proposed_total", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4999,7 +5084,7 @@ class TotalPart(_message.Message):
     MAY_BE_LATE_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     group: _builtins.str
-    """The name of its GradeGroup."""
+    """The name of its GradeGroup. Empty if only a rule names it."""
     maximum: _builtins.int
     earned: _builtins.int
     """Before the late penalty. Absent without a released grade, and if the student is excused."""
@@ -5120,7 +5205,7 @@ class GradeGroup(_message.Message):
     EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
-    """In percent. The weights of all groups add up to 100."""
+    """In percent. The weights of all groups add up to 100. A group that a rule names can have 0."""
     drop_lowest: _builtins.int
     """So many grades do not count: those without which the student has the highest percentage. One always counts."""
     weight_hundredths: _builtins.int
@@ -5148,6 +5233,208 @@ class GradeGroup(_message.Message):
 Global___GradeGroup: _TypeAlias = GradeGroup  # noqa: Y015
 
 @_typing.final
+class RuleWork(_message.Message):
+    """Either groups, by their names, or assignments. Together, groups count by their weights and assignments by their points."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GROUP_NAMES_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_IDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def group_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def assignment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        group_names: _abc.Iterable[_builtins.str] | None = ...,
+        assignment_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "group_names", b"group_names"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RuleWork: _TypeAlias = RuleWork  # noqa: Y015
+
+@_typing.final
+class TotalRule(_message.Message):
+    """A rule of the syllabus for the course total. It changes no stored grade."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    WORK_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    REPLACES_FIELD_NUMBER: _builtins.int
+    AMOUNT_FIELD_NUMBER: _builtins.int
+    IN_POINTS_FIELD_NUMBER: _builtins.int
+    WEIGHTS_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    LETTER_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    kind: Global___RuleKind.ValueType
+    replaces: Global___Replaced.ValueType
+    amount: _builtins.int
+    """In hundredths of a percent or, with `in_points`, of a point."""
+    in_points: _builtins.bool
+    count: _builtins.int
+    letter: _builtins.str
+    """The most that a student gets who does not meet a minimum: a letter, or a total. With neither, the lowest letter."""
+    percent_hundredths: _builtins.int
+    @_builtins.property
+    def work(self) -> Global___RuleWork: ...
+    @_builtins.property
+    def source(self) -> Global___RuleWork: ...
+    @_builtins.property
+    def weights(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """In hundredths. Only their ratios matter."""
+
+    def __init__(
+        self,
+        *,
+        kind: Global___RuleKind.ValueType = ...,
+        work: Global___RuleWork | None = ...,
+        source: Global___RuleWork | None = ...,
+        replaces: Global___Replaced.ValueType = ...,
+        amount: _builtins.int = ...,
+        in_points: _builtins.bool = ...,
+        weights: _abc.Iterable[_builtins.int] | None = ...,
+        count: _builtins.int = ...,
+        letter: _builtins.str = ...,
+        percent_hundredths: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths", "source", b"source", "work", b"work"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "amount", b"amount", "count", b"count", "in_points", b"in_points", "kind", b"kind", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "replaces", b"replaces", "source", b"source", "weights", b"weights", "work", b"work"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
+    _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__percent_hundredths) -> _WhichOneofReturnType__percent_hundredths | None: ...
+
+Global___TotalRule: _TypeAlias = TotalRule  # noqa: Y015
+
+@_typing.final
+class TotalRules(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RULES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def rules(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalRule]: ...
+    def __init__(
+        self,
+        *,
+        rules: _abc.Iterable[Global___TotalRule] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["rules", b"rules"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TotalRules: _TypeAlias = TotalRules  # noqa: Y015
+
+@_typing.final
+class AppliedRule(_message.Message):
+    """What a rule has done for a student. Percentages are in hundredths."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RULE_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    BEFORE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    UNMET_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    """The assignment or group whose percentage has changed. With neither, it is the total."""
+    group: _builtins.str
+    before: _builtins.int
+    """Absent if there was none, as for excused work."""
+    after: _builtins.int
+    """For RULE_KIND_MINIMUM the student's percentage, and for RULE_KIND_MISSED their count."""
+    unmet: _builtins.bool
+    @_builtins.property
+    def rule(self) -> Global___TotalRule: ...
+    def __init__(
+        self,
+        *,
+        rule: Global___TotalRule | None = ...,
+        assignment_id: _builtins.str = ...,
+        group: _builtins.str = ...,
+        before: _builtins.int | None = ...,
+        after: _builtins.int = ...,
+        unmet: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_before", b"_before", "before", b"before", "rule", b"rule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_before", b"_before", "after", b"after", "assignment_id", b"assignment_id", "before", b"before", "group", b"group", "rule", b"rule", "unmet", b"unmet"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__before: _TypeAlias = _typing.Literal["before"]  # noqa: Y015
+    _WhichOneofArgType__before: _TypeAlias = _typing.Literal["_before", b"_before"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__before) -> _WhichOneofReturnType__before | None: ...
+
+Global___AppliedRule: _TypeAlias = AppliedRule  # noqa: Y015
+
+@_typing.final
+class FinalGrade(_message.Message):
+    """A final grade that an instructor has set by hand: a letter, or a total. With neither, the calculated one applies."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LETTER_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    letter: _builtins.str
+    """It need not be in the scale, as "Incomplete"."""
+    percent_hundredths: _builtins.int
+    reason: _builtins.str
+    """The student reads it."""
+    def __init__(
+        self,
+        *,
+        letter: _builtins.str = ...,
+        percent_hundredths: _builtins.int | None = ...,
+        reason: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "reason", b"reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
+    _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__percent_hundredths) -> _WhichOneofReturnType__percent_hundredths | None: ...
+
+Global___FinalGrade: _TypeAlias = FinalGrade  # noqa: Y015
+
+@_typing.final
+class TotalProposal(_message.Message):
+    """A change that is not saved yet. An absent part stays as it is."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WEIGHTS_FIELD_NUMBER: _builtins.int
+    LETTERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def weights(self) -> Global___NewGradeWeights: ...
+    @_builtins.property
+    def letters(self) -> Global___LetterScale: ...
+    def __init__(
+        self,
+        *,
+        weights: Global___NewGradeWeights | None = ...,
+        letters: Global___LetterScale | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["letters", b"letters", "weights", b"weights"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["letters", b"letters", "weights", b"weights"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TotalProposal: _TypeAlias = TotalProposal  # noqa: Y015
+
+@_typing.final
 class GradeWeights(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -5155,6 +5442,7 @@ class GradeWeights(_message.Message):
     UNGROUPED_FIELD_NUMBER: _builtins.int
     AUTHOR_FIELD_NUMBER: _builtins.int
     SET_AT_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
     author: _builtins.str
     """Display name."""
     @_builtins.property
@@ -5163,10 +5451,12 @@ class GradeWeights(_message.Message):
 
     @_builtins.property
     def ungrouped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Assignments in no group, which do not count."""
+        """Assignments in no group and no rule, which do not count."""
 
     @_builtins.property
     def set_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def rules(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalRule]: ...
     def __init__(
         self,
         *,
@@ -5174,10 +5464,11 @@ class GradeWeights(_message.Message):
         ungrouped: _abc.Iterable[_builtins.str] | None = ...,
         author: _builtins.str = ...,
         set_at: _timestamp_pb2.Timestamp | None = ...,
+        rules: _abc.Iterable[Global___TotalRule] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["set_at", b"set_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "groups", b"groups", "set_at", b"set_at", "ungrouped", b"ungrouped"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "groups", b"groups", "rules", b"rules", "set_at", b"set_at", "ungrouped", b"ungrouped"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5194,27 +5485,46 @@ class CourseTotal(_message.Message):
     PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     GROUPS_FIELD_NUMBER: _builtins.int
     LETTER_FIELD_NUMBER: _builtins.int
+    APPLIED_FIELD_NUMBER: _builtins.int
+    FINAL_GRADE_FIELD_NUMBER: _builtins.int
+    CALCULATED_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     percent_hundredths: _builtins.int
     """In hundredths of a percent, rounded half up once: 8350 is 83.5 %. Absent if no grade counts yet."""
     letter: _builtins.str
-    """The letter grade for `percent_hundredths`. Empty if the course has no letter grades."""
+    """The letter grade for `percent_hundredths`, unless a minimum or `final_grade` decides. Empty if the course has no letter grades."""
+    calculated_hundredths: _builtins.int
+    """The result of the groups, if a minimum or `final_grade` has replaced it."""
     @_builtins.property
     def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupTotal]:
         """In the order of GradeWeights."""
 
+    @_builtins.property
+    def applied(self) -> _containers.RepeatedCompositeFieldContainer[Global___AppliedRule]:
+        """The rules that have made a difference, and each minimum for which a grade counts."""
+
+    @_builtins.property
+    def final_grade(self) -> Global___FinalGrade: ...
     def __init__(
         self,
         *,
         percent_hundredths: _builtins.int | None = ...,
         groups: _abc.Iterable[Global___GroupTotal] | None = ...,
         letter: _builtins.str = ...,
+        applied: _abc.Iterable[Global___AppliedRule] | None = ...,
+        final_grade: Global___FinalGrade | None = ...,
+        calculated_hundredths: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "calculated_hundredths", b"calculated_hundredths", "final_grade", b"final_grade", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "applied", b"applied", "calculated_hundredths", b"calculated_hundredths", "final_grade", b"final_grade", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__calculated_hundredths: _TypeAlias = _typing.Literal["calculated_hundredths"]  # noqa: Y015
+    _WhichOneofArgType__calculated_hundredths: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths"]  # noqa: Y015
     _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
     _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__calculated_hundredths) -> _WhichOneofReturnType__calculated_hundredths | None: ...
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__percent_hundredths) -> _WhichOneofReturnType__percent_hundredths | None: ...
 
 Global___CourseTotal: _TypeAlias = CourseTotal  # noqa: Y015
@@ -5231,6 +5541,7 @@ class GroupTotal(_message.Message):
     WEIGHT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     score_hundredths: _builtins.int
@@ -5243,6 +5554,8 @@ class GroupTotal(_message.Message):
     """0 to 99, in addition to `points_max`."""
     extra_credit: _builtins.bool
     """The group adds up to its weight to the total, and is no part of the 100."""
+    percent_hundredths: _builtins.int
+    """What counts, if rules have made it differ from the share of the points."""
     @_builtins.property
     def dropped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments whose grades do not count."""
@@ -5258,12 +5571,15 @@ class GroupTotal(_message.Message):
         weight_hundredths: _builtins.int = ...,
         hundredths_max: _builtins.int = ...,
         extra_credit: _builtins.bool = ...,
+        percent_hundredths: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "extra_credit", b"extra_credit", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "dropped", b"dropped", "extra_credit", b"extra_credit", "hundredths_max", b"hundredths_max", "name", b"name", "percent_hundredths", b"percent_hundredths", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
+    _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__percent_hundredths) -> _WhichOneofReturnType__percent_hundredths | None: ...
 
 Global___GroupTotal: _TypeAlias = GroupTotal  # noqa: Y015
 
@@ -5704,6 +6020,7 @@ class Item(_message.Message):
     INVITATION_FIELD_NUMBER: _builtins.int
     JOIN_REQUEST_FIELD_NUMBER: _builtins.int
     CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
+    FINAL_GRADE_FIELD_NUMBER: _builtins.int
     SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     COURSE_RULES_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
@@ -5781,6 +6098,8 @@ class Item(_message.Message):
         """Only in events."""
 
     @_builtins.property
+    def final_grade(self) -> Global___FinalGrade: ...
+    @_builtins.property
     def score_changes(self) -> Global___ScoreChanges: ...
     @_builtins.property
     def course_rules(self) -> Global___CourseRules: ...
@@ -5844,6 +6163,7 @@ class Item(_message.Message):
         invitation: Global___Invitation | None = ...,
         join_request: Global___JoinRequest | None = ...,
         corrected_totals: Global___CorrectedTotals | None = ...,
+        final_grade: Global___FinalGrade | None = ...,
         score_changes: Global___ScoreChanges | None = ...,
         course_rules: Global___CourseRules | None = ...,
         late_days: Global___LateDays | None = ...,
@@ -5862,11 +6182,11 @@ class Item(_message.Message):
         timed_attempt: Global___TimedAttempt | None = ...,
         extra_time: Global___ExtraTime | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "regions", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "regions", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -7965,19 +8285,25 @@ class NewGradeWeights(_message.Message):
 
     GROUPS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    RULES_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the definition without changing anything."""
     @_builtins.property
     def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___GradeGroup]: ...
+    @_builtins.property
+    def rules(self) -> Global___TotalRules:
+        """Absent: the rules stay as they are."""
+
     def __init__(
         self,
         *,
         groups: _abc.Iterable[Global___GradeGroup] | None = ...,
         dry_run: _builtins.bool = ...,
+        rules: Global___TotalRules | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["rules", b"rules"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "groups", b"groups"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "groups", b"groups", "rules", b"rules"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -8019,6 +8345,31 @@ class NewCourseRules(_message.Message):
     def WhichOneof(self, oneof_group: _WhichOneofArgType__regrade_days) -> _WhichOneofReturnType__regrade_days | None: ...
 
 Global___NewCourseRules: _TypeAlias = NewCourseRules  # noqa: Y015
+
+@_typing.final
+class NewFinalGrade(_message.Message):
+    """By an instructor: replaces the student's final grade in the current term. The student is notified."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    GRADE_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    @_builtins.property
+    def grade(self) -> Global___FinalGrade: ...
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        grade: Global___FinalGrade | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["grade", b"grade"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["grade", b"grade", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewFinalGrade: _TypeAlias = NewFinalGrade  # noqa: Y015
 
 @_typing.final
 class NewExtraLateDays(_message.Message):
@@ -9453,6 +9804,7 @@ class PostRequest(_message.Message):
     ERASURE_FIELD_NUMBER: _builtins.int
     COURSE_RULES_FIELD_NUMBER: _builtins.int
     EXTRA_LATE_DAYS_FIELD_NUMBER: _builtins.int
+    FINAL_GRADE_FIELD_NUMBER: _builtins.int
     SCHEDULED_MATERIAL_FIELD_NUMBER: _builtins.int
     SCHEDULED_ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
     SCHEDULE_CHANGE_FIELD_NUMBER: _builtins.int
@@ -9670,6 +10022,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def extra_late_days(self) -> Global___NewExtraLateDays: ...
     @_builtins.property
+    def final_grade(self) -> Global___NewFinalGrade: ...
+    @_builtins.property
     def scheduled_material(self) -> Global___NewScheduledMaterial: ...
     @_builtins.property
     def scheduled_announcement(self) -> Global___NewScheduledAnnouncement: ...
@@ -9802,6 +10156,7 @@ class PostRequest(_message.Message):
         erasure: Global___NewErasure | None = ...,
         course_rules: Global___NewCourseRules | None = ...,
         extra_late_days: Global___NewExtraLateDays | None = ...,
+        final_grade: Global___NewFinalGrade | None = ...,
         scheduled_material: Global___NewScheduledMaterial | None = ...,
         scheduled_announcement: Global___NewScheduledAnnouncement | None = ...,
         schedule_change: Global___NewScheduleChange | None = ...,
@@ -9833,13 +10188,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -10586,6 +10941,7 @@ class Filter(_message.Message):
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     OWN_SHARE_FIELD_NUMBER: _builtins.int
     TOTAL_QUESTION_FIELD_NUMBER: _builtins.int
+    PROPOSAL_FIELD_NUMBER: _builtins.int
     SUBJECT_ID_FIELD_NUMBER: _builtins.int
     THREADS_FIELD_NUMBER: _builtins.int
     SIMILAR_FIELD_NUMBER: _builtins.int
@@ -10664,6 +11020,10 @@ class Filter(_message.Message):
     def total_question(self) -> Global___TotalQuestion:
         """For KIND_PROGRESS of one student, who is the caller or `student`: with Progress.parts, and with Progress.needed if there is a goal."""
 
+    @_builtins.property
+    def proposal(self) -> Global___TotalProposal:
+        """For KIND_PROGRESS: staff get Progress.proposed_total."""
+
     def __init__(
         self,
         *,
@@ -10695,14 +11055,15 @@ class Filter(_message.Message):
         quiet_days: _builtins.int = ...,
         own_share: _builtins.bool = ...,
         total_question: Global___TotalQuestion | None = ...,
+        proposal: Global___TotalProposal | None = ...,
         subject_id: _builtins.str = ...,
         threads: Global___ThreadSelection.ValueType = ...,
         similar: _builtins.bool = ...,
         comment_id: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "proposal", b"proposal", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "lacks_zeros", b"lacks_zeros", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "lacks_zeros", b"lacks_zeros", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

@@ -230,6 +230,8 @@ def _grading(course: LocalCourse, size: Size) -> None:
     # Only the totals of earlier rules are reviewed.
     course.send(INSTRUCTOR, version=8, set_grade_weights=lms.NewGradeWeights(groups=[essays]))
     course.send(CLUSTER, review_totals=log.ReviewTotals())
+    incomplete = lms.FinalGrade(letter="I", reason="The exam is deferred.")
+    course.send(INSTRUCTOR, set_final_grade=lms.NewFinalGrade(student=student, grade=incomplete))
     course.send(INSTRUCTOR, correct_grades=lms.NewGradeCorrection())
     course.send(INSTRUCTOR, grade=lms.NewGrade(submission_id="S3", points=8, version=1))
     course.send(INSTRUCTOR, "one grade", release=lms.NewRelease(submission_id="S3"))

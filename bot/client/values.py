@@ -30,6 +30,7 @@ __all__ = [
     "Announcement",
     "AnswerPart",
     "AnswerPlace",
+    "AppliedRule",
     "AssignmentChange",
     "AssignmentEffects",
     "AssignmentRules",
@@ -61,6 +62,7 @@ __all__ = [
     "FailedTest",
     "File",
     "FileDecision",
+    "FinalGrade",
     "FollowUp",
     "Forum",
     "ForumMode",
@@ -110,10 +112,13 @@ __all__ = [
     "Regions",
     "Regrade",
     "RegradeMessage",
+    "Replaced",
     "Rerun",
     "RerunChange",
     "RosterRow",
     "RubricLine",
+    "RuleKind",
+    "RuleWork",
     "RunFailure",
     "RunFinding",
     "RunFindingKind",
@@ -147,6 +152,7 @@ __all__ = [
     "TimeRequestState",
     "TimedAttempt",
     "TotalPart",
+    "TotalRule",
     "Trial",
     "Turn",
     "TutorPassage",
@@ -232,6 +238,16 @@ class AnswerPart:
 class AnswerPlace:
     criterion: str = ""
     place: MarkPlace | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AppliedRule:
+    rule: TotalRule
+    assignment_id: str = ""
+    group: str = ""
+    before: int | None = None
+    after: int = 0
+    unmet: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -448,6 +464,9 @@ class CourseTotal:
     percent_hundredths: int | None = None
     groups: tuple[GroupTotal, ...] = ()
     letter: str = ""
+    applied: tuple[AppliedRule, ...] = ()
+    final_grade: FinalGrade | None = None
+    calculated_hundredths: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -603,6 +622,13 @@ class FileDecision:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class FinalGrade:
+    letter: str = ""
+    percent_hundredths: int | None = None
+    reason: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class FollowUp:
     text: str = ""
     after_answers: int = 0
@@ -708,6 +734,7 @@ class GradeWeights:
     ungrouped: tuple[str, ...] = ()
     author: str = ""
     set_at: datetime
+    rules: tuple[TotalRule, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -736,6 +763,7 @@ class GroupTotalFields:
     weight_hundredths: int = 0
     hundredths_max: int = 0
     extra_credit: bool = False
+    percent_hundredths: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1028,6 +1056,7 @@ class ProgressFields:
     hundredths_max: int = 0
     parts: tuple[TotalPart, ...] = ()
     needed: NeededScores | None = None
+    proposed_total: CourseTotal | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1199,6 +1228,14 @@ class RegradeMessage:
     mark: Mark | None = None
 
 
+class Replaced(Enum):
+    LOWER = "lower"
+    EXCUSED = "excused"
+    LOWER_OR_EXCUSED = "lower_or_excused"
+    LOWEST = "lowest"
+    LOWEST_IF_ALL_TAKEN = "lowest_if_all_taken"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rerun:
     started_at: datetime
@@ -1240,6 +1277,23 @@ class RubricScoreFields:
     criterion: str = ""
     points: int = 0
     hundredths: int = 0
+
+
+class RuleKind(Enum):
+    CURVE = "curve"
+    FULL = "full"
+    REPLACE = "replace"
+    EQUAL = "equal"
+    RANKS = "ranks"
+    WEIGHTING = "weighting"
+    MINIMUM = "minimum"
+    MISSED = "missed"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RuleWork:
+    group_names: tuple[str, ...] = ()
+    assignment_ids: tuple[str, ...] = ()
 
 
 class RunFailure(Enum):
@@ -1663,6 +1717,20 @@ class TotalPart:
     excused: bool = False
     missing: bool = False
     may_be_late: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TotalRule:
+    kind: RuleKind
+    work: RuleWork
+    source: RuleWork | None = None
+    replaces: Replaced | None = None
+    amount: int = 0
+    in_points: bool = False
+    weights: tuple[int, ...] = ()
+    count: int = 0
+    letter: str = ""
+    percent_hundredths: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

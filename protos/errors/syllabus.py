@@ -5,6 +5,7 @@ from google.rpc.code_pb2 import Code
 ERRORS = {
     "ON_PAPER": (Code.FAILED_PRECONDITION, "{assignment} takes place on paper, so nothing is handed in."),
     "NO_LATE_DAYS": (Code.FAILED_PRECONDITION, "The course has no late days. Set their number first."),
+    "NO_COURSE_TOTAL": (Code.FAILED_PRECONDITION, "There is no course total. Set the weights first."),
     "SCORES_WOULD_CHANGE": (Code.FAILED_PRECONDITION, "This would change scores, so nothing was saved."),
 }
 
@@ -13,5 +14,14 @@ FIELD_ERRORS = {
     "LETTER_REPEATED": "each letter can be named only once",
     "NO_LOWEST_LETTER": "totals below {percent} % need a letter too",
     "NOT_ON_PAPER": "is not possible for an exam on paper, because nothing is handed in",
+    "RULE_INCOMPLETE": "the rule lacks its kind, its work or a number",
+    "RULE_MIXES_WORK": "name either groups or assignments in one list, and each only once",
+    "RULE_NEEDS_GROUPS": "this rule is for groups, not for single assignments",
+    "RULE_WITHOUT_GROUP": "a rule names “{group}”, which is no group or assignment; change that rule too",
+    "RULE_WITHOUT_LETTER": "a rule of the course total needs the letter {letter}; add it, or change the rule",
+    "RULE_REPLACES_ITSELF": "a score cannot replace itself",
+    "RULE_REPEATED": "an earlier rule already decides this; combine the two",
+    "RULE_NEEDS_PERCENT": "{group} drops or weighs its grades, so give its full credit in percent",
+    "WEIGHT_FOR_EACH_GROUP": "give one weight for each of these groups",
     "ONLY_EXTRA_CREDIT": "extra credit needs other groups, whose weights add up to 100",
 }

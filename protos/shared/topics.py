@@ -46,6 +46,7 @@ _EVENTS: Final = {
         lms.EVENT_KIND_ZERO_ENDED,
         lms.EVENT_KIND_REGRADE_REPLIED,
         lms.EVENT_KIND_LETTERS_CHANGED,
+        lms.EVENT_KIND_FINAL_GRADE_SET,
     ),
     "materials": (
         lms.EVENT_KIND_MATERIAL_PUBLISHED,

@@ -13,7 +13,7 @@ from lms_cluster.classroom.permissions import CLUSTER, Principal, principal_of
 from lms_cluster.classroom.queries import file_of, get
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import Command
-from protos.lms_pb2 import Filter, GetRequest, Kind, TotalQuestion
+from protos.lms_pb2 import Filter, GetRequest, Kind, TotalProposal, TotalQuestion
 from tests.lms_cluster.course import Course, at, token
 
 NUMBERS_MAX = 12
@@ -92,6 +92,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "not_arrived": [True],
         "own_share": [True],
         "comment_id": ["C1"],
+        "proposal": [TotalProposal()],
         "total_question": [TotalQuestion(percent_hundredths=5_000)],
         "below_percent": [50],
         "quiet_days": [1, 30],
@@ -105,8 +106,8 @@ def _filter(name: str, value: object) -> Filter:
     wanted = Filter()
     if isinstance(value, Timestamp):
         wanted.since.CopyFrom(value)
-    elif isinstance(value, TotalQuestion):
-        wanted.total_question.CopyFrom(value)
+    elif isinstance(value, TotalQuestion | TotalProposal):
+        getattr(wanted, name).CopyFrom(value)
     elif isinstance(value, list):
         getattr(wanted, name).extend(value)
     else:

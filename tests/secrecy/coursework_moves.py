@@ -265,7 +265,16 @@ def _course_rule(story: Story) -> str:
 @move()
 def set_grade_weights(story: Story) -> None:
     group = {"name": _course_rule(story), "weight": 100, "assignment_ids": [story.pick(running(story)).id]}
-    story.send("set_grade_weights", groups=[group])
+    rule = {"kind": lms.RULE_KIND_EQUAL, "work": {"group_names": [group["name"]]}}
+    story.send("set_grade_weights", groups=[group], rules={"rules": [rule]})
+
+
+@move()
+def set_final_grade(story: Story) -> None:
+    set_grade_weights(story)
+    student = story.pick(story.students)
+    grade = {"letter": _regrade_message(story, student), "reason": _regrade_message(story, student)}
+    story.send("set_final_grade", student=student.username, grade=grade)
 
 
 @move()

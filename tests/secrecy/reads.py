@@ -44,6 +44,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         "sections": ["North"],
         "since": at(START_MS),
         "words": "quorum",
+        "proposal": {"weights": {"groups": [{"name": "All", "weight": 100, "assignment_ids": [task]}]}},
         "total_question": {"percent_hundredths": 5_000, "assignment_id": task},
     }
     yield {}

@@ -13,7 +13,7 @@ from lms_cluster.classroom.autograding.autograders import copy_autograder
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
-from lms_cluster.classroom.gradebook.course_total import copy_weights
+from lms_cluster.classroom.gradebook.weights import copy_weights
 from lms_cluster.classroom.grading.comments import copy_comments
 from lms_cluster.classroom.invitations.invitation import end_invitation
 from lms_cluster.classroom.operations import collection, command

@@ -9,8 +9,10 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
-from lms_cluster.classroom.gradebook.course_total import weight_of
+from lms_cluster.classroom.gradebook.final_grades import final_grades
+from lms_cluster.classroom.gradebook.group_shares import weight_of
 from lms_cluster.classroom.gradebook.staged_import import staged_rows
+from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
 from lms_cluster.classroom.grading.piece_regrades import effects_of_release
 from lms_cluster.classroom.grading.pieces import piece_to_save
@@ -178,6 +180,15 @@ def _setting_weights(data: lms.NewGradeWeights, context: ApplyContext) -> Iterat
     if groups := grade_groups(0):
         names = ", ".join(f"{each.name} {points_text(weight_of(each))} %" for each in groups)
         yield Effect("REPLACES_WEIGHTS", groups, groups=names)
+    if rules := current_rules():
+        yield Effect("REPLACES_TOTAL_RULES", rules, count=len(rules))
+
+
+@effects_of("set_final_grade")
+def _setting_final_grade(data: lms.NewFinalGrade, context: ApplyContext) -> Iterator[Effect]:
+    if grade := final_grades(0).get(data.student):
+        value = grade.letter or f"{points_text(grade.percent_hundredths)} %"
+        yield Effect("REPLACES_FINAL_GRADE", student=data.student, text=f"{value} ({grade.reason})")
 
 
 @effects_of("set_course_rules")

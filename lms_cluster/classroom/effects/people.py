@@ -11,6 +11,7 @@ from lms_cluster.classroom.course.terms import left_behind
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.assignments import current_tests, last_change
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST
 from lms_cluster.classroom.mail.addresses import matched_by_name
 from lms_cluster.classroom.mail.links import uninvited
@@ -137,7 +138,7 @@ def _starting_term(data: lms.NewTerm, context: ApplyContext) -> Iterator[Effect]
             yield Effect(
                 "COPIES_TEAM_SIZE", assignment=ids.ASSIGNMENT.id(assignment.number), count=assignment.team_max
             )
-    yield Effect("COPIES_RULES", grade_groups(0), course_rules(0))
+    yield Effect("COPIES_RULES", grade_groups(0), course_rules(0), *current_rules())
     members = SectionMember.select(SectionMember.section, SectionMember.user).where(
         SectionMember.past_term == 0
     )

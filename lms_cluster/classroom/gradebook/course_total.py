@@ -1,36 +1,39 @@
-"""The course total: groups of assignments with weights, as the instructors define them.
+"""Calculates a course total from one student's grades.
 
-Every definition is kept. The newest one of a term applies.
+Each step is monotonic in the scores, and where a rule leaves a choice, the highest total counts. So a higher
+score never lowers a total or a letter.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from fractions import Fraction
 from types import MappingProxyType
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.gradebook.group_shares import (
+    FULL,
+    Change,
+    Dropping,
+    GroupShare,
+    Score,
+    group_share,
+    most_harmful,
+    numbers_of,
+    rounded,
+    sum_of,
+    weight_of,
+    weighted_mean,
+    with_full_credit,
+)
 from lms_cluster.classroom.gradebook.letters import letter_for
-from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR
-from lms_cluster.classroom.points import points_text
-from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION
-from lms_cluster.classroom.standing.stored_rules import grade_groups, groups_in, newest_weights
-from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, ONLY_ONE
 from protos import lms_pb2 as lms
-from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
-from protos.shared import fixed_unicode
-from storage.state.events import Audience
-from storage.state.models.assignments import Assignment
-from storage.state.models.grading import GradeWeights
-from storage.state.sets import values
 
-WEIGHTS_ID = "weights"
-"""The id of the only item."""
+_LOWER = (lms.REPLACED_LOWER, lms.REPLACED_LOWER_OR_EXCUSED)
+_EXCUSED = (lms.REPLACED_EXCUSED, lms.REPLACED_LOWER_OR_EXCUSED)
 
 
 class Result(NamedTuple):
@@ -47,214 +50,228 @@ class Result(NamedTuple):
         return self.earned - self.deducted
 
 
-Dropping = Callable[[Mapping[int, Result], int], list[int]]
-"""A rule that returns the assignment numbers of at most so many results, which are then dropped."""
-
-
-def lowest_percentages(results: Mapping[int, Result], count: int) -> list[int]:
-    """Drops the lowest percentages, and of equal ones that with more points. A result without a maximum has
-    no percentage. One result with a maximum always stays."""
-    if not count:
-        return []
-    lowest_first = sorted(
-        (Fraction(result.score, result.maximum), -result.maximum, number)
-        for number, result in results.items()
-        if result.maximum
-    )
-    return [number for _, _, number in lowest_first[:-1][:count]]
-
-
-def most_harmful(results: Mapping[int, Result], count: int) -> list[int]:
-    """Drops the results without which the percentage is highest, so that more points never lower it. With
-    different maxima, these need not be the lowest percentages.
-
-    Dinkelbach's method: drop the results that are furthest below the current percentage, in points, until
-    that does not raise it any more.
-    """
-    dropped = lowest_percentages(results, count)
-    while dropped:
-        score, maximum = _sums(results, dropped)
-        furthest_first = sorted(
-            (result.score * maximum - score * result.maximum, number)
-            for number, result in results.items()
-            if result.maximum
-        )
-        better = [number for _, number in furthest_first[: len(dropped)]]
-        if Fraction(*_sums(results, better)) <= Fraction(score, maximum):
-            break
-        dropped = better
-    return dropped
-
-
-def _sums(results: Mapping[int, Result], dropped: Sequence[int]) -> tuple[int, int]:
-    """The total score and the total maximum of the results that are not dropped."""
-    kept = [result for number, result in results.items() if number not in dropped]
-    return sum(result.score for result in kept), sum(result.maximum for result in kept)
-
-
 def course_total(
     groups: Sequence[lms.GradeGroup],
     results: Mapping[int, Result],
     dropping: Dropping = most_harmful,
     *,
+    rules: Sequence[lms.TotalRule] = (),
     extra_credit: Mapping[int, int] = MappingProxyType({}),
     scale: lms.LetterScale | None = None,
 ) -> lms.CourseTotal:
     """`results` are by assignment number, without withdrawn assignments. `extra_credit` has the maximum of
     each assignment that is extra credit."""
     # Otherwise, one good piece of extra credit would be worth more than the same and a second, weaker one.
-    undone = {
-        number: Result(0, 0, maximum, excused=False)
-        for number, maximum in extra_credit.items()
-        if number not in results or results[number].excused
+    scores = {number: Score(0, maximum) for number, maximum in extra_credit.items()}
+    scores |= {
+        number: Score(each.score, each.maximum) for number, each in results.items() if not each.excused
     }
-    total = lms.CourseTotal(groups=[_group_total(group, {**results, **undone}, dropping) for group in groups])
-    graded = [group for group in total.groups if _maximum(group)]
-    counted = [group for group in graded if not group.extra_credit]
-    if counted:
-        share = sum(map(_share, counted), Fraction()) / sum(map(weight_of, counted))
-        on_top = sum(min(_share(group), Fraction(weight_of(group))) for group in graded if group.extra_credit)
-        total.percent_hundredths = int(10_000 * share + on_top + Fraction(1, 2))
-        total.letter = letter_for(total.percent_hundredths, scale) if scale else ""
+    calculation = _Calculation(groups, rules, results, dropping)
+    choices = calculation.replaced(calculation.curved(_Scores(scores)))
+    outcomes = [calculation.outcome(each) for each in choices]
+    total = _message(max(outcomes, key=_height))
+    total.applied.extend(calculation.minimums(outcomes))
+    if total.HasField("percent_hundredths"):
+        _finish(total, scale or lms.LetterScale())
     return total
 
 
-def _share(group: lms.GroupTotal) -> Fraction:
-    """What the student has earned of the group's weight."""
-    return Fraction(weight_of(group) * group.score_hundredths, _maximum(group))
+class _Scores(NamedTuple):
+    by_number: Mapping[int, Score]
+    changes: Sequence[Change] = ()
+
+    def share(self, number: int) -> Fraction | None:
+        score = self.by_number.get(number)
+        return score.share if score and score.maximum else None
+
+    def changed_by(self, rule: lms.TotalRule, number: int, share: Fraction, maximum: int = 0) -> _Scores:
+        """`maximum` is needed for an assignment without a score."""
+        if share == (before := self.share(number)):
+            return self
+        maximum = maximum or self.by_number[number].maximum
+        changes = [*self.changes, Change(rule, before, share, number)]
+        return _Scores({**self.by_number, number: Score(share * maximum, maximum)}, changes)
 
 
-def weight_of(group: lms.GradeGroup | lms.GroupTotal) -> int:
-    """In hundredths of a percent."""
-    return 100 * group.weight + group.weight_hundredths
+class _Outcome(NamedTuple):
+    scores: _Scores
+    groups: Sequence[GroupShare]
+    weights: Sequence[int]
+    total: Fraction | None
+    changes: Sequence[Change] = ()
 
 
-def _maximum(group: lms.GroupTotal) -> int:
-    """In hundredths of a point."""
-    return 100 * group.points_max + group.hundredths_max
+@dataclass(frozen=True, slots=True)
+class _Calculation:
+    groups: Sequence[lms.GradeGroup]
+    rules: Sequence[lms.TotalRule]
+    results: Mapping[int, Result]
+    dropping: Dropping
+
+    def curved(self, scores: _Scores) -> _Scores:
+        for rule in self._rules(lms.RULE_KIND_CURVE):
+            for number in self._numbers(rule.work):
+                if share := scores.share(number):
+                    whole = scores.by_number[number].maximum if rule.in_points else FULL
+                    scores = scores.changed_by(rule, number, share + Fraction(rule.amount, whole))
+        for rule in self._rules(lms.RULE_KIND_FULL):
+            for number in numbers_of(rule.work.assignment_ids):
+                if share := scores.share(number):
+                    credit = with_full_credit(share, scores.by_number[number].maximum, rule)
+                    scores = scores.changed_by(rule, number, credit)
+        return scores
+
+    def replaced(self, curved: _Scores) -> list[_Scores]:
+        """Returns the scores once for each that can be replaced as the lowest. A source counts as it was
+        before any replacement, so two rules cannot feed each other."""
+        rules = self._rules(lms.RULE_KIND_REPLACE)
+        groups = self._shares(curved) if any(rule.source.group_names for rule in rules) else []
+        sources = [
+            (rule, share) for rule in rules if (share := _share_of(rule.source, curved, groups)) is not None
+        ]
+        scores = curved
+        for rule, source in sources:
+            for number, result in self._results(rule.work) if rule.replaces in _EXCUSED else ():
+                if result.excused and source >= (scores.share(number) or 0):
+                    scores = scores.changed_by(rule, number, source, result.maximum)
+        for rule, source in sources:
+            if rule.replaces in _LOWER:
+                for number in _below(source, scores, numbers_of(rule.work.assignment_ids)):
+                    scores = scores.changed_by(rule, number, source)
+        for rule, source in sources:
+            if rule.replaces in ONLY_ONE and (
+                rule.replaces == lms.REPLACED_LOWEST or self._took_all(rule.work)
+            ):
+                lower = _below(source, scores, self._numbers(rule.work))
+                return [scores.changed_by(rule, number, source) for number in lower] or [scores]
+        return [scores]
+
+    def outcome(self, scores: _Scores) -> _Outcome:
+        """Calculates the groups, and their total with the best weighting."""
+        groups = before = self._shares(scores)
+        for rule in self._rules(lms.RULE_KIND_REPLACE):
+            if rule.replaces in _LOWER and (source := _share_of(rule.source, scores, before)):
+                groups = [
+                    each.changed_by(rule, max(source, each.share))
+                    if each.group.name in rule.work.group_names and each.share is not None
+                    else each
+                    for each in groups
+                ]
+        weights = [weight_of(group) for group in self.groups]
+        usual = _weighted_total(groups, weights)
+        outcomes = [_Outcome(scores, groups, weights, usual)]
+        for rule in self._rules(lms.RULE_KIND_WEIGHTING):
+            other = dict(zip(rule.work.group_names, rule.weights, strict=True))
+            weights = [other.get(group.name, weight_of(group)) for group in self.groups]
+            if (total := _weighted_total(groups, weights)) is not None:
+                outcomes.append(_Outcome(scores, groups, weights, total, [Change(rule, usual, total)]))
+        return max(outcomes, key=_height)
+
+    def minimums(self, outcomes: Sequence[_Outcome]) -> Iterator[lms.AppliedRule]:
+        """A minimum is met if any outcome meets it. Its percentage counts as it is shown."""
+        for rule in self._rules(*MINIMUMS):
+            if rule.kind == lms.RULE_KIND_MINIMUM:
+                shares = (_share_of(rule.work, each.scores, each.groups) for each in outcomes)
+                if known := [rounded(FULL * share) for share in shares if share is not None]:
+                    yield lms.AppliedRule(rule=rule, after=max(known), unmet=max(known) < rule.amount)
+            elif results := self._results(rule.work):
+                missed = sum(not (each.earned or each.excused) for _, each in results)
+                yield lms.AppliedRule(rule=rule, after=missed, unmet=missed > rule.count)
+
+    def _rules(self, *kinds: int) -> list[lms.TotalRule]:
+        return [rule for rule in self.rules if rule.kind in kinds]
+
+    def _shares(self, scores: _Scores) -> list[GroupShare]:
+        return [group_share(group, scores.by_number, self.rules, self.dropping) for group in self.groups]
+
+    def _numbers(self, work: lms.RuleWork) -> list[int]:
+        groups = (group for group in self.groups if group.name in work.group_names)
+        return numbers_of([*work.assignment_ids, *(id_ for group in groups for id_ in group.assignment_ids)])
+
+    def _results(self, work: lms.RuleWork) -> list[tuple[int, Result]]:
+        found = ((number, self.results.get(number)) for number in self._numbers(work))
+        return [(number, result) for number, result in found if result and result.maximum]
+
+    def _took_all(self, work: lms.RuleWork) -> bool:
+        return all(each.earned and not each.excused for _, each in self._results(work))
 
 
-def _group_total(group: lms.GradeGroup, results: Mapping[int, Result], dropping: Dropping) -> lms.GroupTotal:
-    numbers = (ids.ASSIGNMENT.number(each) or 0 for each in group.assignment_ids)
-    counted = {number: results[number] for number in numbers if number in results}
-    counted = {number: result for number, result in counted.items() if not result.excused}
-    dropped = sorted(dropping(counted, group.drop_lowest))
-    score, maximum = _sums(counted, dropped)
-    points_max, hundredths_max = divmod(maximum, 100)
+def _below(limit: Fraction, scores: _Scores, numbers: Sequence[int]) -> list[int]:
+    """The assignments with a share below the limit, the lowest first."""
+    shares = [(share, number) for number in numbers if (share := scores.share(number)) is not None]
+    return [number for share, number in sorted(shares) if share < limit]
+
+
+def _share_of(work: lms.RuleWork, scores: _Scores, groups: Sequence[GroupShare]) -> Fraction | None:
+    """Groups count by their weights, or equally if they have none. Assignments count by their points."""
+    if numbers := numbers_of(work.assignment_ids):
+        points = sum_of(
+            {number: scores.by_number[number] for number in numbers if number in scores.by_number}
+        )
+        return points.share if points.maximum else None
+    named = (each for each in groups if each.group.name in work.group_names)
+    shares = [(weight_of(each.group), each.share) for each in named if each.share is not None]
+    if not any(weight for weight, _ in shares):
+        shares = [(1, share) for _, share in shares]
+    return weighted_mean(shares) if shares else None
+
+
+def _weighted_total(groups: Sequence[GroupShare], weights: Sequence[int]) -> Fraction | None:
+    counted, on_top = [], Fraction()
+    for each, weight in zip(groups, weights, strict=True):
+        if each.share is not None and each.group.extra_credit:
+            on_top += Fraction(weight, FULL) * min(each.share, Fraction(1))
+        elif each.share is not None and weight:
+            counted.append((weight, each.share))
+    return weighted_mean(counted) + on_top if counted else None
+
+
+def _height(outcome: _Outcome) -> Fraction:
+    return Fraction(-1) if outcome.total is None else outcome.total
+
+
+def _finish(total: lms.CourseTotal, scale: lms.LetterScale) -> None:
+    """Adds the letter, and the limits of the minimums that are not met."""
+    unmet = [each.rule for each in total.applied if each.unmet]
+    limits = [rule.percent_hundredths for rule in unmet if rule.HasField("percent_hundredths")]
+    if limits and min(limits) < total.percent_hundredths:
+        total.calculated_hundredths, total.percent_hundredths = total.percent_hundredths, min(limits)
+    if names := [letter.name for letter in scale.letters]:
+        at_most = {rule.letter or names[-1] for rule in unmet if not rule.HasField("percent_hundredths")}
+        at_most.add(letter_for(total.percent_hundredths, scale))
+        total.letter = next((name for name in reversed(names) if name in at_most), "")
+
+
+def _percent(share: Fraction | None) -> int | None:
+    return None if share is None else rounded(FULL * share)
+
+
+def _message(outcome: _Outcome) -> lms.CourseTotal:
+    total = lms.CourseTotal(
+        percent_hundredths=_percent(outcome.total), groups=map(_group_total, outcome.groups, outcome.weights)
+    )
+    of_groups = (change for group in outcome.groups for change in group.changes)
+    for change in (*outcome.scores.changes, *of_groups, *outcome.changes):
+        total.applied.add(
+            rule=change.rule,
+            assignment_id=ids.ASSIGNMENT.id(change.assignment) if change.assignment else "",
+            group=change.group,
+            before=_percent(change.before),
+            after=_percent(change.after),
+        )
+    return total
+
+
+def _group_total(earned: GroupShare, weight: int) -> lms.GroupTotal:
+    score = rounded(earned.points.score)
     return lms.GroupTotal(
-        name=group.name,
-        weight=group.weight,
-        weight_hundredths=group.weight_hundredths,
+        name=earned.group.name,
+        weight=weight // 100,
+        weight_hundredths=weight % 100,
         score_hundredths=score,
-        points_max=points_max,
-        hundredths_max=hundredths_max,
-        dropped=map(ids.ASSIGNMENT.id, dropped),
-        extra_credit=group.extra_credit,
+        points_max=earned.points.maximum // 100,
+        hundredths_max=earned.points.maximum % 100,
+        dropped=map(ids.ASSIGNMENT.id, earned.dropped),
+        extra_credit=earned.group.extra_credit,
+        percent_hundredths=_percent(earned.share) if earned.changes or score != earned.points.score else None,
     )
-
-
-@command(
-    "set_grade_weights",
-    posted="grade_weights",
-    roles=INSTRUCTOR,
-    assistants=lms.PERMISSION_ASSIGNMENTS,
-    action="define the course total",
-    label="the course total is defined",
-    since=8,
-    new_fields={"GradeGroup.weight_hundredths": 9, "GradeGroup.extra_credit": 9},
-)
-def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
-    _check(data.groups)
-    row = _create(data.groups, context)
-    context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
-    kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
-    context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
-    return context.accepted(_item(row, shown_name(context.author)))
-
-
-def copy_weights(copies: Mapping[str, str], past_term: int, context: ApplyContext) -> None:
-    """Defines the total of the current term as that of a past one. `copies`: the ids of its assignments, and
-    those of their copies."""
-    groups = [_with_assignments(group, copies) for group in grade_groups(past_term)]
-    if groups:
-        _create(groups, context)
-
-
-def _with_assignments(group: lms.GradeGroup, ids_: Mapping[str, str]) -> lms.GradeGroup:
-    """The group with the new ids of its assignments, without those that have none."""
-    copy = lms.GradeGroup()
-    copy.CopyFrom(group)
-    copy.assignment_ids[:] = [ids_[each] for each in group.assignment_ids if each in ids_]
-    return copy
-
-
-def _create(groups: Sequence[lms.GradeGroup], context: ApplyContext) -> GradeWeights:
-    content = lms.NewGradeWeights(groups=groups).SerializeToString(deterministic=True)
-    return GradeWeights.create(
-        content=content,
-        author=context.author.username,
-        set_ms=context.now_ms,
-        reviewed=context.version >= FAIR_POINTS_VERSION,
-    )
-
-
-def _assignment_ids(past_term: int) -> list[str]:
-    """The ids of the term's assignments that are not withdrawn."""
-    rows = Assignment.select(Assignment.number).order_by(Assignment.number)
-    rows = rows.where(Assignment.past_term == past_term, Assignment.withdrawn_ms.is_null())
-    return [ids.ASSIGNMENT.id(number) for number in values(rows)]
-
-
-def _check(groups: Sequence[lms.GradeGroup]) -> None:
-    """Raises LmsError INVALID_FIELD."""
-    fields = Fields()
-    fields.at_most("groups", len(groups), GROUPS_MAX)
-    fields.done()
-    existing = set(_assignment_ids(0))
-    grouped: set[str] = set()
-    for place, group in enumerate(groups):
-        fields.line(f"groups[{place}].name", group.name, GROUP_NAME_MAX)
-        fields.points(f"groups[{place}].weight_hundredths", group.weight_hundredths, 99)
-        if not 0 < weight_of(group) <= 10_000:
-            sent = points_text(weight_of(group))
-            fields.wrong(f"groups[{place}].weight", "OUT_OF_RANGE", min=1, max=100, sent=sent)
-        for id_ in group.assignment_ids:
-            if id_ not in existing or id_ in grouped:
-                reason = "IN_TWO_GROUPS" if id_ in grouped else "NO_SUCH_ASSIGNMENT"
-                fields.wrong(f"groups[{place}].assignment_ids", reason, assignment=id_)
-            grouped.add(id_)
-        most = max(0, len(group.assignment_ids) - 1)
-        if group.drop_lowest > most:
-            fields.wrong(f"groups[{place}].drop_lowest", "TOO_MANY_DROPPED", group=group.name, max=most)
-    total = sum(weight_of(group) for group in groups if not group.extra_credit)
-    if groups and all(group.extra_credit for group in groups):
-        fields.wrong("groups", "ONLY_EXTRA_CREDIT")
-    elif groups and abs(total - 10_000) > WEIGHTS_ROUNDING_MAX:
-        fields.wrong("groups", "WEIGHTS_TOTAL", sent=points_text(total))
-    if len({fixed_unicode.casefold(group.name) for group in groups}) < len(groups):
-        fields.wrong("groups", "GROUP_REPEATED")
-    fields.done()
-
-
-@collection(
-    lms.KIND_GRADE_WEIGHTS, noun="weights", see_all=EVERYONE, events=[lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED]
-)
-def find_weights(search: Search) -> list[lms.Item]:
-    row = newest_weights(search.past_term)
-    if row is None or not search.includes(WEIGHTS_ID):
-        return []
-    return [_item(row, shown_name(row.author))]
-
-
-def _item(row: GradeWeights, author: str) -> lms.Item:
-    """The definition as clients see it, without withdrawn assignments."""
-    every = _assignment_ids(row.past_term)
-    groups = [_with_assignments(group, dict(zip(every, every, strict=True))) for group in groups_in(row)]
-    grouped = {id_ for group in groups for id_ in group.assignment_ids}
-    data = lms.GradeWeights(
-        groups=groups,
-        ungrouped=[id_ for id_ in every if id_ not in grouped],
-        author=author,
-        set_at=timestamp(row.set_ms),
-    )
-    return lms.Item(id=WEIGHTS_ID, grade_weights=data)

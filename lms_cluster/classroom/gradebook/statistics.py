@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
 
 from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
-from lms_cluster.classroom.gradebook.course_total import Result, course_total
+from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.gradebook.grader_statistics import grader_statistics
 from lms_cluster.classroom.gradebook.total_questions import answer_total_question
+from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.past_terms import material_existed_in
@@ -22,7 +22,6 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.standing.grade_versions import EARNED, counting_attempt, has_not_ended
 from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.standing.stored_grades import counting_grades, newest_grades
-from lms_cluster.classroom.standing.stored_rules import course_rules, extra_credit_assignments, grade_groups
 from lms_cluster.classroom.submissions.stored_work import load_attempts
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
@@ -105,7 +104,7 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     see_all=STAFF,
     see_own=STUDENT,
     action="see progress",
-    filters=["sections", "student", "total_question", "words"],
+    filters=["proposal", "sections", "student", "total_question", "words"],
     windows=True,
 )
 def find_progress(search: Search) -> list[lms.Item]:
@@ -113,7 +112,7 @@ def find_progress(search: Search) -> list[lms.Item]:
     students = students_on_page(search)
     if not students:
         return []
-    items = _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)
+    items = _progress(students, search)
     if search.filter.HasField("total_question") and (search.own or search.filter.student):
         student = students[0].username
         released = results_of([student], search.past_term, with_drafts=False)[student]
@@ -135,10 +134,9 @@ def students_on_page(search: Search) -> list[User]:
     return list(search.page(query, User.username))
 
 
-def _progress(
-    students: Sequence[User], past_term: int, left_term: int, *, with_drafts: bool
-) -> list[lms.Item]:
-    """Withdrawn assignments count in no total. `left_term` is the reader's last term, if they have left."""
+def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
+    """Withdrawn assignments count in no total."""
+    past_term, left_term = search.past_term, search.principal.left_term
     is_counted = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
     usernames = [student.username for student in students]
     readable = ~Material.withdrawn & Material.only_term.in_((0, past_term))
@@ -151,11 +149,12 @@ def _progress(
     work = Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct())).join(Assignment)
     work = work.where(is_counted & ~Assignment.on_paper & (Submission.attempt > 0))
     submitted = dict(tuples(work.where(Submission.student.in_(usernames)).group_by(Submission.student)))
-    groups = grade_groups(past_term)
+    totals = Totals(past_term)
+    has_proposal = search.filter.HasField("proposal") and not search.own
+    proposed = Totals(past_term, search.filter.proposal) if has_proposal else None
+    with_drafts = proposed or (totals.groups and not search.own)
     released = results_of(usernames, past_term, with_drafts=False)
-    drafts = results_of(usernames, past_term, with_drafts=True) if groups and with_drafts else {}
-    extra_credit, scale = extra_credit_assignments(past_term), course_rules(past_term).letters
-    total_of = partial(course_total, groups, extra_credit=extra_credit, scale=scale)
+    drafts = results_of(usernames, past_term, with_drafts=True) if with_drafts else {}
     items = []
     for student in students:
         results = [each for each in released[student.username].values() if not each.excused]
@@ -172,8 +171,9 @@ def _progress(
             points_max=points_max,
             hundredths_max=hundredths_max,
             score_hundredths=sum(each.score for each in results),
-            total=total_of(released[student.username]) if groups else None,
-            draft_total=total_of(drafts[student.username]) if drafts else None,
+            total=totals.of(student.username, released[student.username]),
+            draft_total=totals.of(student.username, drafts[student.username]) if drafts else None,
+            proposed_total=proposed.of(student.username, drafts[student.username]) if proposed else None,
         )
         items.append(lms.Item(id=student.username, progress=data))
     return items

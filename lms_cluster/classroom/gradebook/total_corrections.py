@@ -7,7 +7,8 @@ from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.gradebook.course_total import course_total, lowest_percentages
+from lms_cluster.classroom.gradebook.course_total import course_total
+from lms_cluster.classroom.gradebook.group_shares import lowest_percentages
 from lms_cluster.classroom.gradebook.statistics import results_of
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import command, event_items

@@ -12,30 +12,28 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
+from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.letters import letter_for
+from lms_cluster.classroom.gradebook.total_rules import counted_by_rules
+from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.missing_work import Duties
-from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 
-FULL = 10_000
-"""100 %, in hundredths of a percent."""
-
 
 def answer_total_question(student: str, released: Mapping[int, Result], search: Search) -> lms.Progress:
     """Fills only `parts` and `needed`. `released` has the student's grades, by assignment number."""
-    groups, question = grade_groups(search.past_term), search.filter.total_question
-    if not groups:
+    totals = Totals(search.past_term)
+    if not totals.groups:
         return lms.Progress()
-    parts = _parts(groups, student, released, search)
-    scale = course_rules(search.past_term).letters
-    return lms.Progress(parts=parts, needed=_needed(groups, parts, released, question, scale))
+    parts = _parts(totals, student, released, search)
+    return lms.Progress(parts=parts, needed=_needed(totals, parts, released, search.filter.total_question))
 
 
 def _parts(
-    groups: Sequence[lms.GradeGroup], student: str, released: Mapping[int, Result], search: Search
+    totals: Totals, student: str, released: Mapping[int, Result], search: Search
 ) -> list[lms.TotalPart]:
     """The assignments of the total, except withdrawn ones and practice quizzes without a grade."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
@@ -58,28 +56,27 @@ def _parts(
             may_be_late=bool(row.late_percent) and has_passed_ms(due_ms, search.now_ms),
         )
 
+    groups = {id_: group.name for group in totals.groups for id_ in group.assignment_ids}
+    groups |= {id_: "" for id_ in counted_by_rules(totals.rules) if id_ not in groups}
     return [
-        part(group.name, rows[id_])
-        for group in groups
-        for id_ in group.assignment_ids
+        part(group, rows[id_])
+        for id_, group in groups.items()
         if id_ in rows and rows[id_].number not in practice
     ]
 
 
 def _needed(
-    groups: Sequence[lms.GradeGroup],
+    totals: Totals,
     parts: Sequence[lms.TotalPart],
     released: Mapping[int, Result],
     question: lms.TotalQuestion,
-    scale: lms.LetterScale,
 ) -> lms.NeededScores | None:
     """The lowest scores that reach the goal, if there is one. More points never lower a total, so bisection
     finds them."""
-    goal = _lowest_total(question, scale)
+    groups, goal = totals.groups, _lowest_total(question, totals.scale)
     if goal is None:
         return None
     extra = {group.name for group in groups if group.extra_credit}
-    extra_credit = {_number(part.assignment_id): part.maximum for part in parts if part.group in extra}
     open_work = [part for part in parts if not part.HasField("earned") and not part.excused]
     expected = {part.assignment_id for part in open_work if not part.missing and part.group not in extra}
     asked_ids = {question.assignment_id} if question.assignment_id else expected
@@ -101,9 +98,9 @@ def _needed(
             _number(each.assignment_id): Result(each.score, 0, each.maximum, excused=False)
             for each in (*others, *scores)
         }
-        total = course_total(groups, {**released, **assumed}, extra_credit=extra_credit, scale=scale)
+        total = totals.calculated({**released, **assumed})
         return lms.NeededScores(
-            reachable=total.HasField("percent_hundredths") and total.percent_hundredths >= goal,
+            reachable=_reaches(total, question, totals.scale),
             scores=scores,
             percent_hundredths=-(-step * FULL // steps),
             others=others,
@@ -112,6 +109,16 @@ def _needed(
         )
 
     return with_share(bisect_left(range(steps), True, key=lambda step: with_share(step).reachable))
+
+
+def _reaches(total: lms.CourseTotal, question: lms.TotalQuestion, scale: lms.LetterScale) -> bool:
+    """A letter needs its minimums too."""
+    if question.HasField("percent_hundredths"):
+        return (
+            total.HasField("percent_hundredths") and total.percent_hundredths >= question.percent_hundredths
+        )
+    names = [letter.name for letter in scale.letters]
+    return total.letter in names[: names.index(question.letter) + 1]
 
 
 def _lowest_total(question: lms.TotalQuestion, scale: lms.LetterScale) -> int | None:

@@ -44,20 +44,26 @@ def newest_weights(past_term: int) -> GradeWeights | None:
     return _newest_weights.row(past_term)
 
 
+def stored_weights(past_term: int) -> lms.NewGradeWeights:
+    """The groups and rules of the term's course total. The message is empty if it is not defined."""
+    row = newest_weights(past_term)
+    return lms.NewGradeWeights.FromString(bytes(row.content) if row else b"")
+
+
 def grade_groups(past_term: int) -> Sequence[lms.GradeGroup]:
     """The groups of the term's course total, or none if it is not defined."""
-    return groups_in(row) if (row := newest_weights(past_term)) else ()
+    return stored_weights(past_term).groups
 
 
 def extra_credit_assignments(past_term: int) -> dict[int, int]:
     """The maximum in hundredths of a point of each one that is not withdrawn, by assignment number."""
-    groups = (group for group in grade_groups(past_term) if group.extra_credit)
+    return extra_credit_in(grade_groups(past_term))
+
+
+def extra_credit_in(groups: Sequence[lms.GradeGroup]) -> dict[int, int]:
+    groups = [group for group in groups if group.extra_credit]
     numbers = [ids.ASSIGNMENT.number(each) for group in groups for each in group.assignment_ids]
     if not numbers:
         return {}
     rows = Assignment.select().where(Assignment.number.in_(numbers) & Assignment.withdrawn_ms.is_null())
     return {row.number: row.maximum for row in rows}
-
-
-def groups_in(row: GradeWeights) -> Sequence[lms.GradeGroup]:
-    return lms.NewGradeWeights.FromString(bytes(row.content)).groups

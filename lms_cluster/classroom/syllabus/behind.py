@@ -11,12 +11,12 @@ from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
 from lms_cluster.classroom.gradebook.statistics import results_of
+from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import is_in_class
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.standing.missing_work import Duties
-from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments, grade_groups
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from protos import lms_pb2 as lms
 from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
@@ -55,12 +55,12 @@ def _behind(students: Sequence[User], search: Search) -> list[lms.Item]:
     below = search.filter.below_percent if search.filter.HasField("below_percent") else LOW_TOTAL_PERCENT
     quiet_since_ms = search.now_ms - (search.filter.quiet_days or QUIET_DAYS) * DAY_MS
     results = results_of(usernames, search.past_term, with_drafts=True)
-    groups, extra_credit = grade_groups(search.past_term), extra_credit_assignments(search.past_term)
+    totals = Totals(search.past_term)
     missing, active = _missing(usernames, search), _last_active_ms(usernames)
     items = []
     for student in students:
         name = student.username
-        percent = _percent(groups, results[name], extra_credit)
+        percent = _percent(totals, name, results[name])
         data = lms.Behind(
             student=name,
             student_name=shown_name(student),
@@ -75,12 +75,10 @@ def _behind(students: Sequence[User], search: Search) -> list[lms.Item]:
     return items
 
 
-def _percent(
-    groups: Sequence[lms.GradeGroup], results: Mapping[int, Result], extra_credit: Mapping[int, int]
-) -> int | None:
+def _percent(totals: Totals, student: str, results: Mapping[int, Result]) -> int | None:
     """The student's total in hundredths of a percent. Without groups, every point counts the same."""
-    groups = groups or [lms.GradeGroup(weight=100, assignment_ids=map(ids.ASSIGNMENT.id, results))]
-    total = course_total(groups, results, extra_credit=extra_credit)
+    everything = [lms.GradeGroup(weight=100, assignment_ids=map(ids.ASSIGNMENT.id, results))]
+    total = totals.of(student, results) or course_total(everything, results)
     return total.percent_hundredths if total.HasField("percent_hundredths") else None
 
 

@@ -9,6 +9,8 @@ from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.gradebook.letters import check_scale
 from lms_cluster.classroom.gradebook.statistics import students_on_page
+from lms_cluster.classroom.gradebook.total_rules import check_letters
+from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command, event_items
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, STAFF, STUDENT
@@ -44,6 +46,7 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
     fields.points("late_days.per_assignment", data.late_days.per_assignment, LATE_DAYS_MAX)
     fields.points("regrade_days", data.regrade_days, REGRADE_DAYS_MAX)
     check_scale(data.letters, fields)
+    check_letters(current_rules(), data.letters, "letters", fields)
     fields.done()
     before = course_rules(0)
     budget = data.late_days if data.HasField("late_days") else before.late_days

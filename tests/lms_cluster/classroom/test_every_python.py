@@ -13,8 +13,7 @@ from tests.lms_cluster.course import Course
 
 CLASSROOM = "lms_cluster.classroom"
 REVIEWED = {
-    # These divide Fractions.
-    f"{CLASSROOM}.gradebook.course_total.course_total": {"float"},
+    # This divides Fractions.
     f"{CLASSROOM}.quiz_content.typed_answers.is_right_number": {"float"},
     # Single operations on floats, which IEEE 754 defines exactly. None of them passes floats to `sum`, which
     # rounds differently since Python 3.12.

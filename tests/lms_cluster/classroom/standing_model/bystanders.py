@@ -16,6 +16,7 @@ WITHOUT_EXAMPLE = {
     "start_quiz": "The model has no time limits. quizzes/test_attempts_model.py covers them.",
     "add_time": "The same.",
     "add_first_administrator": "Only a classroom without users accepts it.",
+    "set_final_grade": "It replaces a total. gradebook/test_total_rules.py covers it.",
     "review_totals": "It only notifies instructors of totals that an earlier release has calculated.",
 }
 Example = tuple[str, str, dict[str, Any]]

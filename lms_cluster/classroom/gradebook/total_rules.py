@@ -1,0 +1,126 @@
+"""Checks the rules of a course total, and follows the assignments that they name."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
+
+from lms_cluster.classroom.gradebook.group_shares import FULL
+from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.limits import LETTER_CHARACTERS_MAX, TOTAL_RULES_MAX
+
+MINIMUMS = (lms.RULE_KIND_MINIMUM, lms.RULE_KIND_MISSED)
+ONLY_ONE = (lms.REPLACED_LOWEST, lms.REPLACED_LOWEST_IF_ALL_TAKEN)
+"""A course can have one such rule, because the total is calculated for each score that it could replace."""
+_BY_RANK = (lms.RULE_KIND_EQUAL, lms.RULE_KIND_RANKS)
+_POINTS_MAX = 100_000
+"""In hundredths."""
+
+
+def with_assignments(rules: Sequence[lms.TotalRule], new_ids: Mapping[str, str]) -> list[lms.TotalRule]:
+    """The rules with the new ids of their assignments. A rule that loses all of a list is left out."""
+    copies = lms.TotalRules(rules=rules).rules
+    for rule in copies:
+        for work in _lists(rule):
+            work.assignment_ids[:] = [new_ids[each] for each in work.assignment_ids if each in new_ids]
+    return [rule for rule in copies if all(map(_names, _lists(rule)))]
+
+
+def counted_by_rules(rules: Sequence[lms.TotalRule]) -> list[str]:
+    """The assignments that matter even in no group, such as a second try at a test."""
+    lists = (rule.work if rule.kind in MINIMUMS else rule.source for rule in rules)
+    return list(dict.fromkeys(id_ for work in lists for id_ in work.assignment_ids))
+
+
+def check_rules(
+    rules: Sequence[lms.TotalRule],
+    groups: Sequence[lms.GradeGroup],
+    existing: Container[str],
+    scale: lms.LetterScale,
+) -> None:
+    """`existing` has the ids of the assignments. Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    fields.at_most("rules", len(rules), TOTAL_RULES_MAX)
+    fields.done()
+    # The points that count in these depend on the scores, so full credit in points could fall as they rise.
+    selective = {group.name for group in groups if group.drop_lowest}
+    selective.update(name for rule in rules if rule.kind in _BY_RANK for name in rule.work.group_names)
+    decided: set[tuple[int, str]] = set()
+    for place, rule in enumerate(rules):
+        field = f"rules[{place}]"
+        if reason := _fault(rule) or ("RULE_REPEATED" if decided & _decisions(rule) else ""):
+            fields.wrong(field, reason)
+        decided |= _decisions(rule)
+        for work in _lists(rule):
+            _check_work(work, {group.name for group in groups}, existing, field, fields)
+        _check_numbers(rule, field, fields)
+        fields.line(field, rule.letter, LETTER_CHARACTERS_MAX, optional=True)
+        check_letters([rule], scale, field, fields)
+        if rule.kind == lms.RULE_KIND_FULL and rule.in_points:
+            for name in sorted(selective.intersection(rule.work.group_names)):
+                fields.wrong(field, "RULE_NEEDS_PERCENT", group=name)
+    fields.done()
+
+
+def check_letters(rules: Sequence[lms.TotalRule], scale: lms.LetterScale, field: str, fields: Fields) -> None:
+    """The rules can be set before there is a scale."""
+    for rule in rules:
+        if rule.letter and scale.letters and all(each.name != rule.letter for each in scale.letters):
+            fields.wrong(field, "RULE_WITHOUT_LETTER", letter=rule.letter)
+
+
+def _fault(rule: lms.TotalRule) -> str:
+    is_complete = {
+        lms.RULE_KIND_CURVE: rule.amount > 0,
+        lms.RULE_KIND_FULL: rule.amount > 0,
+        lms.RULE_KIND_REPLACE: lms.REPLACED_LOWER <= rule.replaces <= lms.REPLACED_LOWEST_IF_ALL_TAKEN,
+        lms.RULE_KIND_EQUAL: True,
+        lms.RULE_KIND_RANKS: min(rule.weights, default=0) > 0,
+        lms.RULE_KIND_WEIGHTING: True,
+        lms.RULE_KIND_MINIMUM: rule.amount > 0 and not rule.in_points,
+        lms.RULE_KIND_MISSED: True,
+    }
+    if not (is_complete.get(rule.kind) and all(map(_names, _lists(rule)))):
+        return "RULE_INCOMPLETE"
+    if rule.kind in (*_BY_RANK, lms.RULE_KIND_WEIGHTING) and rule.work.assignment_ids:
+        return "RULE_NEEDS_GROUPS"
+    if rule.kind == lms.RULE_KIND_WEIGHTING and len(rule.weights) != len(rule.work.group_names):
+        return "WEIGHT_FOR_EACH_GROUP"
+    return "RULE_REPLACES_ITSELF" if rule.work == rule.source else ""
+
+
+def _decisions(rule: lms.TotalRule) -> set[tuple[int, str]]:
+    """What no other rule may decide as well."""
+    if rule.kind in _BY_RANK:
+        return {(lms.RULE_KIND_RANKS, name) for name in rule.work.group_names}
+    if rule.kind in (lms.RULE_KIND_CURVE, lms.RULE_KIND_FULL):
+        return {(rule.kind, name) for name in _names(rule.work)}
+    return {(rule.kind, "")} if rule.replaces in ONLY_ONE else set()
+
+
+def _check_work(
+    work: lms.RuleWork, groups: Container[str], existing: Container[str], field: str, fields: Fields
+) -> None:
+    if unknown := [name for name in work.group_names if name not in groups]:
+        fields.wrong(field, "RULE_WITHOUT_GROUP", group=unknown[0])
+    elif unknown := [id_ for id_ in work.assignment_ids if id_ not in existing]:
+        fields.wrong(field, "NO_SUCH_ASSIGNMENT", assignment=unknown[0])
+    elif (work.group_names and work.assignment_ids) or len(set(_names(work))) < len(_names(work)):
+        fields.wrong(field, "RULE_MIXES_WORK")
+
+
+def _check_numbers(rule: lms.TotalRule, field: str, fields: Fields) -> None:
+    limits = [(rule.amount, _POINTS_MAX if rule.in_points else FULL)]
+    for value, most in (*limits, *((each, FULL) for each in (*rule.weights, rule.percent_hundredths))):
+        if value > most:
+            fields.wrong(field, "OUT_OF_RANGE", min=0, max=most // 100, sent=points_text(value))
+
+
+def _lists(rule: lms.TotalRule) -> list[lms.RuleWork]:
+    has_source = rule.kind == lms.RULE_KIND_REPLACE or rule.HasField("source")
+    return [rule.work, rule.source] if has_source else [rule.work]
+
+
+def _names(work: lms.RuleWork) -> list[str]:
+    return [*work.group_names, *work.assignment_ids]

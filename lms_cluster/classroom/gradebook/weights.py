@@ -1,0 +1,158 @@
+"""The definition of the course total: groups of assignments with weights, and rules.
+
+Every definition is kept. The newest one of a term applies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.gradebook.group_shares import weight_of
+from lms_cluster.classroom.gradebook.total_rules import check_rules, counted_by_rules, with_assignments
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR
+from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION
+from lms_cluster.classroom.standing.stored_rules import course_rules, newest_weights, stored_weights
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
+from protos.shared import fixed_unicode
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeWeights
+from storage.state.sets import values
+
+WEIGHTS_ID = "weights"
+"""The id of the only item."""
+
+
+@command(
+    "set_grade_weights",
+    posted="grade_weights",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
+    action="define the course total",
+    label="the course total is defined",
+    since=8,
+    new_fields={"GradeGroup.weight_hundredths": 9, "GradeGroup.extra_credit": 9, "NewGradeWeights.rules": 13},
+)
+def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
+    row = _create(data.groups, checked_rules(data), context)
+    context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
+    kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
+    context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
+    return context.accepted(_item(row, shown_name(context.author)))
+
+
+def copy_weights(copies: Mapping[str, str], past_term: int, context: ApplyContext) -> None:
+    """Defines the total of the current term as that of a past one. `copies`: the ids of its assignments, and
+    those of their copies. Curves were meant for the last class."""
+    stored = stored_weights(past_term)
+    if groups := [_with_assignments(group, copies) for group in stored.groups]:
+        rules = [rule for rule in stored.rules.rules if rule.kind != lms.RULE_KIND_CURVE]
+        _create(groups, with_assignments(rules, copies), context)
+
+
+def _with_assignments(group: lms.GradeGroup, ids_: Mapping[str, str]) -> lms.GradeGroup:
+    """The group with the new ids of its assignments, without those that have none."""
+    copy = lms.GradeGroup()
+    copy.CopyFrom(group)
+    copy.assignment_ids[:] = [ids_[each] for each in group.assignment_ids if each in ids_]
+    return copy
+
+
+def _create(
+    groups: Sequence[lms.GradeGroup], rules: Sequence[lms.TotalRule], context: ApplyContext
+) -> GradeWeights:
+    weights = lms.NewGradeWeights(groups=groups, rules=lms.TotalRules(rules=rules) if rules else None)
+    return GradeWeights.create(
+        content=weights.SerializeToString(deterministic=True),
+        author=context.author.username,
+        set_ms=context.now_ms,
+        reviewed=context.version >= FAIR_POINTS_VERSION,
+    )
+
+
+def _assignment_ids(past_term: int) -> list[str]:
+    """The ids of the term's assignments that are not withdrawn."""
+    rows = Assignment.select(Assignment.number).order_by(Assignment.number)
+    rows = rows.where(Assignment.past_term == past_term, Assignment.withdrawn_ms.is_null())
+    return [ids.ASSIGNMENT.id(number) for number in values(rows)]
+
+
+def current_rules() -> list[lms.TotalRule]:
+    """The rules of the current term, without withdrawn assignments."""
+    return with_assignments(stored_weights(0).rules.rules, {id_: id_ for id_ in _assignment_ids(0)})
+
+
+def checked_rules(data: lms.NewGradeWeights) -> Sequence[lms.TotalRule]:
+    """Returns the rules that would apply with this definition. Raises LmsError INVALID_FIELD."""
+    existing = set(_assignment_ids(0))
+    rules = current_rules() if data.groups and not data.HasField("rules") else list(data.rules.rules)
+    named = {name for rule in rules for name in (*rule.work.group_names, *rule.source.group_names)}
+    _check_groups(data.groups, existing, named)
+    check_rules(rules, data.groups, existing, course_rules(0).letters)
+    return rules
+
+
+def _check_groups(
+    groups: Sequence[lms.GradeGroup], existing: Container[str], in_rules: Container[str]
+) -> None:
+    fields = Fields()
+    fields.at_most("groups", len(groups), GROUPS_MAX)
+    fields.done()
+    grouped: set[str] = set()
+    for place, group in enumerate(groups):
+        fields.line(f"groups[{place}].name", group.name, GROUP_NAME_MAX)
+        fields.points(f"groups[{place}].weight_hundredths", group.weight_hundredths, 99)
+        if weight_of(group) > 10_000 or not (weight_of(group) or group.name in in_rules):
+            sent = points_text(weight_of(group))
+            fields.wrong(f"groups[{place}].weight", "OUT_OF_RANGE", min=1, max=100, sent=sent)
+        for id_ in group.assignment_ids:
+            if id_ not in existing or id_ in grouped:
+                reason = "IN_TWO_GROUPS" if id_ in grouped else "NO_SUCH_ASSIGNMENT"
+                fields.wrong(f"groups[{place}].assignment_ids", reason, assignment=id_)
+            grouped.add(id_)
+        most = max(0, len(group.assignment_ids) - 1)
+        if group.drop_lowest > most:
+            fields.wrong(f"groups[{place}].drop_lowest", "TOO_MANY_DROPPED", group=group.name, max=most)
+    total = sum(weight_of(group) for group in groups if not group.extra_credit)
+    if groups and all(group.extra_credit for group in groups):
+        fields.wrong("groups", "ONLY_EXTRA_CREDIT")
+    elif groups and abs(total - 10_000) > WEIGHTS_ROUNDING_MAX:
+        fields.wrong("groups", "WEIGHTS_TOTAL", sent=points_text(total))
+    if len({fixed_unicode.casefold(group.name) for group in groups}) < len(groups):
+        fields.wrong("groups", "GROUP_REPEATED")
+    fields.done()
+
+
+@collection(
+    lms.KIND_GRADE_WEIGHTS, noun="weights", see_all=EVERYONE, events=[lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED]
+)
+def find_weights(search: Search) -> list[lms.Item]:
+    row = newest_weights(search.past_term)
+    if row is None or not search.includes(WEIGHTS_ID):
+        return []
+    return [_item(row, shown_name(row.author))]
+
+
+def _item(row: GradeWeights, author: str) -> lms.Item:
+    """The definition as clients see it, without withdrawn assignments."""
+    every = {id_: id_ for id_ in _assignment_ids(row.past_term)}
+    stored = lms.NewGradeWeights.FromString(bytes(row.content))
+    rules = with_assignments(stored.rules.rules, every)
+    groups = [_with_assignments(group, every) for group in stored.groups]
+    grouped = {id_ for group in groups for id_ in group.assignment_ids}.union(counted_by_rules(rules))
+    data = lms.GradeWeights(
+        groups=groups,
+        rules=rules,
+        ungrouped=[id_ for id_ in every if id_ not in grouped],
+        author=author,
+        set_at=timestamp(row.set_ms),
+    )
+    return lms.Item(id=WEIGHTS_ID, grade_weights=data)
