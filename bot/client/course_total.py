@@ -6,14 +6,18 @@ import base64
 from collections.abc import Sequence
 
 from bot.client.connection import Calls
+from bot.client.derived import Progress
 from bot.client.types import Receipt, to_message, to_text
-from bot.client.values import GradeGroup, GradeWeights
+from bot.client.values import FinalGrade, GradeGroup, GradeWeights, LetterScale, TotalRule
 from protos import lms_pb2
 
 
-def weights_change(groups: Sequence[GradeGroup]) -> str:
-    """A request for `set_grade_weights`, as a text that a dialog can store."""
-    return to_text(lms_pb2.NewGradeWeights(groups=[to_message(lms_pb2.GradeGroup, each) for each in groups]))
+def weights_change(groups: Sequence[GradeGroup], rules: Sequence[TotalRule] | None = None) -> str:
+    """A request for `set_grade_weights`, as a text that a dialog can store. Without `rules`, they stay."""
+    new = lms_pb2.NewGradeWeights(groups=[to_message(lms_pb2.GradeGroup, each) for each in groups])
+    if rules is not None:
+        new.rules.CopyFrom(lms_pb2.TotalRules(rules=[to_message(lms_pb2.TotalRule, each) for each in rules]))
+    return to_text(new)
 
 
 class CourseTotalCalls(Calls):
@@ -29,3 +33,18 @@ class CourseTotalCalls(Calls):
         new = lms_pb2.NewGradeWeights.FromString(base64.b64decode(change))
         new.dry_run = dry_run
         return await self._write(GradeWeights, request_id, new)
+
+    async def proposed_totals(self, change: str | LetterScale) -> list[Progress]:
+        """The class with `proposed_total`, for other letters or the result of `weights_change`."""
+        if isinstance(change, str):
+            proposal = lms_pb2.TotalProposal(
+                weights=lms_pb2.NewGradeWeights.FromString(base64.b64decode(change))
+            )
+        else:
+            proposal = lms_pb2.TotalProposal(letters=to_message(lms_pb2.LetterScale, change))
+        return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(proposal=proposal))
+
+    async def set_final_grade(self, request_id: str, student: str, grade: FinalGrade) -> Receipt[FinalGrade]:
+        """An empty grade brings back the calculated one."""
+        new = lms_pb2.NewFinalGrade(student=student, grade=to_message(lms_pb2.FinalGrade, grade))
+        return await self._write(FinalGrade, request_id, new)

@@ -47,7 +47,8 @@ GRADES = Topic(
     N_("Grades"),
     (
         *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
-        *("gradebook", "importgrades", "importfeedback", "weights", "letters", "stats", "correctgrades"),
+        *("gradebook", "importgrades", "importfeedback", "weights", "letters", "finalgrade", "stats"),
+        "correctgrades",
     ),
 )
 QUESTIONS = Topic(

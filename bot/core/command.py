@@ -108,6 +108,8 @@ class Present:
     """The arguments without a field that the form does not send, because its fields say the same."""
     rows: Mapping[str, Rows] = field(default_factory=dict)
     """Those that depend on the course, by argument."""
+    opens: bool = False
+    """There is nothing to show but the form, so it is open from the start."""
 
 
 FIELDS_MIN = 3

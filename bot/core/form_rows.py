@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 
 from bot.core.command import Arg, BadValue, Choice
 from bot.core.i18n import _
@@ -26,6 +27,8 @@ class GridColumn:
     people: str
     is_summed: bool
     leaves_sum: bool
+    only_for: Sequence[str]
+    names_from: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +97,8 @@ def _drawn(column: Column) -> GridColumn:
         column.people,
         column.is_summed,
         column.leaves_sum,
+        column.only_for,
+        column.names_from,
     )
 
 
@@ -107,19 +112,25 @@ def _sent_rows(rows: Rows, word: str) -> list[Cells] | None:
     with suppress(ValueError, RecursionError):
         sent = json.loads(word) if word.startswith('[["') else []
         if sent and _are_rows(sent) and all(len(row) == len(rows.columns) for row in sent):
-            return [[_BLANKS.sub(" ", cell).strip() for cell in row] for row in sent]
+            return [
+                [
+                    _BLANKS.sub(" ", each.shown(cell, row)).strip()
+                    for each, cell in zip(rows.columns, row, strict=True)
+                ]
+                for row in sent
+            ]
     return None
 
 
 def _errors(rows: Rows, sent: Sequence[Cells]) -> list[list[str]]:
     above: list[set[object]] = [set() for _column in rows.columns]
-    return [[*map(_error, rows.columns, cells, above)] for cells in sent]
+    return [[*map(partial(_error, cells), rows.columns, cells, above)] for cells in sent]
 
 
-def _error(column: Column, cell: str, above: set[object]) -> str:
+def _error(row: Cells, column: Column, cell: str, above: set[object]) -> str:
     """Adds the cell's values to those `above` it."""
     if not cell:
-        return _("This is required.") if column.required else ""
+        return _("This is required.") if column.required and column.is_in(row) else ""
     try:
         values = set(map(column.parse, cell.split() if column.kind is Kind.SEVERAL else [cell]))
     except BadValue as bad:

@@ -105,6 +105,8 @@ class Form(Block):
     """The words of a sentence that are in no field."""
     buttons: Sequence[Button]
     """Those of the question that the fields replace."""
+    opens: bool = False
+    """It is SHOWING, and open until the user closes it."""
 
     @property
     def text(self) -> Text:
@@ -209,9 +211,14 @@ class Forms:
         only shown its item."""
         names = [arg.name for arg in command.args if arg.required or arg.names_item]
         item = {name: dialog.words[name] for name in names if name in dialog.words}
-        if (names and (dialog.files or item != dialog.words)) or not await self._present(command, dialog):
+        if (names and (dialog.files or item != dialog.words)) or not (
+            present := await self._present(command, dialog)
+        ):
             return reply
-        return _above(reply, await self._form(command, replace(dialog, words=item, files=()), Stage.SHOWING))
+        form = await self._form(command, replace(dialog, words=item, files=()), Stage.SHOWING)
+        if form and present.opens and item == dialog.words:
+            return replace(reply, text=lines(replace(form, question=reply.text, opens=True)))
+        return _above(reply, form)
 
     async def for_refusal(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
         """What a form has sent comes back in it."""

@@ -32,10 +32,14 @@ class Kind(Enum):
     """A time of day. Only for a column."""
     SEVERAL = "several"
     """Any number of choices, whose words have spaces between them. Only for a column."""
+    FOR_EACH = "for_each"
+    """A number for each choice in the row's first SEVERAL, as words `choice=number`. Only for a column."""
 
 
 Cells = Sequence[str]
 """A row, with a text for each column."""
+ROW_NAME = "@"
+"""Begins the word for a row of another field. The row's first cell follows, percent-encoded."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +58,17 @@ class Column:
     is_summed: bool = False
     leaves_sum: bool = False
     """This switch takes its row out of the sum."""
+    only_for: tuple[str, ...] = ()
+    """A row has this column only if its first cell is one of these."""
+    names_from: str = ""
+    """The rows of this argument are choices too, even before they are saved. Rows can share these choices."""
+
+    def is_in(self, row: Cells) -> bool:
+        return not self.only_for or row[0] in self.only_for
+
+    def shown(self, cell: str, row: Cells) -> str:
+        """What was entered into a column that the row no longer has does not count."""
+        return cell if self.is_in(row) else self.preset
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,11 +11,16 @@ from __future__ import annotations
 import asyncio
 import tomllib
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any, Final
 
+from bot.arguments.grade_groups import parse_groups
+from bot.arguments.letter_scales import parse_scale
+from bot.arguments.titles import with_ids
+from bot.arguments.total_rules import Names, parse_rules
 from bot.client import (
     Assignment,
     AssignmentContent,
@@ -23,6 +28,7 @@ from bot.client import (
     Comment,
     Deduction,
     File,
+    LetterScale,
     LmsClient,
     LmsError,
     MarkPlace,
@@ -33,7 +39,9 @@ from bot.client import (
     RubricScore,
     Submission,
     assignment_change,
+    weights_change,
 )
+from bot.core.command import BadValue
 from bot.core.errors import ignoring
 
 STORY: Final = Path(__file__).with_name("story.toml")
@@ -118,6 +126,19 @@ class _Loader:
             self._fill_pile(story["pile"]),
             self._grade_past(story["past"], story["regrade"]),
         )
+        await self._together(self._define_total(story))
+
+    async def _define_total(self, story: Table) -> None:
+        lms = self.instructor
+        if await lms.grade_weights() is None:
+            assignments = await lms.assignments(counts=False)
+            with suppress(BadValue):  # somebody has renamed an assignment
+                groups = parse_groups(with_ids(story["weights"], assignments), ())
+                rules = parse_rules(story["rules"], Names.of(groups, assignments))
+                await lms.set_grade_weights(_request_id("add", "weights"), weights_change(groups, rules))
+        if not (await lms.course_rules()).letters.letters:
+            scale = LetterScale(letters=parse_scale(story["letters"]))
+            await lms.set_course_rules(_request_id("add", "letters"), letters=scale)
 
     async def _add_assignment(self, task: Table, due: datetime) -> None:
         title = task["title"]

@@ -112,6 +112,11 @@ SCENES = {
     "importgrades, maximum": Scene("grace: grades.csv /importgrades", MORE_POINTS, "worth 30 points"),
     "importfeedback": Scene("grace: feedback.zip /importfeedback", "ada.2: /submit A2 Again. | [Hand in]"),
     "weights": Scene("grace: /weights Mine 100: A2", "alan: /weights Theirs 100: A2 | [Confirm]", "Theirs"),
+    "finalgrade": Scene(
+        "grace: /weights Mine 100: A2 | [Confirm] | /finalgrade ada 80% Oral exam.",
+        "alan: /finalgrade ada 50% Copied. | [Confirm]",
+        "Copied.",
+    ),
     "letters": Scene("grace: /letters A 90, F", "alan: /letters Pass 50, Fail | [Confirm]", "Pass 50"),
     "sync": Scene("grace: course.zip /sync", LATE_DAYS, "9"),
     "ask": Scene("ada: rough.txt /ask instructor Is this enough?"),

@@ -16,6 +16,7 @@ from bot.arguments import assignment_rules
 from bot.arguments.days import read_days
 from bot.arguments.grade_groups import parse_groups
 from bot.arguments.letter_scales import parse_scale
+from bot.arguments.total_rules import Names, parse_rules
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
@@ -261,6 +262,12 @@ PARSERS = (
     _typed("penalty", assignment_rules.late, "10%/day"),
     _typed(
         "weights", partial(parse_groups, existing=("A1", "A2", "A3")), "Work 60% drop 1: A1-A2; Exam 40: A3"
+    ),
+    _typed(
+        "total_rules",
+        partial(parse_rules, names=Names(["Labs"], {"A1": "Final"})),
+        'replace lowest Labs, "a; b": Final; ranks Labs: 1 2',
+        "minimum A1: 50% else C-\ncurve Final: 5 points",
     ),
     _typed("letters", parse_scale, "A 90, B+ 80.5, F", "A: 90-100%\nB: 80-89%\nF: 0-79%"),
     _typed("columns", parse_grade_columns, "student: Who, A1: HW 2"),

@@ -3,39 +3,47 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.grade_groups import EXAMPLE, group_rows, groups_text, parse_groups
 from bot.arguments.letter_scales import exact_percent
+from bot.arguments.rule_rows import rule_rows
 from bot.arguments.titles import with_ids
+from bot.arguments.total_rules import Names, parse_rules, rule_text
 from bot.chat import Chat
 from bot.client import (
     CourseTotal,
     GradeGroup,
     GradeWeights,
     GroupTotal,
+    LmsError,
     Progress,
     Receipt,
     weights_change,
 )
 from bot.commands.gradebook import router
 from bot.commands.gradebook.open_work import not_counted, with_open_work
+from bot.commands.gradebook.total_changes import total_changes
 from bot.core import phrases
-from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, Card, Prepared, Present
-from bot.core.errors import asking_again, unless_failed
+from bot.core.blocks import Badge, Listing, Row, Table, facts
+from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
+from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, unless_zero
+from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import out_of, total_and_letter, total_percent
+from bot.replies.rule_lines import applied_rules, rule_row, set_by_hand
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 
 def standing(progress: Progress) -> str:
     """The course total, or the sum of the points if the course has no total."""
     if (total := progress.total) is not None:
-        if total.percent_hundredths is None:
+        if total.percent_hundredths is None and not total.letter:
             return _("Course total: no grades yet")
         return _("Course total: {percent}", percent=total_and_letter(total))
     if not progress.maximum:
@@ -51,7 +59,7 @@ def standing(progress: Progress) -> str:
 def total_details(total: CourseTotal | None) -> list[Content]:
     """The groups of a total, and its formula."""
     if total is None or total.percent_hundredths is None:
-        return []
+        return [*set_by_hand(total.final_grade if total else None)]
     head = [_("Group"), _("Weight"), _("Points")]
     rows = [[group.name, _weight_text(group), _group_points(group)] for group in total.groups]
     if any(group.dropped for group in total.groups):
@@ -59,13 +67,18 @@ def total_details(total: CourseTotal | None) -> list[Content]:
         rows = [
             [*row, phrases.item_labels(group.dropped)] for row, group in zip(rows, total.groups, strict=True)
         ]
-    return [Table(head, rows), formula(total)]
+    return [Table(head, rows), *from_groups_to_total(total)]
 
 
-def formula(total: CourseTotal) -> Facts:
-    """With the student's numbers."""
-    counted = [group for group in total.groups if group.maximum]
-    return facts((_("Formula"), f"{_formula(counted)} = {total_percent(total)}"))
+def from_groups_to_total(total: CourseTotal) -> list[Content]:
+    """The formula with the student's numbers, the rules that apply to them, and a final grade by hand."""
+    lines: list[Content] = [*applied_rules(total), *set_by_hand(total.final_grade)]
+    counted = [group for group in total.groups if group.maximum and _weight(group)]
+    if all(group.extra_credit for group in counted):
+        return lines
+    calculated = total.calculated_hundredths
+    result = total_percent(total) if calculated is None else exact_percent(calculated)
+    return [facts((_("Formula"), f"{_formula(counted)} = {result}")), *lines]
 
 
 def _weight(group: GradeGroup | GroupTotal) -> int:
@@ -79,7 +92,16 @@ def _weight_text(group: GradeGroup | GroupTotal) -> str:
 
 
 def _group_points(group: GroupTotal) -> str:
-    return out_of(group.score_hundredths, group.maximum) if group.maximum else _("no grades yet")
+    points = out_of(group.score_hundredths, group.maximum) if group.maximum else _("no grades yet")
+    return points if group.percent_hundredths is None else f"{points} → {_share(group)}"
+
+
+def _share(group: GroupTotal) -> str:
+    """Extra credit adds at most its weight."""
+    if (percent := group.percent_hundredths) is not None:
+        return exact_percent(min(percent, 100 * 100) if group.extra_credit else percent)
+    score = min(group.score_hundredths, group.maximum) if group.extra_credit else group.score_hundredths
+    return f"{phrases.format_points(score)}/{phrases.format_points(group.maximum)}"
 
 
 def group_heading(group: GroupTotal) -> str:
@@ -89,20 +111,15 @@ def group_heading(group: GroupTotal) -> str:
 def _formula(groups: Sequence[GroupTotal]) -> str:
     """ "(40 × 45/60 + 60 × 18/20) / 100 + 3% × 5/10"."""
     on_top = (
-        f"{exact_percent(_weight(group))} × "
-        f"{phrases.format_points(min(group.score_hundredths, group.maximum))}"
-        f"/{phrases.format_points(group.maximum)}"
+        f"{exact_percent(_weight(group))} × {_share(group)}"
         for group in groups
-        if group.extra_credit and group.score_hundredths
+        if group.extra_credit and (group.score_hundredths or group.percent_hundredths)
     )
     return " + ".join([_weighted_mean([group for group in groups if not group.extra_credit]), *on_top])
 
 
 def _weighted_mean(groups: Sequence[GroupTotal]) -> str:
-    shares = [
-        f"{phrases.format_points(group.score_hundredths)}/{phrases.format_points(group.maximum)}"
-        for group in groups
-    ]
+    shares = [*map(_share, groups)]
     if len(groups) == 1:
         return shares[0]
     weights = [phrases.format_points(_weight(group)) for group in groups]
@@ -111,7 +128,8 @@ def _weighted_mean(groups: Sequence[GroupTotal]) -> str:
 
 
 def describe_weights(weights: GradeWeights) -> list[Content]:
-    return [Listing([*map(_group_row, weights.groups)]), *not_counted(weights)]
+    rules = [Listing([*map(rule_row, weights.rules)], _("Rules"))] if weights.rules else []
+    return [Listing([*map(_group_row, weights.groups)]), *rules, *not_counted(weights)]
 
 
 def _group_row(group: GradeGroup) -> Row:
@@ -123,28 +141,59 @@ def _group_row(group: GradeGroup) -> Row:
 
 class WeightsArgs(Prepared):
     groups: str | None
+    rules: str | None
 
 
 async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
-    if values["groups"] is None:
+    if values["groups"] is None and values["rules"] is None:
         return None
-    if values["groups"].lower() in arguments.NONE_WORDS:
+    if (values["groups"] or "").lower() in arguments.NONE_WORDS:
         reply = card(_("Remove the course total?"), _("The students are notified.")).dangerous
         return Card(reply, weights_change([]))
-    assignments = await chat.lms.assignments(counts=False)
-    existing = {each.id for each in assignments if not each.withdrawn}
-    with arguments.blaming("groups"):
-        change = weights_change(parse_groups(with_ids(values["groups"], assignments), existing))
+    change = await _change(chat, values)
     weights = (await _send_weights(chat, change)).item
+    changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
-    reply = card(question, *describe_weights(weights), _("The students are notified."))
-    return Card(reply, change)
+    return Card(card(question, *describe_weights(weights), *changes, _("The students are notified.")), change)
 
 
-async def _present(chat: Chat, values: object) -> Present:
+async def _change(chat: Chat, values: WeightsArgs) -> str:
+    """The groups or the rules stay if they are not given. Raises BadArgument."""
+    assignments = await chat.lms.assignments(counts=False)
+    if values["groups"] is not None:
+        existing = {each.id for each in assignments if not each.withdrawn}
+        with arguments.blaming("groups"):
+            groups = parse_groups(with_ids(values["groups"], assignments), existing)
+    elif stored := await chat.lms.grade_weights():
+        groups = list(stored.groups)
+    else:
+        raise BadArgument("groups", _("Rules need at least one group of assignments."))
+    if values["rules"] is None:
+        return weights_change(groups)
+    with arguments.blaming("rules"):
+        return weights_change(groups, parse_rules(values["rules"], Names.of(groups, assignments)))
+
+
+class _GivenGroups(TypedDict):
+    groups: str | None
+
+
+async def _present(chat: Chat, values: _GivenGroups) -> Present:
     weights, assignments = await chat.lms.grade_weights(), await chat.lms.assignments(counts=False)
-    groups = weights.groups if weights else ()
-    return Present({"groups": groups_text(groups, assignments)}, rows={"groups": group_rows(assignments)})
+    groups, rules = (weights.groups, weights.rules) if weights else ((), ())
+    # The rules in the form can name groups that are not saved yet. Their assignments have ids, so that the
+    # stored text means the same with any groups.
+    named = list(groups)
+    with suppress(BadValue):
+        named += parse_groups(with_ids(values["groups"] or "", assignments), ())
+    return Present(
+        {
+            "groups": groups_text(groups, assignments),
+            "rules": "\n".join(rule_text(each, Names()) for each in rules),
+        },
+        rows={"groups": group_rows(assignments), "rules": rule_rows(Names.of(named, assignments))},
+        opens=weights is None,
+    )
 
 
 @router.command(
@@ -165,13 +214,21 @@ async def _present(chat: Chat, values: object) -> Present:
         none_word="none",
         rows=group_rows(),
     ),
+    Option(
+        "rules",
+        N_("Which rules, with semicolons between them? They replace all others; “none” removes them."),
+        arguments.bounded(2 * QUESTION_CHARACTERS_MAX),
+        label=N_("Rules"),
+        input=Input(Kind.TEXT, rows=rule_rows(Names())),
+        none_word="none",
+    ),
     present=_present,
     label=N_("Weights"),
     confirm=preview_weights,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )
 async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
-    if values["groups"] is None:
+    if values["groups"] is None and values["rules"] is None:
         return await _show_weights(chat)
     receipt = await _send_weights(chat, values[PREPARED])
     weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
@@ -194,5 +251,9 @@ async def _show_weights(chat: Chat) -> Reply:
 
 
 async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
-    with asking_again("groups", by_row=True):
+    try:
         return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)
+    except LmsError as error:
+        argument = "rules" if any("rules" in field for field in error.violations) else "groups"
+        with asking_again(argument, by_row=True):
+            raise

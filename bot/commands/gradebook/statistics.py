@@ -228,11 +228,15 @@ async def progress_of(chat: Chat, words: str) -> Progress:
 async def student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
     grade = [await _grade_line(chat, progress.student, assignment_id)] if assignment_id else []
     first, *others = *grade, standing(progress)
+    by_hand = menu_button("finalgrade", progress.student).in_page
     reply = card(
         f"{progress.student_name}: {first}",
         *others,
         *_details(progress),
-        buttons=[menu_button("submissions", f"student={progress.student}")],
+        buttons=[
+            menu_button("submissions", f"student={progress.student}"),
+            *([by_hand] if progress.total else []),
+        ],
     )
     reply = replace(reply, chart=partial(_student_chart, progress.student_name, progress))
     return reply if assignment_id else reply.at("progress", progress.student)

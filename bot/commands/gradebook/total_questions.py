@@ -11,7 +11,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.gradebook.course_total import formula, group_heading, standing
+from bot.commands.gradebook.course_total import from_groups_to_total, group_heading, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
@@ -24,6 +24,7 @@ from bot.core.messages import Reply, Role
 from bot.core.richtext import Content
 from bot.replies import button, card
 from bot.replies.grade_lines import out_of, total_and_letter
+from bot.replies.rule_lines import minimums, set_by_hand
 from protos.limits import LETTER_CHARACTERS_MAX
 
 ALL, UNCLEAR = "all", "which"
@@ -116,13 +117,17 @@ def _sum_of_points(answer: Progress) -> list[str]:
 def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> list[Content]:
     lines: list[Content] = [standing(answer)]
     if total.percent_hundredths is None:
-        return lines
+        return [*lines, *set_by_hand(total.final_grade)]
     for group in total.groups:
         rows = [_part_row(part, group) for part in answer.parts if part.group == group.name]
         lines.append(Listing(rows, group_heading(group)) if rows else group_heading(group))
-    lines.append(formula(total))
+    if rows := [_part_row(part, GroupTotal()) for part in answer.parts if not part.group]:
+        lines.append(Listing(rows, _("Counts only through a rule")))
+    lines += from_groups_to_total(total)
     if any(not group.maximum and not group.extra_credit for group in total.groups):
         lines.append(_("Groups without a grade are left out, so the others weigh more for now."))
+    if total.final_grade or any(each.unmet for each in total.applied):
+        return lines
     # The student's letter and the next higher one.
     place = next((at for at, letter in enumerate(scale.letters) if letter.name == total.letter), -1)
     borders = [
@@ -173,6 +178,8 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Cont
     needed, total = answer.needed, answer.total
     if needed is None or total is None:
         return []
+    if total.final_grade:
+        return [*set_by_hand(total.final_grade), _("Further points do not change it.")]
     now = _("Your total so far: {total}", total=total_and_letter(total))
     so_far = [] if total.percent_hundredths is None else [now]
     parts = {part.assignment_id: part for part in answer.parts}
@@ -190,7 +197,7 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Cont
             lines.append(Table((_("Assignment"), _("Points needed")), rows))
         if any(parts[each.assignment_id].may_be_late for each in needed.scores):
             lines.append(_("You need these points after any late penalty."))
-    return [*lines, *goal.notes, *so_far]
+    return [*lines, *minimums(needed.total), *goal.notes, *so_far]
 
 
 def _not_open(assignment_id: str, part: TotalPart | None) -> str:

@@ -104,7 +104,8 @@ async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
             return await file_card(chat, grade.id, grade.files, values["file"], back)
         return (await grade_card(chat, grade)).at("grades", wanted)
     if not grades:
-        return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
+        by_hand = [line for own in await chat.lms.progress() for line in total_details(own.total)]
+        return card(_("You have no grades yet."), *by_hand, buttons=[menu_button("submissions")])
     return await _grade_list(chat, newest.values(), values["page"], values["search"])
 
 

@@ -36,9 +36,9 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         grade = await require_grade(chat, found, request.item)
         view = card_view(await grade_card(chat, grade), button(_("Grades"), "grades"))
         return replace(view, notes_look=True)
-    if not found:
-        return PlaceView(_("Grades"), details(_("You have no grades yet.")), [menu_button("submissions")])
     own = next(iter(await chat.lms.progress()), None)
+    if not (found or (own and own.total and own.total.final_grade)):
+        return PlaceView(_("Grades"), details(_("You have no grades yet.")), [menu_button("submissions")])
     latest = sorted(found.values(), key=lambda each: each.graded_at, reverse=True)
     shown = (each for each in latest if not request.words or fit(request.words, each.assignment_title))
     return PlaceView(

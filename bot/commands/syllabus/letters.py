@@ -10,11 +10,12 @@ from bot.arguments.letter_scales import EXAMPLE, LETTER_ROWS, parse_scale, scale
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
 from bot.commands.gradebook.open_work import with_open_work
+from bot.commands.gradebook.total_changes import total_changes
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core.blocks import facts
 from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Present
-from bot.core.errors import asking_again
+from bot.core.errors import asking_again, unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card, saved_card
@@ -36,6 +37,7 @@ async def preview(chat: Chat, values: LettersArgs) -> Reply | None:
         _("Use these letter grades?"),
         *scale_lines(scale),
         *await _needs_total(chat),
+        *(await unless_failed(total_changes(chat, scale)) or []),
         _("The students are notified."),
     )
 
@@ -44,7 +46,9 @@ async def _present(chat: Chat, values: object) -> Present | None:
     if not chat.roles & INSTRUCTORS:
         return None
     scale = (await chat.lms.course_rules()).letters
-    return Present({"scale": scale_text(scale), "round": "yes" if scale.rounded else ""})
+    return Present(
+        {"scale": scale_text(scale), "round": "yes" if scale.rounded else ""}, opens=not scale.letters
+    )
 
 
 @router.command(

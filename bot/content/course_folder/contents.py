@@ -19,7 +19,7 @@ from bot.content.course_folder.entries import week_of
 from bot.content.course_folder.folder import Folder
 from bot.content.course_folder.folder_assignments import AssignmentReader, FolderAssignment
 from bot.content.course_folder.folder_materials import FolderMaterial, read_materials
-from bot.content.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus
+from bot.content.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus, with_rules
 from bot.content.course_folder.folder_tests import secret_tests
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
@@ -124,6 +124,7 @@ def read_contents(
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
     chosen = chosen_tasks(folder, earlier.chosen_tasks, earlier.decisions, answers, calendar)
     assignments = reader.read([group.name for group in syllabus.groups], chosen)
+    syllabus = with_rules(syllabus, file.top, assignments)
     embedder.assignment_paths = reader.used
     materials = read_materials(folder, file, weeks, embedder, screening, choices)
     has_weeks = any(each.week is not None for each in materials)

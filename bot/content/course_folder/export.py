@@ -14,6 +14,7 @@ import tomli_w
 
 from bot.arguments.assignment_rules import rubric_text
 from bot.arguments.letter_scales import scale_text
+from bot.arguments.total_rules import rule_text
 from bot.arguments.weeks import NOW, WEEK, Weeks, week_in
 from bot.client import (
     Assignment,
@@ -31,6 +32,7 @@ from bot.content.autograder.options import OPTIONS
 from bot.content.autograder.packing import ARCHIVE_NAME
 from bot.content.course_folder.choices import MATERIALS
 from bot.content.course_folder.folder import COURSE_FILE, folder_name
+from bot.content.course_folder.folder_syllabus import names_in_file
 from bot.content.course_folder.folder_tests import TEST_KEYS
 from bot.content.course_folder.origins import digest
 from bot.content.course_folder.plan_assignments import existing_assignments
@@ -93,6 +95,10 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
         start = beginning.astimezone(calendar.course_zone).date() - (week - 1) * WEEK
     entry_ids = await _entry_ids(lms, [each for each, _quiz in assignments])
     export = _Export(Weeks(calendar.course_zone, start), await lms.course_rules(), entry_ids)
+    if weights and weights.rules:
+        tasks = [(each.id, each.title, entry_ids.get(each.id, "")) for each, _quiz in assignments]
+        names = names_in_file(groups, tasks)
+        export.tables.append(tomli_w.dumps({"rules": [rule_text(each, names) for each in weights.rules]}))
     for group in groups:
         weight = group.weight + group.weight_hundredths / 100 if group.weight_hundredths else group.weight
         export.add(

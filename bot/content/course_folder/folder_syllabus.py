@@ -2,20 +2,32 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot import arguments
 from bot.arguments.letter_scales import parse_scale
-from bot.client import GradeGroup, LateDayBudget, LetterScale
+from bot.arguments.total_rules import Names, parse_rules
+from bot.client import GradeGroup, LateDayBudget, LetterScale, RuleWork, TotalRule
 from bot.content.course_folder.course_file import CourseFile, Table
+from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared.numbers import parse_percent
 
-SYLLABUS_KEYS = ("group", "late_days", "late_days_per_assignment", "letters", "round", "regrade_days")
+SYLLABUS_KEYS = (
+    "group",
+    "late_days",
+    "late_days_per_assignment",
+    "letters",
+    "round",
+    "rules",
+    "regrade_days",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +39,8 @@ class FolderSyllabus:
     late_days: LateDayBudget | None
     letters: LetterScale | None
     regrade_days: int | None
+    rules: list[TotalRule] | None = None
+    """They have the places of assignments instead of ids."""
 
 
 def read_syllabus(file: CourseFile) -> FolderSyllabus:
@@ -35,7 +49,7 @@ def read_syllabus(file: CourseFile) -> FolderSyllabus:
     total = sum(100 * each.weight + each.weight_hundredths for each in groups if not each.extra_credit)
     if groups and abs(total - 100 * 100) > WEIGHTS_ROUNDING_MAX:
         top.wrong("group", _("The weights add up to {total}, not to 100.", total=f"{total / 100:g}"))
-    for key, needed in (("late_days_per_assignment", "late_days"), ("round", "letters")):
+    for key, needed in (("late_days_per_assignment", "late_days"), ("round", "letters"), ("rules", "group")):
         if key in top.values:
             top.require(needed)
     days, each = (
@@ -50,6 +64,29 @@ def read_syllabus(file: CourseFile) -> FolderSyllabus:
         None if letters is None else LetterScale(letters=letters, rounded=rounded),
         top.get("regrade_days", arguments.whole_number(0, REGRADE_DAYS_MAX)),
     )
+
+
+def with_rules(syllabus: FolderSyllabus, top: Table, tasks: Sequence[FolderAssignment]) -> FolderSyllabus:
+    """Adds the rules of the course total, which name the folder's groups and assignments."""
+    if "rules" not in top.values:
+        return syllabus
+    names = names_in_file(
+        syllabus.groups, [(each.place, each.content.title, each.entry_id) for each in tasks]
+    )
+    rules = [rule for found in top.all("rules", lambda words: parse_rules(words, names)) for rule in found]
+    for work in (each for rule in rules for each in (rule.work, rule.source or RuleWork())):
+        for name in sorted({*work.group_names} - {*names.groups} | {*work.assignment_ids} - {*names.titles}):
+            top.wrong(
+                "rules", _("No group or assignment of the folder has the name “{name}”.", name=shorten(name))
+            )
+    return replace(syllabus, rules=rules)
+
+
+def names_in_file(groups: Sequence[GradeGroup], tasks: Sequence[tuple[str, str, str]]) -> Names:
+    """`tasks` has a key, the title and the `id` of each. Those that share a title are named by their `id`."""
+    counts = Counter(title.strip().casefold() for _key, title, _id in tasks)
+    titles = {key: title if counts[title.strip().casefold()] == 1 else id_ for key, title, id_ in tasks}
+    return Names([each.name for each in groups], titles)
 
 
 def _group(table: Table) -> GradeGroup:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.arguments.letter_scales import exact_percent, scale_text
-from bot.client import GradeGroup, Origin, weights_change
+from bot.client import GradeGroup, Origin, RuleWork, TotalRule, weights_change
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.lines import Line, Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
@@ -16,8 +16,9 @@ from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import _
 from bot.replies.grade_lines import regrade_rule
 from bot.replies.late_day_lines import budget_lines
+from bot.replies.rule_lines import rule_line
 
-_WEIGHTS = "weights"
+_WEIGHTS, _RULES = "weights", "rules"
 
 
 async def plan_rules(plan: Plan) -> None:
@@ -62,15 +63,23 @@ async def _set_rule(plan: Plan, line: Line, new: Any, old: object) -> None:
 
 
 class _Weights:
-    """Merges the groups of the folder with those of the course. The list of groups is one setting, and so is
-    the group of each assignment. Assignments that the folder lacks stay in their groups."""
+    """Merges the groups of the folder with those of the course. The list of groups is one setting, and so are
+    the rules and each assignment's group. Assignments that the folder lacks stay in their groups."""
 
-    def __init__(self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup]) -> None:
+    def __init__(
+        self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup], old_rules: Sequence[TotalRule]
+    ) -> None:
         tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
         wanted = {ids[each.place]: each.group for each in tasks if each.group is not None}
         current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
         settings, stored = _settings(plan.contents.syllabus.groups, wanted), plan.origins.get(_WEIGHTS)
-        self.differences = compare(settings, _settings(old, current), stored, plan.calendar.now())
+        rules = [_with_ids(each, ids) for each in plan.contents.syllabus.rules or ()]
+        if plan.contents.syllabus.rules is not None:
+            settings = {**settings, _RULES: digest(rules)}
+        in_course = {**_settings(old, current), _RULES: digest(old_rules)}
+        self.differences = compare(settings, in_course, stored, plan.calendar.now())
+        self.rules = rules if _RULES in self.differences.from_folder else None
+        """None if those of the course stay."""
         groups = plan.contents.syllabus.groups if _WEIGHTS in self.differences.from_folder else old
         names = {"", *(each.name for each in groups)}
         # Either side can have removed or renamed a group.
@@ -84,6 +93,19 @@ class _Weights:
         self.origin = Origin(item_id=_WEIGHTS, settings=encoded({**remembered(stored), **settings}))
 
 
+def _with_ids(rule: TotalRule, ids: Mapping[str, str]) -> TotalRule:
+    """An assignment that does not exist yet gets an empty id."""
+
+    def changed(work: RuleWork) -> RuleWork:
+        return replace(work, assignment_ids=tuple(ids.get(place, "") for place in work.assignment_ids))
+
+    return replace(rule, work=changed(rule.work), source=rule.source and changed(rule.source))
+
+
+def _can_be_checked(rule: TotalRule) -> bool:
+    return all((*rule.work.assignment_ids, *(rule.source.assignment_ids if rule.source else ())))
+
+
 def _settings(groups: Sequence[GradeGroup], names_by_id: Mapping[str, str]) -> Settings:
     shares = digest([replace(each, assignment_ids=()) for each in groups])
     return {_WEIGHTS: shares} | {id_: digest(name) for id_, name in names_by_id.items()}
@@ -94,11 +116,12 @@ async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     if not plan.contents.syllabus.groups:
         return
     lms, stored = plan.lms, await plan.lms.grade_weights()
-    old = stored.groups if stored else ()
-    weights = _Weights(plan, ids, old)
+    old, old_rules = (stored.groups, stored.rules) if stored else ((), ())
+    weights = _Weights(plan, ids, old, old_rules)
     plan.keep(COURSE_FILE, [_("Weights")] if weights.differences.from_chat else [])
     joining = Counter(each.group for each in plan.contents.assignments if ids.get(each.place) == "")
-    if _comparable(weights.groups) == _comparable(old) and not any(joining[each.name] for each in old):
+    is_same = _comparable(weights.groups) == _comparable(old) and weights.rules is None
+    if is_same and not any(joining[each.name] for each in old):
         plan.remember(weights.origin)
         return
 
@@ -110,16 +133,20 @@ async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
             else each
             for each in weights.groups
         ]
-        await lms.previewing.set_grade_weights(request_id, weights_change(groups))
+        rules = weights.rules and [*filter(_can_be_checked, weights.rules)]
+        await lms.previewing.set_grade_weights(request_id, weights_change(groups, rules))
 
     async def run(request_id: str) -> None:
-        with_new_ids = _Weights(plan, ids, old)
-        await lms.set_grade_weights(request_id, weights_change(with_new_ids.groups))
+        with_new_ids = _Weights(plan, ids, old, old_rules)
+        await lms.set_grade_weights(request_id, weights_change(with_new_ids.groups, with_new_ids.rules))
         await lms.record_sync([with_new_ids.origin])
 
     details = [
         f"{each.name} {exact_percent(100 * each.weight + each.weight_hundredths)}" for each in weights.groups
     ]
+    if weights.rules is not None:
+        titles = {each.place: each.content.title for each in plan.contents.assignments}
+        details += [rule_line(each, titles) for each in plan.contents.syllabus.rules or ()] or [_("no rules")]
     details += overwritten([_("Weights")] if weights.differences.from_both else [])
     section = Section.CHANGE if old else Section.PUBLISH
     await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run, decides_points=True), preview)

@@ -98,10 +98,10 @@ def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
 
 
 def _total_cells(book: Gradebook, student: str) -> list[str]:
-    """The total in percent and its letter. They are empty if no grade counts yet."""
+    """The total in percent and its letter. If no grade counts yet, only a letter set by hand is there."""
     total = book.totals.get(student)
     if total is None or total.percent_hundredths is None:
-        return _total_columns(book, "", "")
+        return _total_columns(book, "", total.letter if total else "")
     return _total_columns(book, plain_points(total.percent_hundredths), total.letter)
 
 

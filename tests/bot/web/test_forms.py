@@ -40,7 +40,8 @@ FILLED = {
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/regradewindow": {"days": "7"},
     "/latedays": {"days": "5", "max": "2"},
-    "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"'},
+    "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
+    "/finalgrade ada": {"student": "ada", "grade": "85%", "reason": "An oral exam."},
     "/letters": {"scale": "A 89.5; F 0", "round": "yes"},
     "/setteams A1": {"assignment": "A1", "all": "ada linus", "size": "3", "like": None},
     "/sections": {"section": "Lab", "add": "ada, nobody", "move": "linus", "remove": "edsger"},
@@ -163,9 +164,11 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
         assert typed == words.keys(), line
         reply = await submit(page, empty, **kept, **words)
-        if line in {"/latedays", "/regradewindow", "/weights", "/letters"}:
+        if line in {"/latedays", "/regradewindow", "/weights", "/letters", "/finalgrade ada"}:
             assert column(reply, "value") == words
             reply = await page.press("Confirm")
+        if line.startswith("/finalgrade"):
+            reply = await page.say(line)
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
         assert column(reply, "error").keys() <= ({"files"} if "/tests" in line else {"username", "file"}), (

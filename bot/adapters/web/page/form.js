@@ -1,6 +1,7 @@
 // The form of a command (bot/core/forms.py). It sends the values of its fields.
 
-import { discardFilled, filled, keepFilled } from "./filled.js";
+import { chat } from "./chat.js";
+import { discardFilled, filled, formsIn, keepFilled } from "./filled.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
 import { filledCells, RowsField, unfinishedRows } from "./form_rows.js";
 import { icon } from "./icons.js";
@@ -41,8 +42,9 @@ export function Form({ block, controls }) {
     if (stage === "asking") controls.press(block.cancel);
     else requestAnimationFrame(() => opener.current?.focus());
   }
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (isReply && stage === "ended") open();
+    else if (block.opens && isNewest(controls.id)) open();
   }, []);
 
   if (isOpen) return html`<${OpenForm} ...${{ block, controls, entered, takesFocus }} onClose=${close} />`;
@@ -57,6 +59,15 @@ export function Form({ block, controls }) {
   return html`
     ${spans.length > 0 && html`<div class="text"><${Spans} spans=${spans} onCommand=${controls.onCommand} /></div>`}
     ${label && html`<div class="form-opener"><button ref=${opener} type="button" class="button" onClick=${open}>${label}</button></div>`}`;
+}
+
+/**
+ * Whether the user has written nothing after this message, and has got no other form.
+ * @param {number} id
+ */
+function isNewest(id) {
+  const later = chat.state.messages.filter((each) => each.id > id);
+  return !later.some(({ own }) => own) && formsIn(later).length === 0;
 }
 
 /**
@@ -165,6 +176,9 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     for (const file of added) void file.settled.then(() => filled.set({})); // saves its id
   }
 
+  /** @param {string} name */
+  const rowsOf = (name) => fields.flatMap((each) => (each.name === name && rowsIn(each, entered)) || []);
+
   /** @param {Field} field */
   function row(field) {
     const { name, label } = field;
@@ -180,7 +194,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     return html`
       <${rows ? RowsField : FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}
         error=${problems[name] ?? (isAnswered ? "" : field.error)} onFiles=${setFiles}
-        ...${{ field, block, files, rows }} />`;
+        ...${{ field, block, files, rows, rowsOf }} />`;
   }
 
   return html`

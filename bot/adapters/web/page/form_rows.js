@@ -40,14 +40,15 @@ export function unfinishedRows(form) {
  * @param {string} props.id
  * @param {GridRow[]} props.rows
  * @param {string} props.error
+ * @param {(name: string) => GridRow[]} props.rowsOf those of another field
  * @param {(text: string, rows: GridRow[]) => void} props.onChange
  */
-export function RowsField({ field, id, rows: entered, error, onChange }) {
+export function RowsField({ field, id, rows: entered, error, onChange, rowsOf }) {
   const { grid } = field;
   const { columns, add, hint } = grid;
   const empty = { cells: columns.map(({ preset }) => preset), errors: [], error: "" };
   const rows = add || entered.length > 0 ? entered : [empty];
-  const several = columns.findIndex(({ kind }) => kind === "several");
+  const several = columns.findIndex(({ kind, namesFrom }) => kind === "several" && !namesFrom);
   const { choices, problem } = useChoices(columns[several]);
   const taken = new Set(rows.flatMap(({ cells }) => cells[several]?.split(" ") ?? []));
   const free = choices.filter(({ value }) => !taken.has(value));
@@ -96,6 +97,7 @@ export function RowsField({ field, id, rows: entered, error, onChange }) {
     const rowId = `${id}-${at}`;
     /** @type {(column: GridColumn, place: number) => unknown} */
     function cell(column, place) {
+      if (!isIn(row, column)) return null;
       /** @param {string} value */
       const set = (value) =>
         change(
@@ -110,7 +112,14 @@ export function RowsField({ field, id, rows: entered, error, onChange }) {
         "aria-invalid": Boolean(row.errors[place]),
         "aria-describedby": row.errors[place] ? `${rowId}-${place}-error` : undefined,
       };
-      return html`<${Cell} value=${row.cells[place]} onChange=${set} ...${{ column, input, choices, free }} />`;
+      const value = row.cells[place];
+      const props = { column, input, value, onChange: set };
+      if (column.kind === "for_each") {
+        const chosen = row.cells[columns.findIndex((each) => each.kind === "several" && isIn(row, each))];
+        return html`<${ForEach} ...${props} choices=${wordsOf(chosen).map((word) => ({ value: word, label: nameIn(word) }))} />`;
+      }
+      const offered = column.namesFrom ? sharedChoices(column, value, rowsOf(column.namesFrom)) : { choices, free };
+      return html`<${Cell} ...${props} ...${offered} />`;
     }
     /**
      * Enter goes on to the next row, so that it does not publish half a list.
@@ -141,7 +150,7 @@ export function RowsField({ field, id, rows: entered, error, onChange }) {
   const shape = columns.length === 1 ? "single" : add && columns.length > 2 ? "boxed" : "";
   const summary = add && rows.length > 0 && summaryOf(columns, rows, free);
   return html`
-    <fieldset class="field grid ${shape}" name=${field.name}>
+    <fieldset class="field grid ${shape} ${columns.some(({ onlyFor }) => onlyFor?.length) ? "varied" : ""}" name=${field.name}>
       <legend class="field-label">${field.label}</legend>
       ${hint && html`<p class="field-hint">${hint}</p>`}
       ${rows.map(drawn)}
@@ -154,6 +163,46 @@ export function RowsField({ field, id, rows: entered, error, onChange }) {
       }
       ${rest && html`<p key=${rest} class="field-error rows-error" tabindex="-1">${rest}</p>`}
     </fieldset>`;
+}
+
+/** @type {(row: GridRow, column: GridColumn) => boolean} */
+const isIn = ({ cells }, { onlyFor }) => !onlyFor?.length || onlyFor.includes(cells[0]);
+
+/** @param {string} cell */
+const wordsOf = (cell) => cell.split(" ").filter(Boolean);
+
+/** Begins the word for a row of another field (bot/core/inputs.py). */
+const ROW_NAME = "@";
+
+/** @param {string} word */
+const nameIn = (word) => (word.startsWith(ROW_NAME) ? decodeURIComponent(word.slice(1)) : word);
+
+/**
+ * The rows of another field, and the column's own choices. A chosen row that is gone keeps its name.
+ * @param {GridColumn} column
+ * @param {string} cell
+ * @param {GridRow[]} rows
+ */
+function sharedChoices(column, cell, rows) {
+  const choice = (/** @type {string} */ value) => ({ value, label: _("{name} (group)", { name: nameIn(value) }) });
+  const names = new Set(rows.map(({ cells }) => cells[0].trim().replace(/\s+/g, " ")).filter(Boolean));
+  const all = [...[...names].map((name) => choice(ROW_NAME + encodeURIComponent(name))), ...column.choices];
+  const chosen = wordsOf(cell);
+  return { choices: [...all, ...chosen.map(choice)], free: all.filter(({ value }) => !chosen.includes(value)) };
+}
+
+/** @param {import("./form_picker.js").CellProps} props */
+function ForEach({ column, input, value, onChange, choices }) {
+  const numbers = Object.fromEntries(wordsOf(value).map((word) => word.split("=")));
+  return choices.map((choice, at) => {
+    /** @param {string} typed */
+    function set(typed) {
+      const changed = { ...numbers, [choice.value]: typed.replace(/[\s=]/g, "") };
+      onChange(choices.flatMap((each) => (changed[each.value] ? `${each.value}=${changed[each.value]}` : [])).join(" "));
+    }
+    return html`<${Cell} key=${choice.value} column=${{ ...column, kind: "decimal", label: `${choice.label}: ${column.label}` }}
+      input=${{ ...input, id: `${input.id}-${at}` }} value=${numbers[choice.value] ?? ""} onChange=${set} />`;
+  });
 }
 
 /** @type {<T>(list: T[], at: number, item: T) => T[]} */

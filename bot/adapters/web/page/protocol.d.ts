@@ -72,6 +72,8 @@ export interface GridColumn {
   people: "" | "students" | "everybody";
   isSummed: boolean;
   leavesSum: boolean;
+  onlyFor?: string[];
+  namesFrom?: string;
 }
 
 export interface GridRow {
@@ -102,6 +104,7 @@ export interface FormBlock {
   zone: string;
   submit: string;
   isChange: boolean;
+  opens?: boolean;
   error: string;
   question: Span[];
   prompt: string;

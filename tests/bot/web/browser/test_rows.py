@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from playwright.async_api import expect
+from playwright.async_api import Locator, expect
 
 from tests.bot.web.browser.tabs import PHONE
 
@@ -63,13 +63,13 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     row = form.get_by_role("group", name="Row 2")
     await row.get_by_label("Group").fill(NAME)
     await row.get_by_label("Weight").fill("2,5")
-    await expect(form.locator("output")).to_have_text("Sum: 102.5 · Not assigned: 1")
+    await expect(form.locator("output").first).to_have_text("Sum: 102.5 · Not assigned: 1")
     await row.get_by_role("combobox").click()
     await expect(row.get_by_role("option")).to_have_text(["Final exam"])
     await tab.check_screen("rows-groups")
     await row.get_by_role("option").click()
     await row.get_by_label("Extra credit").check()
-    await expect(form.locator("output")).to_have_text("Sum: 100")
+    await expect(form.locator("output").first).to_have_text("Sum: 100")
     await tab.page.set_viewport_size(PHONE["viewport"])
     await tab.screenshot("rows-groups-phone")
     await tab.press("Continue", "extra credit, up to 2.5%")
@@ -90,3 +90,73 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     for key in ("ArrowDown", "ArrowDown", "Enter"):
         await members.press(key)
     await tab.press("Continue", "Edsger and Linus")
+
+
+async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_what_applied(site) -> None:
+    other = await site.other("alan")
+    for title, points in (("Midterm", 5), ("Final exam", 9)):
+        await other.say(f'/newassignment "{title}" 10 2037-11-01 paper=yes Add.')
+        await other.press("Confirm")
+        await other.say(f'/grade "{title}" ada {points}')
+        await other.say(f'/release "{title}"')
+        await other.press("Release")
+    tab = await site.open("grace")
+
+    async def added(button: str, field: str) -> Locator:
+        await tab.button(button).click()
+        return tab.page.locator(f"[name={field}] .grid-row").last
+
+    async def choose(row: Locator, label: str, typed: str) -> None:
+        await row.get_by_role("combobox", name=label, exact=True).fill(typed)
+        await tab.page.keyboard.press("Enter")
+
+    await tab.say("/letters", "Add a letter")
+    await tab.press("Begin with A to F", "Use these letter grades?")
+    await tab.press("Confirm", "Saved the letter grades")
+    await tab.say("/weights", "Add a group")
+    for name, title in ((NAME, "Midterm"), ("End", "Final")):
+        row = await added("Add a group", "groups")
+        await row.get_by_label("Group").fill(name)
+        await row.get_by_label("Weight").fill("50")
+        await choose(row, "Assignments", title)
+    row = await added("Add a rule", "rules")
+    await choose(row, "With the percentage of", "Final")  # another kind of rule does not send it
+    await row.get_by_label("Rule").select_option("weighting")
+    for name, weight in (("Part 1", "25"), ("End", "75")):
+        await choose(row, "For", name)
+        await row.get_by_role("textbox", name=name).fill(weight)
+    row = await added("Add a rule", "rules")
+    await row.get_by_label("Rule").select_option("minimum")
+    await choose(row, "For", "Midterm")
+    await row.get_by_label("At least").fill("60")
+    await row.get_by_label("Otherwise").fill("Z")
+    await tab.press("Continue", "needs the letter Z")
+    await expect(row).to_contain_text("needs the letter Z")
+    await tab.check_screen("rows-rules")
+    await row.get_by_label("Otherwise").fill("D")
+    await tab.press("Continue", "1 student does not meet a minimum.")
+    await tab.press("Confirm", "Saved the course total")
+
+    await tab.button("Change").last.click()
+    row = await added("Add a rule", "rules")
+    await row.get_by_label("Rule").select_option("curve")
+    await choose(row, "For", "Midterm")
+    await row.get_by_label("Add to each score").fill("1")
+    await row.get_by_label("Unit").select_option("points")
+    await tab.page.set_viewport_size(PHONE["viewport"])
+    await tab.check_screen("rows-rules-phone")
+    card = await tab.press("Continue", "Who gains")
+    await expect(card.get_by_role("row", name="Ada")).to_have_text("Ada80% (D)82.5% (B-)")
+    await tab.screenshot("rules-card-phone")
+    await tab.press("Confirm", "Saved the course total")
+
+    await tab.say("/finalgrade ada", "the calculated grade counts")
+    await tab.page.get_by_role("textbox", name="Final grade").fill("b")
+    await tab.press("Continue", "needs a reason")
+    await tab.page.get_by_label("Reason").fill("An oral exam.")
+    await tab.screenshot("final-grade-phone")
+    await tab.press("Continue", "of Ada to B?")
+    await tab.press("Confirm", "Saved the final grade")
+    ada = await site.open("ada", **PHONE)
+    await expect(await ada.say("/progress about=total", "82.5% (B)")).to_contain_text("75% → 82.5%")
+    await ada.screenshot("rules-student-phone")

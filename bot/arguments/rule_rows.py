@@ -1,0 +1,166 @@
+"""The rules of the course total as the rows of a form. A row shows only the columns of its kind."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+from urllib.parse import quote, unquote
+
+from bot import arguments
+from bot.arguments.total_rules import (
+    COUNT,
+    Names,
+    letter_or_percent,
+    letter_or_percent_text,
+    parse_rules,
+    parse_weights,
+    rule_text,
+    with_limit,
+)
+from bot.client import Replaced, RuleKind, RuleWork, TotalRule
+from bot.core.command import BadValue
+from bot.core.i18n import N_, LazyText, _
+from bot.core.inputs import ROW_NAME, Cells, Column, Kind, Rows
+from bot.core.phrases import item_label, plain_points
+from protos.limits import TOTAL_RULES_MAX
+
+_KINDS = {
+    "replace": N_("A score replaces another"),
+    "weighting": N_("Other weights, if they are better"),
+    "ranks": N_("Weights by rank"),
+    "equal": N_("Assignments weigh the same"),
+    "full": N_("Full credit at a share of the points"),
+    "curve": N_("A curve"),
+    "minimum": N_("A minimum for a pass or a letter"),
+    "missed": N_("A limit on missed work"),
+}
+_REPLACED = {
+    "lower": N_("If it is lower"),
+    "excused": N_("If it is excused"),
+    "lower_or_excused": N_("If it is lower or excused"),
+    "lowest": N_("Only the lowest"),
+    "lowest_if_all_taken": N_("Only the lowest, if none was missed"),
+}
+_UNITS = {"%": N_("Percent"), "points": N_("Points")}
+
+
+class _Row(NamedTuple):
+    kind: str
+    work: str
+    groups: str
+    replaces: str
+    source: str
+    weights: str
+    ranks: str
+    added: str
+    full: str
+    unit: str
+    least: str
+    missed: str
+    limit: str
+
+
+def rule_rows(names: Names) -> Rows:
+    titles = tuple((id_, item_label(id_, title)) for id_, title in names.titles.items())
+    work = Column(N_("For"), Kind.SEVERAL, _item, titles, names_from="groups")
+    columns = (
+        _choice(N_("Rule"), _KINDS),
+        replace(work, only_for=("replace", "full", "curve", "minimum", "missed")),
+        replace(work, choices=(), only_for=("weighting", "ranks", "equal")),
+        _choice(N_("Replace the score"), _REPLACED, "replace"),
+        replace(work, label=N_("With the percentage of"), only_for=("replace",)),
+        Column(N_("Weight (%)"), Kind.FOR_EACH, _weights_by_item, only_for=("weighting",)),
+        Column(N_("Weights, lowest score first: 10 14 14"), Kind.LINE, parse_weights, only_for=("ranks",)),
+        Column(N_("Add to each score"), Kind.DECIMAL, arguments.percent, only_for=("curve",)),
+        Column(N_("Full credit at"), Kind.DECIMAL, arguments.percent, only_for=("full",)),
+        _choice(N_("Unit"), _UNITS, "curve", "full"),
+        Column(N_("At least (%)"), Kind.DECIMAL, arguments.percent, only_for=("minimum",)),
+        Column(N_("Zeros allowed"), Kind.NUMBER, COUNT, only_for=("missed",)),
+        Column(
+            N_("Otherwise at most, such as C- or 45%"),
+            Kind.LINE,
+            letter_or_percent,
+            required=False,
+            only_for=("minimum", "missed"),
+        ),
+    )
+
+    def read(words: str) -> list[Cells]:
+        rows = map(_cells, parse_rules(words, names))
+        return [[each.shown(cell, row) for each, cell in zip(columns, row, strict=True)] for row in rows]
+
+    hint = N_("Only if your syllabus has them. You see who gains and who loses before anything is saved.")
+    return Rows(columns, read, _typed, N_("Add a rule"), TOTAL_RULES_MAX, hint)
+
+
+def _choice(label: LazyText, choices: dict[str, LazyText], *kinds: str) -> Column:
+    parse = arguments.one_of(*choices)
+    return Column(
+        label, Kind.CHOICE, parse, tuple(choices.items()), preset=next(iter(choices)), only_for=kinds
+    )
+
+
+def _item(word: str) -> str:
+    return word if word.startswith(ROW_NAME) else arguments.item_id("A")(word)
+
+
+def _items(work: RuleWork) -> list[str]:
+    return [*(ROW_NAME + quote(name, safe="!*'()") for name in work.group_names), *work.assignment_ids]
+
+
+def _work(cell: str) -> RuleWork:
+    items = [*map(_item, cell.split())]
+    return RuleWork(
+        group_names=tuple(
+            unquote(each.removeprefix(ROW_NAME)) for each in items if each.startswith(ROW_NAME)
+        ),
+        assignment_ids=tuple(each for each in items if not each.startswith(ROW_NAME)),
+    )
+
+
+def _weights_by_item(cell: str) -> tuple[tuple[str, int], ...]:
+    pairs = (each.partition("=") for each in cell.split())
+    return tuple((item, arguments.percent(weight)) for item, _sign, weight in pairs)
+
+
+def _cells(rule: TotalRule) -> _Row:
+    items, weights, amount = _items(rule.work), [*map(plain_points, rule.weights)], plain_points(rule.amount)
+    return _Row(
+        kind=rule.kind.value,
+        work=" ".join(items),
+        groups=" ".join(items),
+        replaces=rule.replaces.value if rule.replaces else "",
+        source=" ".join(_items(rule.source or RuleWork())),
+        weights=" ".join(map("=".join, zip(items, weights, strict=False))),
+        ranks=" ".join(weights),
+        added=amount,
+        full=amount,
+        unit="points" if rule.in_points else "%",
+        least=amount,
+        missed=str(rule.count),
+        limit=letter_or_percent_text(rule.letter, rule.percent_hundredths),
+    )
+
+
+def _rule(row: _Row) -> TotalRule:
+    weights = parse_weights(row.ranks)
+    if by_item := dict(_weights_by_item(row.weights)):
+        if not by_item.keys() >= set(row.groups.split()):
+            raise BadValue(_("Give a weight for each group that you have chosen."))
+        weights = tuple(by_item[each] for each in row.groups.split())
+    rule = TotalRule(
+        kind=RuleKind(row.kind.lower()),
+        work=_work(row.work or row.groups),
+        source=_work(row.source) if row.source else None,
+        replaces=Replaced(row.replaces.lower()) if row.source else None,
+        amount=arguments.percent(row.added or row.full or row.least or "0"),
+        in_points=row.unit != "%",
+        weights=weights,
+        count=COUNT(row.missed or "0"),
+    )
+    return with_limit(rule, row.limit)
+
+
+def _typed(rows: Sequence[Cells]) -> str:
+    return "\n".join(rule_text(_rule(_Row(*cells)), Names()) for cells in rows)

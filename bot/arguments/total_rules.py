@@ -1,0 +1,165 @@
+"""The rules of the course total, as they are typed in the chat and in a course file."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from bot import arguments
+from bot.arguments.named_lists import QUOTED_NAME
+from bot.client import Assignment, GradeGroup, Replaced, RuleKind, RuleWork, TotalRule
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.parser import quote
+from bot.core.phrases import plain_points, shorten
+
+EXAMPLES = {
+    RuleKind.REPLACE: "replace lowest Midterms: Final",
+    RuleKind.WEIGHTING: "weighting Midterm, Final: 15 45",
+    RuleKind.RANKS: "ranks Midterms: 10 14 14",
+    RuleKind.EQUAL: "equal Labs",
+    RuleKind.FULL: "full Exercises: 70%",
+    RuleKind.CURVE: "curve Midterm: 5 points",
+    RuleKind.MINIMUM: "minimum Exams: 65% else C-",
+    RuleKind.MISSED: "missed Labs: 3 else 45%",
+}
+COUNT = arguments.whole_number(0, 99)
+_REPLACED = {each.value.replace("_", "-"): each for each in Replaced}
+_AMOUNT = re.compile(r"\+?([0-9.,]++) ?(%|points?)", re.IGNORECASE)
+_LIMIT = re.compile(r"([0-9.,]++ ?%?) ?(?:else (.+))?", re.IGNORECASE)
+_ID = re.compile(r"A[0-9]{1,9}")
+_ASSIGNMENT = "assignment "
+"""Before a title in quotes, it tells an assignment from a group with the same name."""
+
+
+@dataclass(frozen=True, slots=True)
+class Names:
+    """What rules can name. A group comes before an assignment with the same name."""
+
+    groups: Sequence[str] = ()
+    titles: Mapping[str, str] = field(default_factory=dict)
+    """By the assignment's id."""
+
+    @classmethod
+    def of(cls, groups: Sequence[GradeGroup], assignments: Sequence[Assignment]) -> Names:
+        return cls(
+            [each.name for each in groups],
+            {each.id: each.title for each in assignments if not each.withdrawn},
+        )
+
+    def read(self, words: str) -> RuleWork:
+        """An unknown name is returned as a group, so that a form can still show its row."""
+        groups, ids = [], []
+        for word in filter(None, _split(words, ",")):
+            is_title = word.startswith(f'{_ASSIGNMENT}"')
+            name = _unquoted(word.removeprefix(_ASSIGNMENT) if is_title else word)
+            group = next((each for each in self.groups if _folded(each) == _folded(name)), "")
+            found = [id_ for id_, title in self.titles.items() if _folded(title) == _folded(name)]
+            if _ID.fullmatch(word):
+                ids.append(word)
+            elif len(found) == 1 and (is_title or not group):
+                ids += found
+            else:
+                groups.append(word if is_title else group or name)
+        return RuleWork(group_names=tuple(groups), assignment_ids=tuple(ids))
+
+    def written(self, work: RuleWork) -> str:
+        return ", ".join([*map(_quoted_if_needed, work.group_names), *map(self._title, work.assignment_ids)])
+
+    def _title(self, id_: str) -> str:
+        title = self.titles.get(id_, "")
+        spellings = _quoted_if_needed(title), _ASSIGNMENT + quote(title)
+        return next((each for each in spellings if self.read(each).assignment_ids == (id_,)), id_)
+
+
+def parse_rules(words: str, names: Names) -> list[TotalRule]:
+    """Reads rules such as the EXAMPLES, between semicolons or on their own lines. Raises BadValue."""
+    if words.strip().lower() in arguments.NONE_WORDS:
+        return []
+    return [_rule(" ".join(each.split()), names) for each in _split(words, ";\n") if each]
+
+
+def _rule(line: str, names: Names) -> TotalRule:
+    word, _space, rest = line.partition(" ")
+    kind = next((each for each in RuleKind if each.value == word.lower()), None)
+    replaces = None
+    if kind is RuleKind.REPLACE:
+        word, _space, rest = rest.partition(" ")
+        replaces = _REPLACED.get(word.lower())
+    work, *values = _split(rest, ":")
+    if kind and work and len(values) == (kind is not RuleKind.EQUAL):
+        begun = TotalRule(kind=kind, work=names.read(work), replaces=replaces)
+        if rule := _with_value(begun, "".join(values), names):
+            return rule
+    example = EXAMPLES[kind] if kind else "; ".join(EXAMPLES.values())
+    raise BadValue(
+        _("I cannot read the rule “{rule}”. Example: {example}", rule=shorten(line), example=example)
+    )
+
+
+def _with_value(rule: TotalRule, value: str, names: Names) -> TotalRule | None:
+    """Adds what follows the colon. None if that does not fit the kind of the rule."""
+    match rule.kind:
+        case RuleKind.REPLACE if rule.replaces:
+            return replace(rule, source=names.read(value))
+        case RuleKind.CURVE | RuleKind.FULL if found := _AMOUNT.fullmatch(value):
+            return replace(rule, amount=arguments.percent(found[1]), in_points=found[2] != "%")
+        case RuleKind.RANKS | RuleKind.WEIGHTING:
+            return replace(rule, weights=parse_weights(value))
+        case RuleKind.MINIMUM if found := _LIMIT.fullmatch(value):
+            return with_limit(replace(rule, amount=arguments.percent(found[1])), _unquoted(found[2] or ""))
+        case RuleKind.MISSED if found := _LIMIT.fullmatch(value):
+            return with_limit(replace(rule, count=COUNT(found[1].strip())), _unquoted(found[2] or ""))
+    return rule if rule.kind is RuleKind.EQUAL else None
+
+
+def parse_weights(words: str) -> tuple[int, ...]:
+    return tuple(arguments.percent(each.rstrip(",")) for each in words.split())
+
+
+def letter_or_percent(word: str) -> tuple[str, int | None]:
+    """Letters can be numbers, so only the sign makes a percentage. Raises BadValue."""
+    return ("", arguments.percent(word)) if word.endswith("%") else (word, None)
+
+
+def letter_or_percent_text(letter: str, percent: int | None) -> str:
+    return letter if percent is None else f"{plain_points(percent)}%"
+
+
+def with_limit(rule: TotalRule, word: str) -> TotalRule:
+    letter, percent = letter_or_percent(word)
+    return replace(rule, letter=letter, percent_hundredths=percent)
+
+
+def rule_text(rule: TotalRule, names: Names) -> str:
+    """Writes the rule so that `parse_rules` reads it."""
+    which = f" {rule.replaces.value.replace('_', '-')}" if rule.replaces else ""
+    start = f"{rule.kind.value}{which} {names.written(rule.work)}"
+    if rule.kind is RuleKind.EQUAL:
+        return start
+    if rule.source:
+        return f"{start}: {names.written(rule.source)}"
+    if rule.kind in {RuleKind.RANKS, RuleKind.WEIGHTING}:
+        return f"{start}: {' '.join(map(plain_points, rule.weights))}"
+    amount = plain_points(rule.amount) + (" points" if rule.in_points else "%")
+    limit = letter_or_percent_text(_quoted_if_needed(rule.letter), rule.percent_hundredths)
+    return f"{start}: {rule.count if rule.kind is RuleKind.MISSED else amount}" + (limit and f" else {limit}")
+
+
+def _split(words: str, separators: str) -> list[str]:
+    """Splits at the separators that are not in quotes."""
+    pieces = re.findall(rf"(?:^|(?<=[{separators}]))(?:(?<!\\){QUOTED_NAME}|[^{separators}])*", words)
+    return [each.strip() for each in pieces]
+
+
+def _quoted_if_needed(name: str) -> str:
+    return quote(name) if re.search(r'[,:;"\\]', name) or _ID.fullmatch(name) else name
+
+
+def _unquoted(word: str) -> str:
+    return re.sub(r'\\([\\"])', r"\1", word[1:-1]) if re.fullmatch(QUOTED_NAME, word) else word
+
+
+def _folded(name: str) -> str:
+    return " ".join(name.casefold().split())

@@ -1,0 +1,258 @@
+"""The rules of a syllabus in the course total, and final grades by hand."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+from bot.arguments.grade_groups import parse_groups
+from bot.arguments.total_rules import Names, parse_rules
+from bot.client.types import to_message
+from lms_cluster.classroom.gradebook.course_total import Result, course_total
+from lms_cluster.classroom.gradebook.total_rules import check_rules
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.gradebook.random_totals import (
+    BORDERS,
+    SCALE,
+    digest_of_totals,
+    random_course,
+)
+from tests.lms_cluster.classroom.gradebook.test_total_questions import ask
+from tests.lms_cluster.course import Course, at
+from tests.seeds import seeds
+
+GROUPS = "Tests 60: A1 A2; Final 40: A3"
+
+
+def rules_of(words: str) -> list[lms.TotalRule]:
+    return [to_message(lms.TotalRule, each) for each in parse_rules(words, Names())]
+
+
+def weights(rules: str | None, groups: str = GROUPS) -> lms.NewGradeWeights:
+    return lms.NewGradeWeights(
+        groups=[to_message(lms.GradeGroup, each) for each in parse_groups(groups, ())],
+        rules=None if rules is None else lms.TotalRules(rules=rules_of(rules)),
+    )
+
+
+def shown(total: lms.CourseTotal) -> str:
+    return f"{total.percent_hundredths / 100:g} {total.letter}"
+
+
+@pytest.mark.parametrize(
+    ("rules", "points", "expected"),
+    [
+        ("", "5 24 90", "79.5 C"),
+        ("curve A1: 2 points", "5 24 90", "82.5 B"),
+        ("curve A1: 2 points", "0 24 90", "72 C"),
+        ("curve Final: 20%", "5 24 90", "87.5 B"),
+        ("full A3: 100%; curve A3: 20%", "5 24 90", "83.5 B"),
+        ("full Tests: 80%", "5 24 90", "90.38 A"),
+        ("full Tests: 70%", "5 24 90", "96 A"),
+        ("full Tests: 30 points", "5 24 90", "94 A"),
+        ("full Tests: 30 points", "5 - -", "50 D"),
+        ("equal Tests", "5 24 90", "75 C"),
+        ("ranks Tests: 1 2", "5 24 90", "78 C"),
+        ("ranks Tests: 1 2", "8 15 90", "78 C"),
+        ("ranks Tests: 1 2", "x 24 90", "84 B"),
+        ("replace lower A1, A2: A3", "5 24 70", "74.5 C"),
+        ("replace lower Tests: Final", "5 24 70", "71.5 C"),
+        ("replace lower Tests: Final", "5 24 90", "90 A"),
+        ("replace lower A1: A3", "x 24 90", "84 B"),
+        ("replace lower A1: A3", "5 24 x", "72.5 C"),
+        ("replace lower A1: A4", "5 24 90 20", "87 B"),
+        ("replace lower-or-excused A1: A3", "x 24 90", "85.5 B"),
+        ("replace excused Tests: Final", "x 24 40", "58 D"),
+        ("replace excused Tests: Final", "0 24 90", "72 C"),
+        ("replace lowest Tests: Final", "5 24 90", "85.5 B"),
+        ("replace lowest Tests: Final", "5 18 90", "84 B"),
+        ("replace lowest Tests: Final", "0 24 90", "85.5 B"),
+        ("replace lowest-if-all-taken Tests: Final", "5 24 90", "85.5 B"),
+        ("replace lowest-if-all-taken Tests: Final", "0 24 90", "72 C"),
+        ("replace lowest-if-all-taken Tests: Final", "x 24 90", "84 B"),
+        ("replace lower A1: A3; curve A3: 10 points", "5 24 90", "91 A"),
+        ("weighting Tests, Final: 20 80", "5 24 90", "86.5 B"),
+        ("weighting Tests, Final: 20 80", "5 24 50", "63.5 D"),
+        ("weighting Final: 60; weighting Final: 0", "5 24 90", "81.25 B"),
+        ("minimum Final: 90%", "5 24 90", "79.5 C"),
+        ("minimum Final: 90.01%", "5 24 90", "79.5 F"),
+        ("minimum Final: 90%", "5 24 -", "72.5 C"),
+        ("minimum Tests, Final: 80% else D", "5 24 90", "79.5 D"),
+        ("minimum A1, A3: 86% else D", "5 24 90", "79.5 C"),
+        ("minimum A1: 60% else B", "5 24 90", "79.5 C"),
+        ("minimum A1: 60% else 45%", "5 24 90", "45 F"),
+        ("minimum A1: 60%; curve A1: 1 point", "5 24 90", "81 B"),
+        ("missed Tests: 0", "0 24 90", "72 F"),
+        ("missed Tests: 1", "0 24 90", "72 C"),
+        ("missed Tests: 0", "x 24 90", "84 B"),
+    ],
+)
+def test_a_rule_gives_the_total_and_the_letter(rules: str, points: str, expected: str) -> None:
+    """A1 to A4 have 10, 30, 100 and 20 points. "x" is excused, and "-" has no grade."""
+    results = {
+        number: Result(0 if word == "x" else 100 * int(word), 0, 100 * maximum, excused=word == "x")
+        for number, (word, maximum) in enumerate(zip(points.split(), (10, 30, 100, 20), strict=False), 1)
+        if word != "-"
+    }
+    assert shown(course_total(weights("").groups, results, rules=rules_of(rules), scale=SCALE)) == expected
+
+
+def test_totals_without_rules_are_those_that_release_0_6_0_calculates() -> None:
+    assert digest_of_totals(500) == "5cd9617bed83b58a"
+
+
+def random_rule(random: Random) -> str:
+    def work() -> str:
+        names = random.choice(([f"G{n}" for n in range(4)], [f"A{n}" for n in range(1, 14)]))
+        return ", ".join(random.sample(names, random.randint(1, 3)))
+
+    def numbers(count: int) -> str:
+        return " ".join(str(random.choice((0, 1, 5, 20, 60))) for _ in range(count))
+
+    amount = f"{random.randint(1, 100)}{random.choice(('%', ' points'))}"
+    limit = random.choice(("", "else C", "else 45%"))
+    which = ("lower", "excused", "lower-or-excused", "lowest", "lowest-if-all-taken")
+    return random.choice(
+        (
+            *(f"replace {each} {work()}: {work()}" for each in which),
+            *(f"{kind} {work()}: {amount}" for kind in ("curve", "full", "full")),
+            f"equal G{random.randrange(4)}",
+            f"ranks G{random.randrange(4)}: {numbers(random.randint(2, 3))}",
+            f"weighting G0, G{random.randint(1, 3)}: {numbers(2)}",
+            f"minimum {work()}: {random.randint(1, 90)}% {limit}",
+            f"missed {work()}: {random.randrange(2)} {limit}",
+        )
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(20))
+def test_a_higher_score_never_lowers_a_total_or_a_letter(seed: int) -> None:
+    random, kinds = Random(seed), set()
+    for _course in range(150):
+        groups, results, extra = random_course(random)
+        rules: list[lms.TotalRule] = []
+        for _rule in range(random.randint(1, 8)):
+            with suppress(LmsError):
+                more = rules + rules_of(random_rule(random))
+                check_rules(more, groups, [f"A{n}" for n in range(1, 14)], SCALE)
+                rules = more
+        before = course_total(groups, results, rules=rules, extra_credit=extra, scale=SCALE)
+        for number in random.choices(list(results), k=20):
+            results[number] = results[number]._replace(
+                earned=results[number].earned + random.choice((1, 90, 700))
+            )
+            after = course_total(groups, results, rules=rules, extra_credit=extra, scale=SCALE)
+            assert after.percent_hundredths >= before.percent_hundredths, (rules, results, number)
+            assert BORDERS.get(after.letter, 0) >= BORDERS.get(before.letter, 0), (rules, results, number)
+            kinds.update(each.rule.kind for each in after.applied)
+            before = after
+    assert kinds == set(lms.RuleKind.values()[1:])
+
+
+@pytest.fixture
+def graded(course: Course) -> Course:
+    """Ann has 10 and 20 of 20 points in the tests. The final and A4 are open."""
+    for points in (10, 20, None, None):
+        grade = {"assignment_id": course.assignment(), "student": "ann", "points": points, "release": True}
+        if points:
+            course.accepted("grace", grade=grade)
+    course.accepted("grace", set_course_rules={"letters": SCALE})
+    return course
+
+
+def stored_rules(course: Course) -> list[lms.TotalRule]:
+    return list(course.one("grace", lms.KIND_GRADE_WEIGHTS, "weights").grade_weights.rules)
+
+
+@pytest.mark.parametrize(
+    ("rules", "letter", "needed"),
+    [
+        ("", "B", 1_750),
+        ("replace lowest Tests: Final", "B", 1_429),
+        ("weighting Tests: 0", "B", 1_600),
+        ("curve Final: 2 points", "B", 1_550),
+        ("", "D", 250),
+        ("minimum Final: 40%", "D", 800),
+        ("minimum Final: 40% else D", "D", 250),
+        ("minimum Tests: 80%", "D", None),
+    ],
+)
+def test_the_needed_points_follow_the_rules(
+    graded: Course, rules: str, letter: str, needed: int | None
+) -> None:
+    graded.accepted("grace", set_grade_weights=weights(rules))
+    answer = ask(graded, letter=letter, assignment_id="A3").needed
+    assert (answer.scores[0].score if answer.reachable else None) == needed
+
+
+def test_a_second_try_counts_without_a_group_until_it_is_withdrawn(graded: Course) -> None:
+    graded.accepted("grace", set_grade_weights=weights("replace lower A1: A4", "Tests 100: A1 A2"))
+    assert graded.one("ann", lms.KIND_GRADE_WEIGHTS, "weights").grade_weights.ungrouped == ["A3"]
+    assert ask(graded, letter="A", assignment_id="A4").needed.scores[0].score == 1_600
+    graded.accepted("grace", withdraw_assignment={"assignment_id": "A4"})
+    assert stored_rules(graded) == []
+
+
+def test_rules_that_cannot_be_calculated_are_refused(graded: Course) -> None:
+    for rules, why in {
+        "equal Labs": "no group",
+        "equal A1": "for groups",
+        "curve A9: 1%": "no assignment A9",
+        "full Tests: 0%": "lacks",
+        "ranks Tests: 0 1": "lacks",
+        "full Tests: 101%": "100",
+        "weighting Tests, Final: 1": "one weight for each",
+        "minimum Tests, A3: 5%": "either groups or assignments",
+        "minimum Tests: 5% else E": "the letter E",
+        "replace lower A1: A1": "itself",
+        "equal Tests; ranks Tests: 1 2": "earlier rule",
+        "replace lowest A1: A3; replace lowest A2: A3": "earlier rule",
+        "equal Tests; full Tests: 5 points": "in percent",
+    }.items():
+        assert why in graded.refused("grace", set_grade_weights=weights(rules)).message
+
+
+def test_other_groups_and_letters_keep_the_rules_or_are_refused(graded: Course) -> None:
+    rules = "minimum Tests: 50% else D; weighting Talks: 3"
+    graded.accepted("grace", set_grade_weights=weights(rules, f"{GROUPS}; Talks 0: A4"))
+    graded.accepted("grace", set_grade_weights=weights(None, "Tests 100: A1; Talks 0: A4"))
+    assert stored_rules(graded) == rules_of(rules)
+    assert "“Talks”" in graded.refused("grace", set_grade_weights=weights(None)).message
+    assert (
+        "letter D"
+        in graded.refused("grace", set_course_rules={"letters": {"letters": [{"name": "P"}]}}).message
+    )
+
+
+def test_only_staff_get_the_totals_of_a_proposal(graded: Course) -> None:
+    graded.accepted("grace", set_grade_weights=weights(""))
+    wanted = {"student": "ann", "proposal": {"weights": weights("ranks Tests: 1 4")}}
+    staff, own = (
+        graded.get(each, lms.KIND_PROGRESS, filter=wanted).items[0].progress for each in ("grace", "ann")
+    )
+    assert (shown(staff.draft_total), shown(staff.proposed_total)) == ("75 C", "90 A")
+    assert not own.HasField("proposed_total")
+
+
+def test_a_final_grade_by_hand_needs_a_reason_and_lasts_until_it_is_removed(graded: Course) -> None:
+    graded.accepted("grace", set_grade_weights=weights("minimum Tests: 80%"))
+    graded.refused("grace", set_final_grade={"student": "ann", "grade": {"letter": "B"}})
+    for grade, expected in (({"letter": "I"}, "75 I"), ({"percent_hundredths": 8_000}, "80 B"), ({}, "75 F")):
+        graded.accepted("grace", set_final_grade={"student": "ann", "grade": {**grade, "reason": "Ill."}})
+        assert shown(ask(graded).total) == expected
+        assert not ask(graded, "bob").total.HasField("final_grade")
+
+
+def test_a_new_term_keeps_the_rules_but_no_curve_and_no_final_grade(graded: Course) -> None:
+    graded.accepted("grace", set_grade_weights=weights("curve A1: 2 points; replace lower A1: A3"))
+    graded.accepted("grace", set_final_grade={"student": "ann", "grade": {"letter": "A", "reason": "Oral."}})
+    copies = [{"assignment_id": f"A{n}", "due": at(graded.now_ms + 1_000)} for n in range(1, 5)]
+    term = {"name": "Spring", "ended_name": "Autumn", "starts": at(graded.now_ms), "assignments": copies}
+    graded.accepted("grace", start_term=term)
+    assert stored_rules(graded) == rules_of("replace lower A5: A7")
+    (past,) = graded.get("grace", lms.KIND_PROGRESS, filter={"past_term": 1, "student": "ann"}).items
+    assert shown(past.progress.total) == "80 A"
