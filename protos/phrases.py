@@ -129,6 +129,7 @@ ACTIONS = {
     "set_course_rules": "set late days and letter grades",
     "set_disabled": "disable and enable users",
     "set_extra_time": "set extra time",
+    "set_final_grade": "set final grades",
     "set_grade_weights": "define the course total",
     "set_invitation": "invite the class",
     "set_mail": "turn their e-mail on or off",

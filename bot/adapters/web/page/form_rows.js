@@ -118,7 +118,9 @@ export function RowsField({ field, id, rows: entered, error, onChange, rowsOf })
         const chosen = row.cells[columns.findIndex((each) => each.kind === "several" && isIn(row, each))];
         return html`<${ForEach} ...${props} choices=${wordsOf(chosen).map((word) => ({ value: word, label: nameIn(word) }))} />`;
       }
-      const offered = column.namesFrom ? sharedChoices(column, value, rowsOf(column.namesFrom)) : { choices, free };
+      const offered = column.namesFrom
+        ? sharedChoices(column, value, rowsOf(column.namesFrom))
+        : { choices, free };
       return html`<${Cell} ...${props} ...${offered} />`;
     }
     /**
@@ -184,11 +186,17 @@ const nameIn = (word) => (word.startsWith(ROW_NAME) ? decodeURIComponent(word.sl
  * @param {GridRow[]} rows
  */
 function sharedChoices(column, cell, rows) {
-  const choice = (/** @type {string} */ value) => ({ value, label: _("{name} (group)", { name: nameIn(value) }) });
+  const choice = (/** @type {string} */ value) => ({
+    value,
+    label: _("{name} (group)", { name: nameIn(value) }),
+  });
   const names = new Set(rows.map(({ cells }) => cells[0].trim().replace(/\s+/g, " ")).filter(Boolean));
   const all = [...[...names].map((name) => choice(ROW_NAME + encodeURIComponent(name))), ...column.choices];
   const chosen = wordsOf(cell);
-  return { choices: [...all, ...chosen.map(choice)], free: all.filter(({ value }) => !chosen.includes(value)) };
+  return {
+    choices: [...all, ...chosen.map(choice)],
+    free: all.filter(({ value }) => !chosen.includes(value)),
+  };
 }
 
 /** @param {import("./form_picker.js").CellProps} props */
@@ -198,7 +206,11 @@ function ForEach({ column, input, value, onChange, choices }) {
     /** @param {string} typed */
     function set(typed) {
       const changed = { ...numbers, [choice.value]: typed.replace(/[\s=]/g, "") };
-      onChange(choices.flatMap((each) => (changed[each.value] ? `${each.value}=${changed[each.value]}` : [])).join(" "));
+      onChange(
+        choices
+          .flatMap((each) => (changed[each.value] ? `${each.value}=${changed[each.value]}` : []))
+          .join(" "),
+      );
     }
     return html`<${Cell} key=${choice.value} column=${{ ...column, kind: "decimal", label: `${choice.label}: ${column.label}` }}
       input=${{ ...input, id: `${input.id}-${at}` }} value=${numbers[choice.value] ?? ""} onChange=${set} />`;
