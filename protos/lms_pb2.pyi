@@ -835,8 +835,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_EXTENSION_GRANTED: _EventKind.ValueType  # 9
     EVENT_KIND_QUERY_FOLLOWED_UP: _EventKind.ValueType  # 10
     EVENT_KIND_THREAD_STARTED: _EventKind.ValueType  # 1500
-    """These four are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
-    For everybody but the author: for counts and digests, and not for a notification of its own.
+    """These five are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
+    For everybody but the author. Students are not notified of it, except in a digest. The item has only the title and the subject.
     """
     EVENT_KIND_THREAD_REPLIED: _EventKind.ValueType  # 1501
     """For those who follow the thread. ThreadPost.posted_at is the time of the event."""
@@ -844,6 +844,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """Staff have approved, hidden or endorsed the receiver's post, or have merged a thread of any audience that they follow."""
     EVENT_KIND_THREAD_NEEDS_REVIEW: _EventKind.ValueType  # 1503
     """For staff: a post is held or reported."""
+    EVENT_KIND_THREAD_CHANGED: _EventKind.ValueType  # 1504
+    """Without a notification: open lists and threads are outdated. The item has only the title and the subject, if the class reads them."""
     EVENT_KIND_REGRADE_REQUESTED: _EventKind.ValueType  # 11
     EVENT_KIND_REGRADE_REPLIED: _EventKind.ValueType  # 12
     EVENT_KIND_ANSWER_REVIEWED: _EventKind.ValueType  # 13
@@ -948,8 +950,8 @@ EVENT_KIND_TUTOR_DELAYED: EventKind.ValueType  # 8
 EVENT_KIND_EXTENSION_GRANTED: EventKind.ValueType  # 9
 EVENT_KIND_QUERY_FOLLOWED_UP: EventKind.ValueType  # 10
 EVENT_KIND_THREAD_STARTED: EventKind.ValueType  # 1500
-"""These four are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
-For everybody but the author: for counts and digests, and not for a notification of its own.
+"""These five are about threads that were started for the class. Their item is the Thread, unless the receiver may not read it any more.
+For everybody but the author. Students are not notified of it, except in a digest. The item has only the title and the subject.
 """
 EVENT_KIND_THREAD_REPLIED: EventKind.ValueType  # 1501
 """For those who follow the thread. ThreadPost.posted_at is the time of the event."""
@@ -957,6 +959,8 @@ EVENT_KIND_THREAD_MODERATED: EventKind.ValueType  # 1502
 """Staff have approved, hidden or endorsed the receiver's post, or have merged a thread of any audience that they follow."""
 EVENT_KIND_THREAD_NEEDS_REVIEW: EventKind.ValueType  # 1503
 """For staff: a post is held or reported."""
+EVENT_KIND_THREAD_CHANGED: EventKind.ValueType  # 1504
+"""Without a notification: open lists and threads are outdated. The item has only the title and the subject, if the class reads them."""
 EVENT_KIND_REGRADE_REQUESTED: EventKind.ValueType  # 11
 EVENT_KIND_REGRADE_REPLIED: EventKind.ValueType  # 12
 EVENT_KIND_ANSWER_REVIEWED: EventKind.ValueType  # 13
@@ -4421,7 +4425,7 @@ class ThreadPost(_message.Message):
 
     @_builtins.property
     def reports(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Only for staff: the reason of each open report, which may be empty. Nobody learns who reported."""
+        """Only for staff: the reasons of the first open reports, which may be empty. Nobody learns who reported."""
 
     @_builtins.property
     def citations(self) -> _containers.RepeatedCompositeFieldContainer[Global___Citation]:
@@ -4496,7 +4500,7 @@ class Thread(_message.Message):
     """It waits for an answer. In a class thread, that of a classmate counts."""
     answered_by_staff: _builtins.bool
     endorsed: _builtins.bool
-    """It has an endorsed answer. Unless it is private, it is then in the FAQ, also in later terms."""
+    """It has an endorsed answer, and is in the FAQ, also in later terms."""
     pinned: _builtins.bool
     closed: _builtins.bool
     merged_into: _builtins.str
@@ -8546,7 +8550,7 @@ Global___NewReply: _TypeAlias = NewReply  # noqa: Y015
 
 @_typing.final
 class NewPostEdit(_message.Message):
-    """By the post's author. A student's reply loses its endorsement."""
+    """By the post's author. If a student edits the question or the endorsed reply, the endorsement ends."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

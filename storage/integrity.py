@@ -33,10 +33,13 @@ OPENING_SECONDS: Final = 0.5
 _GROWING: Final = (Chunk, FileChunk)
 """These grow with the size of the files, so only the background checks them."""
 _CHUNKS_A_STEP: Final = 16
-_INDEX_TABLES: Final = tuple(
-    f"{index}_{part}"
-    for index in ("passage_index", "unspaced_index", "known_answer_index")
-    for part in ("data", "idx", "docsize", "config")
+_INDEX_TABLES: Final = (
+    *(
+        f"{index}_{part}"
+        for index in ("passage_index", "unspaced_index", "known_answer_index", "thread_index")
+        for part in ("data", "idx", "docsize", "config")
+    ),
+    "thread_index_content",
 )
 """The tables that SQLite keeps for the full-text indexes."""
 

@@ -25,6 +25,7 @@ from bench.apply.history import (
 )
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom.autograding.queue import waiting_runs
+from lms_cluster.classroom.threads.marks import add_followers
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
 from protos.limits import CHATS_AT_ONCE, DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, LINK_CODES_MAX
@@ -41,6 +42,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
     _time_limits(course, size)
+    _threads(course, size)
 
 
 def _time_limits(course: LocalCourse, size: Size) -> None:
@@ -280,6 +282,22 @@ def _questions(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, withdraw=lms.NewWithdrawal(query_id=id_))
     course.send(student, resolve=lms.NewResolution(query_id=id_))
     course.send(ADMINISTRATOR, reveal=lms.NewReveal(query_id=id_, reason="The dean asked."))
+
+
+def _threads(course: LocalCourse, size: Size) -> None:
+    """Half of the class follows the thread."""
+    asker, helper = size.usernames[0], size.usernames[3]
+    course.send(INSTRUCTOR, set_forum_mode=lms.NewForumMode(mode=lms.FORUM_MODE_OPEN))
+    new = lms.NewThread(text=prose(300, 1), audience=lms.THREAD_AUDIENCE_CLASS)
+    id_, target = (course.send(asker, start_thread=new).item.id for _ in range(2))
+    with course.writing():
+        add_followers(int(id_[1:]), size.usernames[size.students // 2 :])
+    course.send(helper, mark_thread=lms.NewThreadMark(thread_id=id_, read=True))
+    course.send(helper, reply_in_thread=lms.NewReply(thread_id=id_, text=prose(300, 2)))
+    course.send(helper, edit_post=lms.NewPostEdit(thread_id=id_, post=1, text=prose(300, 3)))
+    course.send(asker, report_post=lms.NewPostReport(thread_id=id_, post=1))
+    merge = lms.NewModeration(thread_id=id_, action=lms.MODERATION_MERGE, merge_into=target)
+    course.send(INSTRUCTOR, moderate_thread=merge)
 
 
 def _personal(course: LocalCourse, size: Size) -> None:

@@ -210,8 +210,9 @@ class LmsService(LmsServiceServicer):
         deadline = _deadline(context, POST_SECONDS)
         with self._admission.admitted():
             token_sha256 = session_token_sha256(context)
-            if request.HasField("query") and compares_password(context):
-                await self.writes.accounts.refuse_own_password(request.query.text, token_sha256, deadline)
+            typed = request.query.text or request.thread.text or request.reply.text
+            if typed and compares_password(context):
+                await self.writes.accounts.refuse_own_password(typed, token_sha256, deadline)
             return await self.writes.post(request, token_sha256, deadline)
 
     @unary

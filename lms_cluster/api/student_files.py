@@ -33,7 +33,7 @@ from storage.state.blobs import public_digests
 
 DIGESTS_KEPT = 20_000
 
-_UNFILTERED_ITEMS = frozenset({"submission", "grade", "query", "audit"})
+_UNFILTERED_ITEMS = frozenset({"submission", "grade", "query", "thread", "audit"})
 """The files of every other kind of item are filtered, so a new kind is covered."""
 
 _Key = tuple[str | None, str]

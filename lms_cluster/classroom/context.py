@@ -18,9 +18,11 @@ from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.connection import CompiledSelect
-from storage.state.events import Audience, Cursor, add_event, add_personal_events
+from storage.state.events import Audience, Cursor, add_event, add_events_at, add_personal_events
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import TermStudent
+from storage.state.models.people import User
+from storage.state.sets import values
 
 Row = TypeVar("Row", bound=Model)
 Key = int | str
@@ -84,6 +86,15 @@ class ApplyContext:
         """Adds an event for each (item id, recipient)."""
         add_personal_events(Cursor(self.index, self._events), kind, events, self.now_ms)
         self._events += len(events)
+
+    def notify_privately(self, kind: lms.EventKind.ValueType, item_id: str, usernames: Sequence[str]) -> None:
+        """Adds an event for each recipient, at a place that depends only on that user. With consecutive
+        places, a cursor would tell how many recipients come earlier in the alphabet, and so who they are."""
+        everybody = values(User.select(User.username).order_by(User.username))
+        places = {username: place for place, username in enumerate(everybody, start=self._events)}
+        events = [(places[username], item_id, username) for username in usernames]
+        add_events_at(self.index, kind, events, self.now_ms)
+        self._events += len(everybody)
 
     def accepted(self, item: lms.Item | None = None, released: int = 0, **fields: Any) -> lms.PostResponse:
         """`fields` are further fields of the response."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from protos.lms_pb2 import TutorPassage
 from protos.tutor_index import INDEXED_CHARS_MAX, QUERY_CHARS_MAX, passage_key
 from protos.tutor_pb2 import Passage
 from storage.state.search import Wording
@@ -23,6 +24,8 @@ class Meaning:
     """Questions that ask nearly the same, the most similar first."""
     groups: Mapping[str, str] = field(default_factory=dict)
     """For each question, the most typical one of its group."""
+    passage: TutorPassage | None = None
+    """The tutor's quotes for a question that is not posted yet."""
 
     def similar_to(self, question: str) -> list[str]:
         """`questions`, without those about other assignments: to the model, A2 and A3 mean the same."""

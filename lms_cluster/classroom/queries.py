@@ -44,6 +44,7 @@ AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
 _ABOUT_WORK = (lms.EVENT_KIND_SUBMISSION_RECEIVED, lms.EVENT_KIND_REGRADE_REQUESTED)
 """An assistant with sections gets these events only of their students. Not so with questions, which would
 reveal the section of who asked."""
+_SAME_FOR_ALL = (lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_THREAD_STARTED, lms.EVENT_KIND_THREAD_CHANGED)
 _SEARCHED_BY_NAME = (lms.KIND_USER, lms.KIND_PROGRESS, lms.KIND_SUBMISSION)
 _IS_PERSONAL = (Event.audience == int(Audience.PERSON)) & (Event.username == PARAMETER)
 _PERSONAL_EVENTS = EventQuery(_IS_PERSONAL)
@@ -170,17 +171,19 @@ def file_of(principal: Principal, item_id: str, sha256: str, now_ms: int) -> lms
 
 
 def visible_files(principal: Principal, item_id: str, now_ms: int) -> ItemFiles:
-    """An id can name two items, as a quiz has the id of its assignment. The second adds embedded files."""
-    found = None
-    for _kind, collection in sorted(COLLECTIONS.items()):
+    """An id can name two items, as a quiz has the id of its assignment. The second adds embedded files.
+    A thread for the class is no KIND_QUERY, although it has such an id."""
+    found, refusal = None, None
+    for kind, collection in sorted(COLLECTIONS.items()):
         if not collection.files or (key := collection.key(item_id)) is None:
             continue
         try:
             search = replace(collection.search(principal, now_ms), keys=(key,))
             files = collection.files(_single(item_id, collection, search), search)
-        except LmsError:
-            if found is None:
-                raise
+        except LmsError as error:
+            refusal = refusal or error
+            if found is None and kind != lms.KIND_QUERY:
+                raise refusal from None
         else:
             found = files if found is None else found._replace(embedded=[*found.embedded, *files.embedded])
     if found is None:
@@ -225,7 +228,7 @@ def _parsed_cursor(cursor: str) -> Cursor:
 
 def _is_for_class(event: Event) -> bool:
     """Whether the event's item is the same for all readers with the same rights."""
-    return event.kind == lms.EVENT_KIND_ANNOUNCEMENT and event.audience == Audience.COURSE
+    return event.kind in _SAME_FOR_ALL and event.audience == Audience.COURSE
 
 
 def events_for_reader(principal: Principal, cursor: Cursor, limit: int) -> list[Event]:

@@ -16,6 +16,8 @@ _EVENTS: Final = {
     ),
     "answers": (
         lms.EVENT_KIND_QUERY_ANSWERED,
+        lms.EVENT_KIND_THREAD_REPLIED,
+        lms.EVENT_KIND_THREAD_MODERATED,
         lms.EVENT_KIND_TIME_REQUEST_DECIDED,
         lms.EVENT_KIND_ANSWER_EDITED,
         lms.EVENT_KIND_ANSWER_REVIEWED,
@@ -55,6 +57,8 @@ _EVENTS: Final = {
     ),
     "questions": (
         lms.EVENT_KIND_QUERY_ASKED,
+        lms.EVENT_KIND_THREAD_STARTED,
+        lms.EVENT_KIND_THREAD_NEEDS_REVIEW,
         lms.EVENT_KIND_QUERY_FOLLOWED_UP,
         lms.EVENT_KIND_ANSWER_DOUBTED,
     ),

@@ -26,7 +26,7 @@ from storage.snapshots import (
     write_snapshot,
 )
 from storage.sqlite import empty_wal, vacuum
-from storage.state import blobs
+from storage.state import blobs, thread_index
 from storage.state.connection import (
     CHECKPOINT_SECONDS_MAX,
     ConnectionPool,
@@ -202,6 +202,7 @@ class Classroom:
         with bound_to(self._writer), blobs.contents_in(self.files) as contents:
             with self._writer.atomic("IMMEDIATE"):
                 responses = [batch.apply(entry) for entry in entries]
+                thread_index.update(self._writer)
                 delete_expired_outcomes(batch.progress.log_index)
                 save_progress(batch.progress)
                 if contents.new:

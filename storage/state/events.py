@@ -58,9 +58,16 @@ def add_event(at: Cursor, kind: int, item_id: str, audience: Audience, username:
 
 def add_personal_events(at: Cursor, kind: int, events: Sequence[tuple[str, str]], time_ms: int) -> None:
     """Adds an event for each (item id, recipient), at consecutive places from `at` on."""
+    add_events_at(
+        at.log_index, kind, [(place, *each) for place, each in enumerate(events, at.place)], time_ms
+    )
+
+
+def add_events_at(log_index: int, kind: int, events: Sequence[tuple[int, str, str]], time_ms: int) -> None:
+    """Adds an event for each (place, item id, recipient)."""
     rows = (
-        (at.log_index, place, kind, item_id, int(Audience.PERSON), recipient, time_ms)
-        for place, (item_id, recipient) in enumerate(events, start=at.place)
+        (log_index, place, kind, item_id, int(Audience.PERSON), recipient, time_ms)
+        for place, item_id, recipient in events
     )
     insert_rows(Event._meta.sorted_fields, rows)
 

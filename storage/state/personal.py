@@ -58,6 +58,8 @@ class Owned:
     """The field with the username, or the foreign key to another model that is Owned."""
     fate: Fate
     exported: bool = True
+    rather_by: str = ""
+    """A field with a username. Where it is not null, it replaces `by`."""
 
 
 SHARED: Final = "shared"

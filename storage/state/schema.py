@@ -13,8 +13,9 @@ from typing import Final
 
 from peewee import Database, Field, ForeignKeyField
 
+from protos.lms_pb2 import POST_STATE_HELD
 from storage.sqlite import Migration, Schema
-from storage.state import unspaced_index
+from storage.state import thread_index, unspaced_index
 from storage.state.columns import version_of
 from storage.state.connection import FIRST_SCHEMA_VERSION, BaseModel
 from storage.state.models import MODELS
@@ -43,6 +44,7 @@ _CONVERSIONS: Final[Mapping[int, Migration]] = {
     8: name_audit_commands,
     9: _infer_rules_version,
     11: unspaced_index.create,
+    12: thread_index.create,
 }
 """By version: what a migration does besides adding tables and columns."""
 _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
@@ -54,7 +56,13 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
         # Before it deletes a user, SQLite looks for rows that refer to them.
         "quiz_answer_user": "quiz_answer (student)",
         "extension_author": "extension (author)",
-    }
+    },
+    12: {
+        "query_held": f"query (state) WHERE state = {POST_STATE_HELD}",
+        "follow_up_held": f"follow_up (state) WHERE state = {POST_STATE_HELD}",
+        "thread_mark_me_too": "thread_mark (query, me_too) WHERE me_too = 1",
+        "known_answer_newest": "known_answer (provisional, known_ms)",
+    },
 }
 """The indexes that no model declares, by version and name."""
 

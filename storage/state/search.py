@@ -310,6 +310,16 @@ def match_any(terms: Sequence[str]) -> str:
     return " OR ".join(_quoted(terms))
 
 
+def match_all(words: str, *, spaced: bool) -> str:
+    """An FTS5 query for text with all keywords of a search, or all its words if it has no keyword. `spaced`:
+    the index has each letter of a script without spaces as a word."""
+    pieces = re.sub(r'["\0]', " ", UNSPACED.sub(r" \g<0> ", words) if spaced else words).split()
+    terms = [piece for piece in pieces if any(keywords(piece))] or pieces or [""]
+    return " ".join(
+        _quoted([unspaced_index.spaced(each) if spaced else each for each in terms[:SEARCH_TERMS_MAX]])
+    )
+
+
 def _quoted(terms: Sequence[str]) -> list[str]:
     """Quoted terms are no FTS5 syntax. They consist of word characters, so they contain no quotes."""
     return [f'"{term}"' for term in terms]

@@ -223,6 +223,8 @@ def rename_user(story: Story) -> None:
     student = story.pick(story.students)
 
     def knows_name(reader: Person) -> bool:
+        if student.has_signed_post and reader.term == student.term:
+            return True
         return reader is student or any({reader, student} <= task.partners for task in story.tasks)
 
     name = story.mark(runs_course, knows_name, is_erased=lambda: student.erased)

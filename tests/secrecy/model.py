@@ -18,6 +18,8 @@ class Person:
     section: str = ""
     may_extend: bool = False
     erased: bool = False
+    has_signed_post: bool = False
+    """Has written to the class under their name."""
 
 
 Rule = Callable[[Person], object]
@@ -195,3 +197,43 @@ class Answer:
     def is_shown(self, reader: Person) -> bool:
         question = self.question
         return question.shows_thread(reader) or (question.in_faq is self and question.shows_entry(reader))
+
+
+@dataclass(eq=False)
+class Thread:
+    """It was started for the class."""
+
+    term: int
+    id: str = ""
+    posts: list[Post] = field(default_factory=list)
+    endorsed: Post | None = None
+
+
+@dataclass(eq=False)
+class Post:
+    thread: Thread
+    author: Person
+    state: str
+    """Shown, held, hidden, or private if it was written while the question was hidden."""
+    edits: int = 0
+
+    @property
+    def is_public(self) -> bool:
+        return self.state == self.thread.posts[0].state == "shown"
+
+    @property
+    def is_quotable(self) -> bool:
+        """The question is the heading of a quote."""
+        return is_staff(self.author) or self in (self.thread.posts[0], self.thread.endorsed)
+
+    def is_shown(self, reader: Person) -> bool:
+        if is_staff(reader) or reader is self.author:
+            return True
+        if reader is self.thread.posts[0].author:
+            return self.state in ("shown", "private")
+        return self.is_public and reader.role == lms.ROLE_STUDENT and reader.term == self.thread.term
+
+    def is_in_entry(self, reader: Person) -> bool:
+        thread = self.thread
+        is_part = thread.endorsed is not None and self in (thread.posts[0], thread.endorsed)
+        return is_part and inherits_from(reader, thread.term)

@@ -40,6 +40,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         **dict.fromkeys(("student", "state_of", "person", "object"), student),
         **dict.fromkeys(("assignment_id", "without_team", "without_work"), task),
         "comment_id": "C1",
+        "subject_id": task,
         "people": [student],
         "sections": ["North"],
         "since": at(START_MS),
@@ -53,6 +54,8 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
     for name in sorted(collection.filters):
         is_flag = isinstance(getattr(lms.Filter(), name), bool)
         yield {name: values.get(name, is_flag or 1)}
+    if "similar" in collection.filters:
+        yield {"similar": True, "words": "What is a quorum?"}
 
 
 def _get(story: Story, reader: Person, kind: lms.Kind.ValueType, **request: Any) -> lms.GetResponse:

@@ -14,7 +14,7 @@ from lms_cluster.classroom.operations import COMMANDS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome
 from tests.lms_cluster.course import PEOPLE, Course
-from tests.secrecy.model import Marker, Person, Publication, Question, Rule, Task, Work
+from tests.secrecy.model import Marker, Person, Publication, Question, Rule, Task, Thread, Work
 
 T = TypeVar("T")
 MINUTE_MS = 60_000
@@ -60,6 +60,8 @@ class Story:
         """With the letter of the id that each will get."""
         self.regrades: dict[str, Person] = {}
         self.questions: list[Question] = []
+        self.threads: list[Thread] = []
+        self.holds_posts = False
         self.markers: dict[str, Marker] = {}
         self.files: list[tuple[str, lms.File]] = []
         """With the id of their item. The name of each has the marker of its content."""

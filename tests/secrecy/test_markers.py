@@ -15,7 +15,14 @@ from lms_cluster.classroom.operations import COMMANDS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from tests.lms_cluster.course import Course
-from tests.secrecy import autograder_moves, course_moves, coursework_moves, question_moves, reads  # noqa: F401
+from tests.secrecy import (  # noqa: F401
+    autograder_moves,
+    course_moves,
+    coursework_moves,
+    question_moves,
+    reads,
+    thread_moves,
+)
 from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT, send_random
 from tests.secrecy.story import MOVES, NotPossible, Story
 from tests.seeds import seeds
@@ -28,7 +35,7 @@ NO_TEXT = re.compile(
     r"|Draft(Change|Entry)\.(key|removed|order)"
     r"|BucketMark\.(name|gone)"  # random digits that the leader chooses
     r"|NewTeamMembership\.resolved_names|RecordMail\.cause|NewAnnouncement\.without_work|HoldLease\.name"
-    r"|NewCommentChange\.merge_into|(NewClaim|NewPieceGrade)\.part|MarkPlace\.name|Exercise\.folders"
+    r"|.*\.merge_into|(NewClaim|NewPieceGrade)\.part|MarkPlace\.name|Exercise\.folders"
     r"|(AddFirstAdministrator|ProviderIdentity)\..*|Answer\.(author|endorsed_by)|(Text|TextEdit|MetadataEntry)\..*"
 )
 """String fields of commands that need no marker: keys, numbers, and what apply does not store."""
@@ -115,3 +122,21 @@ def test_nobody_reads_a_text_that_the_manual_denies_them(tmp_path: Path, seed: i
         read_as_every_role(story)
     assert not_played(story) == set(), "each needs a move that is accepted"
     assert story.read_by >= {person.role for person in story.people}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(40))
+def test_nobody_reads_a_post_of_a_busy_forum_that_the_manual_denies_them(tmp_path: Path, seed: int) -> None:
+    names = ["ask", "record_tutor_answer"] * 3 + ["endorse", "rate"]
+    for name, (function, times) in MOVES.items():
+        names += [name] * times if function.__module__ == thread_moves.__name__ else []
+    course = Course(tmp_path / "classroom.db")
+    with closing(course.classroom):
+        story, indexes = Story(course, seed), reads.Indexes()
+        for event in ("link_group", "erase", "start_term"):
+            play(story, event)
+            for name in story.random.choices(names, k=100):
+                story.advance(minutes=1)
+                play(story, name)
+                indexes.check(story)
+            read_as_every_role(story)

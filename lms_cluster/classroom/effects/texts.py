@@ -11,7 +11,7 @@ from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
 from lms_cluster.classroom.questions.gaps import named_questions
-from lms_cluster.classroom.questions.visibility import readable_question, shared_question
+from lms_cluster.classroom.questions.visibility import faq_question, readable_question, shared_question
 from lms_cluster.classroom.times import utc
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
@@ -23,6 +23,9 @@ from storage.state.sets import among, tuples
 without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
+# An approval names the text that it is for, and each step of moderation can be undone.
+without_effects("start_thread", "reply_in_thread", "edit_post", "mark_thread", "report_post")
+without_effects("moderate_thread", "set_forum_mode")
 
 
 @effects_of("replace_material", "withdraw_material")
@@ -107,7 +110,7 @@ def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effe
 
 @effects_of("reword_question")
 def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
-    query = shared_question(data.query_id, context.author)
+    query = faq_question(data.query_id, context.author)
     yield Effect("CURRENT_TEXT", text=query.wording or query.text)
     if data.publish:
         yield from _faq_entry(query, with_answer=True)

@@ -32,6 +32,8 @@ from lms_cluster.classroom.privacy.row_erasure import erase_rows, shared_submiss
 from lms_cluster.classroom.rules_versions import MARKS_VERSION, RULES_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from storage.state import thread_index
+from storage.state.connection import bound_database
 from storage.state.models.course import TermStudent
 from storage.state.models.people import ErasedUser, User
 from storage.state.models.submissions import Submission, SubmissionFile
@@ -111,6 +113,7 @@ def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
     mentions.erase_from_texts(eraser)
     mentions.erase_from_outcomes(names, eraser, item_ids)
     rebuild_known_answer_index()
+    thread_index.rebuild(bound_database())
     if len(erased) == 1:
         context.object = erased[0]
     else:

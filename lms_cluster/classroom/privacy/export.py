@@ -31,7 +31,7 @@ from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, Ru
 from storage.state.models.grading_queue import Comment
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import AnswerRating, Query, TimeRequest
+from storage.state.models.questions import Answer, AnswerRating, FollowUp, Query, TimeRequest
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team
 from storage.state.personal import Content, content_of, message_in
@@ -51,6 +51,7 @@ _IDS: Final[Mapping[Any, ids.IdKind]] = {
 _ENUMS: Final[Mapping[Field, Any]] = {
     User.role: lms.Role,
     Query.recipient: lms.Recipient,
+    **dict.fromkeys((Query.state, FollowUp.state, Answer.state), lms.PostState),
     AnswerRating.rating: lms.Rating,
     TimeRequest.state: lms.TimeRequestState,
 }
@@ -119,13 +120,14 @@ def _own_rows(principal: Principal) -> Iterator[tuple[type[BaseModel], ModelSele
 
 
 def _visible() -> Mapping[type[BaseModel], Expression]:
-    """Students learn nothing about a grade before it is released."""
+    """Students learn nothing about a grade before it is released, and get no answer that is hidden."""
     is_released = GradeVersion.released_ms.is_null(False)
     released = GradeVersion.select(GradeVersion.submission, GradeVersion.version).where(is_released)
     return {
         Submission: Submission.was_handed_in()
         | Submission.number.in_(released.select(GradeVersion.submission)),
         GradeVersion: is_released,
+        Answer: Answer.state != lms.POST_STATE_HIDDEN,
         **{
             part: Tuple(part.submission, part.version).in_(released)
             for part in (RubricScore, FeedbackFile, GradeMark, MissedInTests)
@@ -152,7 +154,7 @@ def _items(column: Field, value: Any, names: Mapping[str, str]) -> Iterator[tupl
         yield name, _IDS[target].id(value)
     elif name == "number" and column.model in _IDS:
         yield "id", _IDS[column.model].id(value)
-    elif column is TimeRequest.replaces:
+    elif column is TimeRequest.replaces or column is Query.merged_into:
         yield name, ids.QUERY.id(value) if value else None
     elif message := message_in(column):
         yield name, MessageToDict(message.FromString(value), preserving_proto_field_name=True)

@@ -27,10 +27,14 @@ def belongs_to(model: type[BaseModel], usernames: Any) -> Expression:
     if owned is None:
         raise LookupError(f"{model.__name__} has no owner")
     column = model._meta.fields[owned.by]
+    people = usernames
     if isinstance(column, ForeignKeyField) and column.rel_model is not User:
         parent = column.rel_model
         usernames = parent.select(column.rel_field).where(belongs_to(parent, usernames))
     condition: Expression = column.in_(usernames)
+    if owned.rather_by:
+        owner = model._meta.fields[owned.rather_by]
+        condition = owner.in_(people) | (owner.is_null() & condition)
     return condition
 
 

@@ -11,6 +11,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
+from lms_cluster.classroom.privacy.thread_erasure import class_threads, close_class_threads, erase_replies
 from lms_cluster.classroom.questions.faq_copies import replace_copies
 from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QUESTIONS_VERSION
 from protos import lms_pb2 as lms
@@ -22,7 +23,15 @@ from storage.state.models.files import FileOwner, UploadedChunk
 from storage.state.models.grading import Regrade
 from storage.state.models.log import Event
 from storage.state.models.people import User
-from storage.state.models.questions import NO_TERM, Answer, AnswerCitation, Endorsement, KnownAnswer, Query
+from storage.state.models.questions import (
+    NO_TERM,
+    Answer,
+    AnswerCitation,
+    Endorsement,
+    FollowUp,
+    KnownAnswer,
+    Query,
+)
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.personal import Fate, written_columns
 from storage.state.sets import tuples, values
@@ -49,6 +58,7 @@ def erase_rows(context: ApplyContext) -> list[str]:
     be. Returns the ids of their questions. Afterwards, the index of the FAQ must be rebuilt."""
     questions = Query.select().where(belongs_to(Query, erased_usernames()), Query.past_term != NO_TERM)
     question_ids = list(map(ids.QUERY.id, values(questions.select(Query.number))))
+    erase_replies(context)
     _erase_copies(questions, context)
     files: set[str] = set()
     spared = _spared()
@@ -64,6 +74,7 @@ def erase_rows(context: ApplyContext) -> list[str]:
             for text in written_columns(model):
                 model.update({text: ERASED}).where(own, text != "").execute()
     _close_questions()
+    close_class_threads()
     Regrade.update(resolved=True).where(belongs_to(Regrade, erased_usernames())).execute()
     _delete_uploads(files if context.version < LARGE_FILES_VERSION else set())
     return question_ids
@@ -71,7 +82,7 @@ def erase_rows(context: ApplyContext) -> list[str]:
 
 def _spared() -> Mapping[type[BaseModel], Expression]:
     """Conditions for the rows that stay as they are: work of a team, entries of the FAQ in an instructor's
-    words, and notifications of others."""
+    words, replies in class threads, and notifications of others."""
     shared = shared_submissions(erased_usernames())
     reworded = Query.select(Query.number).where(Query.wording != "")
     in_faq = KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(reworded))
@@ -82,7 +93,8 @@ def _spared() -> Mapping[type[BaseModel], Expression]:
         SubmissionReceipt: SubmissionReceipt.submission.in_(shared),
         KnownAnswer: KnownAnswer.query.in_(reworded),
         Query: Query.number.in_(in_faq),
-        Answer: Tuple(Answer.query, Answer.place).in_(answers),
+        Answer: Tuple(Answer.query, Answer.place).in_(answers) | Answer.query.in_(class_threads()),
+        FollowUp: FollowUp.author.is_null(False),
         AnswerCitation: Tuple(AnswerCitation.query, AnswerCitation.answer_place).in_(answers),
         Endorsement: Endorsement.query.in_(in_faq),
         Event: Event.audience != int(Audience.PERSON),
@@ -118,7 +130,7 @@ def _erase_quotes_before_rules_10(questions: ModelSelect[Query]) -> None:
 def _close_questions() -> None:
     """Resolves the questions of erased users. Those in the FAQ keep one answer. The others are hidden; their
     rows stay, so that no later question gets their ids."""
-    own = belongs_to(Query, erased_usernames())
+    own = belongs_to(Query, erased_usernames()) & ~Query.for_class
     numbers = Query.select(Query.number).where(own)
     Answer.update(place=0).where(Answer.query.in_(numbers)).execute()
     AnswerCitation.update(answer_place=0).where(AnswerCitation.query.in_(numbers)).execute()

@@ -30,6 +30,7 @@ from lms_cluster.classroom.questions.short_answers import add_slots
 from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_answer, tutor_policy
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
+    faq_question,
     readable_question,
     shared_question,
     show_to_staff,
@@ -41,6 +42,7 @@ from lms_cluster.classroom.rules_versions import (
     UNSURE_ANSWERS_VERSION,
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
+from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -178,7 +180,7 @@ def _wordings(query: Query) -> list[str]:
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
-    query = shared_question(data.query_id, context.author)
+    query = faq_question(data.query_id, context.author)
     if not delete_known_answer(query.number):
         raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(query.number))
     return context.accepted(question_item(query))
@@ -225,7 +227,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""
-    query = shared_question(data.query_id, context.author)
+    query = faq_question(data.query_id, context.author)
     id_ = ids.QUERY.id(query.number)
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
@@ -508,8 +510,15 @@ def _notify_asker(query: Query, context: ApplyContext, kind: lms.EventKind.Value
 def find_faq(search: Search) -> list[lms.Item]:
     """The filter `words` selects similar questions, best match first."""
     rows = _matching_faq(search) if search.filter.words else _faq_page(search)
-    threads = threads_of([row.query_id for row in rows])
-    items = [faq_item(row, threads[row.query_id].answers[row.answer_place]) for row in rows]
+    questions = Query.select(Query.number).where(among(Query.number, [row.query_id for row in rows]))
+    threads = threads_of(values(questions.where(~Query.for_class)))
+    items = [
+        faq_item(
+            row,
+            threads[row.query_id].answers[row.answer_place] if row.query_id in threads else _nameless(row),
+        )
+        for row in rows
+    ]
     from_classroom = LogisticsAnswers(search.now_ms, search.principal)
     as_asked = among(Query.number, [row.query_id for row in rows]) & (Query.wording == "")
     corrected = dict(tuples(Query.select(Query.number, Query.corrected).where(as_asked)))
@@ -523,8 +532,13 @@ def find_faq(search: Search) -> list[lms.Item]:
     return items
 
 
+def _nameless(entry: KnownAnswer) -> lms.Answer:
+    """The endorsed reply of a class thread, which later classes read too."""
+    return lms.Answer(text=entry.answer, answered_at=timestamp(entry.known_ms))
+
+
 def _faq_page(search: Search) -> list[KnownAnswer]:
-    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms)
+    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms, ~KnownAnswer.provisional)
     if search.principal.left_term:
         query = query.where(faq_existed_in(search.principal.left_term))
     return list(search.page(query, KnownAnswer.query))
@@ -541,7 +555,7 @@ def _matching_faq(search: Search) -> list[KnownAnswer]:
     ]
     by_meaning = faq_meant(words, search.meaning, newest_faq())
     both = {row.query_id: row for row in (*by_meaning, *by_words)}
-    found = [row for row in both.values() if row.known_ms >= search.since_ms]
+    found = [row for row in both.values() if row.known_ms >= search.since_ms and not row.provisional]
     if search.principal.left_term:
         earlier = KnownAnswer.select(KnownAnswer.query).where(faq_existed_in(search.principal.left_term))
         readable = set(values(earlier))

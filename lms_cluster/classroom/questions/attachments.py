@@ -6,6 +6,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from peewee import fn
+
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.operations import ItemFiles
@@ -15,7 +17,7 @@ from protos import lms_pb2 as lms
 from storage.state.models.questions import Query, QuestionFile
 
 THREAD_FILES_MAX = 20
-"""The student may attach so many files to one thread, and the staff as many."""
+"""Each student may attach so many files to one thread, and the staff as many."""
 _EXTENSION = re.compile(
     r"\.(?:jpe?g|png|gif|webp|hei[cf]|avif|tiff?|bmp|svg"
     r"|og[ag]|opus|mp[34]|m4a|aac|wav|flac|mov|webm|mkv"
@@ -35,24 +37,31 @@ def attach(
     *,
     follow_up_place: int | None = None,
     answer_place: int | None = None,
+    shows_name: bool | None = None,
 ) -> None:
-    """Without a place, the files belong to the question itself. Raises LmsError INVALID_FIELD,
-    TOO_MANY_QUESTION_FILES."""
+    """Without a place, the files belong to the question itself. `shows_name` is by default the asker's
+    choice. Raises LmsError INVALID_FIELD, TOO_MANY_QUESTION_FILES."""
     if not files:
         return
     checked = all_attached(files, context, Fields())
     by_student = answer_place is None
     earlier = QuestionFile.select().where(QuestionFile.query == query)
-    if earlier.where(QuestionFile.answer_place.is_null(by_student)).count() + len(files) > THREAD_FILES_MAX:
+    author = context.author.username if query.for_class else None
+    own = earlier.where(QuestionFile.answer_place.is_null(by_student), QuestionFile.author == author)
+    if own.count() + len(files) > THREAD_FILES_MAX:
         raise lms_error("TOO_MANY_QUESTION_FILES", max=THREAD_FILES_MAX)
-    for place, file in enumerate(checked, start=earlier.count()):
+    if shows_name is None:
+        shows_name = query.named or query.shows_name
+    first = earlier.select(fn.MAX(QuestionFile.place) + 1).scalar() or 0
+    for place, file in enumerate(checked, start=first):
         QuestionFile.create(
             query=query,
             place=place,
             follow_up_place=follow_up_place,
             answer_place=answer_place,
             file=file.sha256,
-            name=_neutral_name(file.name, place) if by_student and not query.named else file.name,
+            name=_neutral_name(file.name, place) if by_student and not shows_name else file.name,
+            author=author,
             media_type=file.media_type,
         )
 

@@ -47,7 +47,10 @@ def require_current_wording(answer: lms.Answer) -> None:
     for citation in answer.citations:
         number = ids.QUERY.number(citation.material_id)
         cited = None if number is None else Query.get_or_none(Query.number == number)
-        if cited is not None and citation.heading not in ("", cited.wording or cited.text):
+        if cited is None:
+            continue
+        entry = KnownAnswer.get_or_none(KnownAnswer.query == number) if cited.for_class else None
+        if citation.heading not in ("", entry.question if entry else cited.wording or cited.text):
             raise lms_error("ANSWER_OUTDATED")
 
 
@@ -84,10 +87,22 @@ def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
     _clear_erased_threads(wordings)
 
 
+def retract_quotes(number: int, question: str, replies: str, context: ApplyContext) -> None:
+    """Leaves in the tutor's answers only what these texts of a class thread still say."""
+    id_ = ids.QUERY.id(number)
+    cited = AnswerCitation.select(AnswerCitation.heading, AnswerCitation.quote)
+    copies = tuples(cited.where(AnswerCitation.material_id == id_))
+    is_same_question = all(heading in ("", question) for heading, _ in copies)
+    if not (is_same_question and all(find_quote(replies, quote) for _, quote in copies)):
+        mark_replaced(id_, replies)
+        _erase_lost_quotes(id_, "\n".join(quote for _, quote in copies), replies)
+        replace_copies({number: question if is_same_question else ERASED}, context)
+
+
 def _clear_erased_threads(queries: Iterable[int]) -> None:
     """An entry of the FAQ keeps its answer when the asker is erased, but only with the text of the entry."""
     erased = Query.select(Query.number).where(
-        among(Query.number, queries), Query.asker.in_(erased_usernames())
+        among(Query.number, queries), Query.asker.in_(erased_usernames()), ~Query.for_class
     )
     entry = KnownAnswer.select(KnownAnswer.answer).where(
         KnownAnswer.query == Answer.query, KnownAnswer.answer_place == Answer.place

@@ -11,7 +11,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.materials import Material, MaterialText, MaterialVersion
-from storage.state.models.questions import Answer, AnswerCitation, KnownAnswer
+from storage.state.models.questions import Answer, AnswerCitation, KnownAnswer, Query
 from storage.state.search import PassagePlaces, delete_known_answers
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
@@ -159,6 +159,8 @@ def _is_outdated(citation: lms.Citation) -> bool:
 def _left_faq(query: int, quote: str) -> bool:
     """Whether the quote is from an outdated answer that was in the FAQ, or was corrected there."""
     known = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    if (thread := Query.get_or_none(Query.number == query)) is not None and thread.for_class:
+        return known is None or not find_quote(known.answer, quote)
     if known is not None:
         return _was_corrected(ids.QUERY.id(query), known.answer, quote)
     outdated = Answer.select(Answer.text).where((Answer.query == query) & (Answer.outdated != 0))

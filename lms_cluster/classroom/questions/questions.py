@@ -22,8 +22,7 @@ from lms_cluster.classroom.files import file_message
 from lms_cluster.classroom.names import shown_name, students_named_in
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.past_terms import last_ended_term
-from lms_cluster.classroom.people.accounts import user_item
-from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDENT
+from lms_cluster.classroom.permissions import GROUP, STAFF, STUDENT
 from lms_cluster.classroom.questions.attachments import attach, thread_files
 from lms_cluster.classroom.questions.conversations import turns_before, withhold_earlier_turns
 from lms_cluster.classroom.questions.gaps import dismiss
@@ -37,7 +36,7 @@ from lms_cluster.classroom.questions.visibility import (
     is_anonymous,
     is_readable_by,
     readable_question,
-    require_anonymous,
+    refuse_class_thread,
     show_to_staff,
     staff_audience,
 )
@@ -52,7 +51,7 @@ from lms_cluster.classroom.times import HOUR_MS, timestamp
 from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUESTION_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
+from protos.limits import QUESTION_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, CompiledSelect, Row
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
@@ -73,6 +72,7 @@ from storage.state.search import is_narrower, is_similar
 from storage.state.sets import grouped, values
 
 _PSEUDONYM_STEP = 2_531
+_REPLIER_STEP = 1_237
 """An odd step visits all names before one repeats, since their number is a power of two."""
 FOLLOW_UPS_MAX = 20
 """The limit for one question, so that its thread fits into one message."""
@@ -102,10 +102,10 @@ _ANIMALS = """
 _PSEUDONYM_COUNT = len(_COLOURS) * len(_ANIMALS)
 
 
-def pseudonym(query: int) -> str:
-    """A name for the asker, derived from the question's number alone, so that it reveals nothing. The first
-    4,096 questions have different names."""
-    place = query * _PSEUDONYM_STEP % _PSEUDONYM_COUNT
+def pseudonym(query: int, first_post: int = 0) -> str:
+    """A name that follows from the numbers of the question and of the student's first post in it, so that it
+    reveals nothing. The first 4,096 askers have different names, as have the students in one thread."""
+    place = (query * _PSEUDONYM_STEP + first_post * _REPLIER_STEP) % _PSEUDONYM_COUNT
     name = f"{_COLOURS[place % len(_COLOURS)]} {_ANIMALS[place // len(_COLOURS)]}"
     earlier = (query - 1) // _PSEUDONYM_COUNT
     return name if earlier == 0 else f"{name} {earlier + 1}"
@@ -165,14 +165,15 @@ def threads_of(queries: Sequence[int]) -> Mapping[int, lms.Query]:
 
 def question_item(row: Query, thread: lms.Query | None = None, own: bool = False) -> lms.Item:
     """`thread` saves reading it; that of a new question is empty. `own`: the reader is the asker."""
-    thread = _whole_threads([row])[row.number] if thread is None else thread
+    if thread is None:
+        thread = lms.Query() if row.for_class else _whole_threads([row])[row.number]
     request = thread.time_request if thread.HasField("time_request") else None
     text = row.text if own else text_for_staff(row)
     data = lms.Query(
         text=text if request is None else as_text(request),
         recipient=lms.Recipient.ValueType(row.recipient),
         state=lms.QUERY_STATE_PENDING if request is not None and request.state == WAITING else _state(row),
-        pseudonym=shown_name(row.asker) if row.named else pseudonym(row.number),
+        pseudonym=shown_name(row.asker) if row.named or row.shows_name else pseudonym(row.number),
         student=row.asker_id if row.named else "",
         spelling_corrected=bool(row.corrected) and not row.study,
         asked_at=timestamp(row.asked_ms),
@@ -354,7 +355,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     if place >= FOLLOW_UPS_MAX:
         raise lms_error("TOO_MANY_FOLLOW_UPS", question=id_, max=FOLLOW_UPS_MAX)
     if data.text.strip() or data.files:
-        require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=query.named)
+        require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=query.named or query.shows_name)
     if is_about_feedback(query) and not query.answered:
         query.opened_id = ""  # the tutor then answers without the feedback
     withhold_earlier_turns(query, context, is_agreed=data.with_earlier)
@@ -368,6 +369,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     )
     attach(query, data.files, context, follow_up_place=place)
     query.answered = query.resolved = False
+    query.merged_into = 0
     query.save()
     notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, query, context)
     return context.accepted(question_item(query, own=True))
@@ -452,27 +454,12 @@ def _can_be_rated(query: Query, context: ApplyContext) -> bool:
     return context.version >= UNSURE_ANSWERS_VERSION and bool(cited.exists())
 
 
-@command(
-    "reveal",
-    posted="reveal",
-    roles=ADMINISTRATOR,
-    action="learn who asked a question",
-    label="an administrator looks up who asked a question",
-)
-def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
-    """Shows an administrator who asked. The audit record has the question and the reason."""
-    require_text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
-    query = existing_question(data.query_id)
-    require_anonymous(query)
-    context.object, context.detail = ids.QUERY.id(query.number), data.reason
-    return context.accepted(user_item(query.asker))
-
-
 def _own_question(query_id: str, context: ApplyContext) -> Query:
     """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
     query = existing_question(query_id)
     if query.asker_id != context.author.username:
         raise ids.QUERY.unknown(query_id)
+    refuse_class_thread(query)
     if query.past_term:
         raise lms_error("PAST_TERM", item=query_id)
     return query
@@ -509,7 +496,8 @@ def require_below_limit(
     """Raises LmsError TOO_MANY_QUESTIONS. Personal messages are counted apart: otherwise their number could
     show who has asked many anonymous questions."""
     since_ms = context.now_ms - HOUR_MS
-    by_asker = (Query.asker == context.author.username) & (Query.named == named)
+    by_asker = (Query.asker == context.author.username) & ~Query.for_class
+    by_asker &= (Query.named | Query.shows_name) == named
     asked = Query.select(Query.asked_ms).where(
         by_asker & (Query.asked_ms > since_ms) & (Query.recipient == recipient)
     )
@@ -585,7 +573,7 @@ def find_questions(search: Search) -> list[lms.Item]:
 
 def _readable(search: Search) -> Expression:
     reader = search.principal
-    return Query.asker == reader.username if search.own else is_readable_by(reader)
+    return (Query.asker == reader.username) & ~Query.for_class if search.own else is_readable_by(reader)
 
 
 def _add_details(item: lms.Item, row: Query, search: Search) -> None:

@@ -5,6 +5,8 @@ for more time also the assistants who may grant it. It never leaves its thread: 
 and the tutor get their questions through `shared_question` and `is_shared`, which leave it out.
 
 A question about the asker's feedback has quotes that the grader would recognise. Only the asker reads it.
+
+The calls for questions promise their writers a private thread, so they leave out threads for the class.
 """
 
 from __future__ import annotations
@@ -16,12 +18,12 @@ from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.questions import NO_TERM, Query, TimeRequest
+from storage.state.models.questions import NO_TERM, KnownAnswer, Query, TimeRequest
 
 
 def is_anonymous() -> Expression:
-    """A condition on Query: it is no personal message."""
-    return Query.named == 0
+    """A condition on Query: it is neither a personal message nor a thread for the class."""
+    return (Query.named == 0) & (Query.for_class == 0)
 
 
 def is_shared() -> Expression:
@@ -68,8 +70,9 @@ def existing_question(query_id: str) -> Query:
 
 def readable_question(query_id: str, staff: Principal) -> Query:
     """Returns the question for an action that stays within the thread, such as an answer. Raises LmsError
-    NO_SUCH_ITEM."""
+    NO_SUCH_ITEM, CLASS_THREAD."""
     query = existing_question(query_id)
+    refuse_class_thread(query)
     if not Query.select().where((Query.number == query.number) & is_readable_by(staff)).exists():
         raise ids.QUERY.unknown(query_id)
     return query
@@ -81,6 +84,20 @@ def shared_question(query_id: str, staff: Principal) -> Query:
     query = readable_question(query_id, staff)
     require_anonymous(query)
     return query
+
+
+def faq_question(query_id: str, staff: Principal) -> Query:
+    """Returns a `shared_question`, or a thread for the class that is in the FAQ."""
+    query = existing_question(query_id)
+    if query.for_class and KnownAnswer.get_or_none(query=query, provisional=False):
+        return query
+    return shared_question(query_id, staff)
+
+
+def refuse_class_thread(query: Query) -> None:
+    """Raises LmsError CLASS_THREAD."""
+    if query.for_class:
+        raise lms_error("CLASS_THREAD", question=ids.QUERY.id(query.number))
 
 
 def require_anonymous(query: Query) -> None:

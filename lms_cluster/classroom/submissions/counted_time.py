@@ -28,6 +28,7 @@ from storage.state.models.questions import KnownAnswer
 from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
+from storage.state.models.threads import Forum
 from storage.state.sets import tuples, values
 
 _last_material = CompiledSelect(Material.select(fn.MAX(Material.published_ms)))
@@ -35,6 +36,7 @@ _last_announcement = CompiledSelect(
     Announcement.select(Announcement.announced_ms).order_by(Announcement.number.desc()).limit(1)
 )
 _last_faq_entry = CompiledSelect(KnownAnswer.select(fn.MAX(KnownAnswer.known_ms)))
+_last_post = CompiledSelect(Forum.select(Forum.disclosed_ms))
 _last_correction = CompiledSelect(
     TextVersion.select(fn.MAX(TextVersion.replaced_ms)).where(
         TextVersion.item_id.startswith(ids.ANNOUNCEMENT.letter)
@@ -132,6 +134,7 @@ def last_disclosure_ms(assignment: Assignment, student: str, is_quiz: bool) -> i
         _last_material.first(),
         _last_announcement.first(),
         _last_faq_entry.first(),
+        _last_post.first(),
         _last_correction.first(),
         _last_change.first(number),
         _last_quiz_feedback.first(number, student) if is_quiz else _last_grade.first(number),

@@ -1,5 +1,5 @@
-"""Questions, answers and the FAQ. Only `Query.asker` contains who asked; no view shows it unless the
-question is `named`."""
+"""Threads. A Query is a thread with its first post, a FollowUp a student's reply, and an Answer a reply of
+staff or the tutor. No view shows who a student is, unless the post is `named` or `shows_name`."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from peewee import (
 from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
 
 from protos import tutor_pb2
+from protos.lms_pb2 import POST_STATE_SHOWN
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel, current_database
 from storage.state.models.assignments import Assignment
@@ -87,6 +88,15 @@ class Query(BaseModel):
     """lms.v1.Study. 0 for a plain question."""
     study_ids = since(12, impersonal(TextField(default="")))
     """NewQuery.study_ids, separated by spaces."""
+    for_class = since(12, BooleanField(default=False))
+    """The asker has chosen the class as the audience. It never changes."""
+    shows_name = since(12, BooleanField(default=False))
+    subject_id = since(12, impersonal(TextField(default="", index=True)))
+    pinned = since(12, BooleanField(default=False, index=True))
+    merged_into = since(12, IntegerField(default=0))
+    state = since(12, IntegerField(default=POST_STATE_SHOWN))
+    """lms.v1.PostState."""
+    edited_ms = since(12, PastTimeField(default=0))
 
     class Meta:
         personal = Owned("asker", Fate.EMPTIED)
@@ -124,7 +134,7 @@ class TimeRequest(BaseModel):
 
 
 class FollowUp(BaseModel):
-    """Text that the asker added later."""
+    """A student's reply."""
 
     query = ForeignKeyField(Query, column_name="query")
     query_id: int
@@ -134,10 +144,17 @@ class FollowUp(BaseModel):
     """The number of answers before it."""
     text = written(TextField())
     asked_ms = PastTimeField()
+    author = since(12, ForeignKeyField(User, column_name="author", null=True))
+    author_id: str | None
+    """Set only in a thread for the class."""
+    shows_name = since(12, BooleanField(default=False))
+    state = since(12, IntegerField(default=POST_STATE_SHOWN))
+    """lms.v1.PostState."""
+    edited_ms = since(12, PastTimeField(default=0))
 
     class Meta:
         primary_key = CompositeKey("query", "place")
-        personal = Owned("query", Fate.DELETED)
+        personal = Owned("query", Fate.DELETED, rather_by="author")
 
 
 class Answer(BaseModel):
@@ -164,6 +181,9 @@ class Answer(BaseModel):
     next_steps = since(12, impersonal(TextField(default="")))
     """Their kinds and positions. Only `questions/next_steps.py` knows the format."""
     next_term = since(12, written(TextField(default="")))
+    state = since(12, IntegerField(default=POST_STATE_SHOWN))
+    """lms.v1.PostState."""
+    edited_ms = since(12, PastTimeField(default=0))
 
     class Meta:
         primary_key = CompositeKey("query", "place")
@@ -183,11 +203,14 @@ class QuestionFile(BaseModel):
     file_id: str
     name = written(TextField())
     media_type = impersonal(TextField())
+    author = since(12, ForeignKeyField(User, column_name="author", null=True))
+    author_id: str | None
+    """Set only in a thread for the class."""
 
     class Meta:
         since = 9
         primary_key = CompositeKey("query", "place")
-        personal = Owned("query", Fate.DELETED)
+        personal = Owned("query", Fate.DELETED, rather_by="author")
 
 
 class AnswerCitation(BaseModel):
@@ -283,9 +306,12 @@ class KnownAnswer(BaseModel):
     question = written(TextField())
     answer = written(TextField())
     answer_place = IntegerField()
+    """Answer.place, or for a student's reply -1 - FollowUp.place."""
     published = BooleanField()
     """False if the answer was only reviewed, and not published in the FAQ."""
     known_ms = PastTimeField()
+    provisional = since(12, BooleanField(default=False))
+    """The staff's replies in a class thread without an endorsed one: only for the tutor, in this term."""
 
     class Meta:
         personal = Owned("query", Fate.DELETED)

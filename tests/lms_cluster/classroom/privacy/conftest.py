@@ -165,3 +165,6 @@ def _ask(course: Course) -> None:
     request = {"text": "zqxillness", "assignment_id": "A1", "due": at(course.now_ms + 9 * HOUR_MS)}
     course.accepted(HER, send_personal_message=request)
     course.accepted("grace", decide_time_request={"query_id": "Q6"})
+    course.accepted(HER, start_thread={"text": "zqxthread", "audience": lms.THREAD_AUDIENCE_CLASS})
+    course.accepted(HER, report_post={"thread_id": "Q7", "reason": "zqxreport"})
+    course.accepted(HER, mark_thread={"read": True})

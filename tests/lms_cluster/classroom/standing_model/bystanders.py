@@ -114,6 +114,14 @@ def _questions(run: Run) -> Iterator[Example]:
     yield "grace", "withdraw", first
     yield "ann", "resolve", first
     yield "root", "reveal", {**first, "reason": "The dean asked."}
+    thread = {"thread_id": "Q4"}
+    yield "ann", "start_thread", {"text": "Who leads?", "audience": lms.THREAD_AUDIENCE_CLASS}
+    yield "grace", "reply_in_thread", {**thread, "text": "One node."}
+    yield "ann", "edit_post", {**thread, "text": "Who leads a term?"}
+    yield "ann", "mark_thread", {**thread, "read": True}
+    yield "ann", "report_post", {**thread, "post": 1}
+    yield "grace", "moderate_thread", {**thread, "post": 1, "action": lms.MODERATION_ENDORSE}
+    yield "grace", "set_forum_mode", {"mode": lms.FORUM_MODE_HELD}
 
 
 def _accounts(run: Run) -> Iterator[Example]:

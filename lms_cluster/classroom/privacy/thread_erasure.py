@@ -1,0 +1,60 @@
+"""Erases people's posts from class threads, and leaves those of the others readable."""
+
+from __future__ import annotations
+
+from peewee import ModelSelect, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
+from lms_cluster.classroom.threads.answers import remove_lost_quotes
+from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, load_threads
+from storage.state.models.questions import (
+    NO_TERM,
+    Answer,
+    AnswerCitation,
+    FollowUp,
+    KnownAnswer,
+    Query,
+    QuestionFile,
+)
+from storage.state.search import delete_known_answers
+from storage.state.sets import among, rows_by_key, values
+
+
+def class_threads() -> ModelSelect[Query]:
+    return Query.select(Query.number).where(Query.for_class)
+
+
+def erase_replies(context: ApplyContext) -> None:
+    """An erased reply keeps its row, so that the later posts keep their numbers. What the staff wrote in
+    private to an erased asker is erased too."""
+    own = FollowUp.author.in_(erased_usernames())
+    changed = values(FollowUp.select(FollowUp.query).where(own, FollowUp.text != ERASED).distinct())
+    FollowUp.update(text=ERASED).where(own, FollowUp.text != ERASED).execute()
+    FollowUp.update(state=HIDDEN).where(own, FollowUp.state == HELD).execute()
+    is_endorsed = (KnownAnswer.query == FollowUp.query) & (KnownAnswer.answer_place == -1 - FollowUp.place)
+    delete_known_answers(values(FollowUp.select(FollowUp.query).join(KnownAnswer, on=is_endorsed).where(own)))
+    cited = AnswerCitation.select(AnswerCitation.material_id).distinct()
+    cited = cited.where(among(AnswerCitation.material_id, map(ids.QUERY.id, changed)))
+    rows = rows_by_key(Query, [ids.QUERY.number(id_) or 0 for id_ in values(cited)])
+    for thread in load_threads(list(rows.values())):
+        remove_lost_quotes(thread, context)
+    asked = class_threads().where(Query.asker.in_(erased_usernames()))
+    is_private = Answer.query.in_(asked) & (Answer.state == PRIVATE)
+    Answer.update(text=ERASED).where(is_private, Answer.text != ERASED).execute()
+    has_file = (Answer.query == QuestionFile.query) & (Answer.place == QuestionFile.answer_place)
+    QuestionFile.delete().where(fn.EXISTS(Answer.select().where(is_private, has_file))).execute()
+
+
+def close_class_threads() -> None:
+    """A thread of an erased asker waits for nothing, and disappears unless somebody else has replied."""
+    own = Query.for_class & Query.asker.in_(erased_usernames())
+    Query.update(answered=True).where(own).execute()
+    Query.update(state=HIDDEN).where(own, Query.state == HELD).execute()
+    Query.update(text=Query.wording).where(own, Query.wording != "").execute()
+    without_replies = [
+        ~fn.EXISTS(table.select().where(table.query == Query.number, table.text != ERASED))
+        for table in (FollowUp, Answer)
+    ]
+    Query.update(past_term=NO_TERM).where(own, *without_replies).execute()

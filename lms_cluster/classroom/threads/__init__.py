@@ -1,0 +1,1 @@
+"""Threads: the posts of a question, who reads them, and their moderation."""

@@ -1,0 +1,71 @@
+"""Whether students may post to the class, and what follows from it for a thread."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
+from lms_cluster.classroom.questions.visibility import is_about_feedback
+from lms_cluster.classroom.threads.posts import HIDDEN, SHOWN, Post, Thread
+from lms_cluster.errors import invalid_field
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.threads import Forum
+
+FORUM_ID: Final = "forum"
+_MODES: Final = {lms.FORUM_MODE_OPEN: "open", lms.FORUM_MODE_HELD: "held", lms.FORUM_MODE_OFF: "off"}
+
+
+def forum_mode() -> lms.ForumMode.ValueType:
+    row = Forum.get_or_none(Forum.id == 1)
+    return lms.FORUM_MODE_OPEN if row is None else lms.ForumMode.ValueType(row.mode)
+
+
+def change_forum(**columns: int) -> None:
+    if not Forum.update(**columns).execute():
+        Forum.create(id=1, **columns)
+
+
+@command(
+    "set_forum_mode",
+    posted="forum_mode",
+    roles=INSTRUCTOR,
+    action="turn class threads on or off",
+    label="the setting for class threads is changed",
+    since=13,
+)
+def set_forum_mode(data: lms.NewForumMode, context: ApplyContext) -> lms.PostResponse:
+    if data.mode not in _MODES:
+        raise invalid_field("mode", "UNKNOWN_THREAD_OPTION")
+    change_forum(mode=data.mode)
+    context.detail = _MODES[data.mode]
+    context.notify(lms.EVENT_KIND_THREAD_CHANGED, FORUM_ID, Audience.COURSE, context.author.username)
+    return context.accepted(lms.Item(id=FORUM_ID))
+
+
+def may_reply(thread: Thread, reader: Principal, mode: int) -> bool:
+    row = thread.row
+    if reader.is_staff:
+        return not (row.for_class and row.past_term)
+    if row.past_term or is_about_feedback(row):
+        return False
+    return not row.for_class or (not row.resolved and (mode != lms.FORUM_MODE_OFF or row.state == HIDDEN))
+
+
+def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:
+    """An edit must not bring a text past the staff, nor change what they or the tutor have acted on."""
+    row = thread.row
+    if post.author != reader.username or not post.text or (row.past_term and not reader.is_staff):
+        return False
+    if reader.is_staff:
+        return post.shows_name
+    if row.for_class:
+        return post.state != SHOWN or (mode == lms.FORUM_MODE_OPEN and not row.resolved)
+    if post.table is not Query:
+        return True
+    if row.recipient == lms.RECIPIENT_TUTOR or row.opened_id or thread.entry is not None:
+        return False
+    return not (row.named and TimeRequest.get_or_none(TimeRequest.query == row.number))

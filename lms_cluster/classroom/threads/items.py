@@ -1,0 +1,232 @@
+"""Builds the item of a thread for one reader."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from peewee import SQL, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.files import file_message
+from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.permissions import STAFF, Principal
+from lms_cluster.classroom.questions.answers import find_faq
+from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions
+from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
+from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Thread, load_threads
+from lms_cluster.classroom.threads.visibility import SeenPost, seen_posts
+from lms_cluster.classroom.times import timestamp
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+from storage.state.models.questions import Answer, KnownAnswer, Query, QuestionFile
+from storage.state.models.threads import AllThreadsRead, PostReport, ThreadMark
+from storage.state.sets import grouped, rows_by_key
+
+TITLE_CHARACTERS: Final = 120
+REPORTS_SHOWN: Final = 5
+"""For each post."""
+
+_marks = CompiledSelect(
+    ThreadMark.select(ThreadMark.query, ThreadMark.read_ms, ThreadMark.follows).where(
+        ThreadMark.user == PARAMETER, ThreadMark.query.in_(LIST_PARAMETER)
+    )
+)
+_me_too = CompiledSelect(
+    ThreadMark.select(ThreadMark.query, fn.COUNT(SQL("*")))
+    .where(ThreadMark.query.in_(LIST_PARAMETER), ThreadMark.me_too == 1)
+    .group_by(ThreadMark.query)
+)
+_reports = CompiledSelect(
+    PostReport.select(PostReport.query, PostReport.post, PostReport.reason)
+    .where(PostReport.query.in_(LIST_PARAMETER), PostReport.is_open)
+    .order_by(PostReport.reported_ms, PostReport.reason)
+)
+_waiting = CompiledSelect(
+    Query.select(Query.number).where(Query.number.in_(LIST_PARAMETER), awaits_instructors())
+)
+_staff = CompiledSelect(
+    User.select(User.username).where(User.username.in_(LIST_PARAMETER), User.role.in_(sorted(STAFF)))
+)
+_files = CompiledSelect(
+    QuestionFile.select(QuestionFile, StoredFile)
+    .join(StoredFile)
+    .where(QuestionFile.query.in_(LIST_PARAMETER))
+    .order_by(QuestionFile.query, QuestionFile.place)
+)
+
+
+def title_of(question: str) -> str:
+    lines = (" ".join(line.split()) for line in question.splitlines() if not line.startswith(("```", "~~~")))
+    title = " ".join(filter(None, lines)) or " ".join(question.split())
+    return title if len(title) <= TITLE_CHARACTERS else f"{title[: TITLE_CHARACTERS - 1]}…"
+
+
+def all_read_ms(reader: Principal) -> int:
+    row = AllThreadsRead.get_or_none(AllThreadsRead.user == reader.username)
+    return 0 if row is None else int(row.read_ms)
+
+
+def thread_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]:
+    """The caller has selected the threads with `reads_thread`. Only a search by keys gets the replies."""
+    if not numbers:
+        return {}
+    threads = load_threads(list(rows_by_key(Query, numbers).values()))
+    page = _Page(threads, search)
+    return {thread.row.number: lms.Item(id=thread.id, thread=page.thread(thread)) for thread in threads}
+
+
+def excerpt_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]:
+    """Those of the threads that the reader finds in the FAQ, with nothing but their entries."""
+    if not numbers:
+        return {}
+    rows, items = rows_by_key(Query, numbers), {}
+    for entry in find_faq(_by_keys(search, numbers)):
+        row, given = rows[ids.QUERY.number(entry.id) or 0], entry.query.answers[0]
+        thread = lms.Thread(
+            title=title_of(entry.query.text),
+            audience=lms.THREAD_AUDIENCE_CLASS,
+            subject_id=row.subject_id if row.for_class and ids.MATERIAL.number(row.subject_id) else "",
+            reply_count=1,
+            endorsed=True,
+            excerpt=True,
+            posts=[lms.ThreadPost(text=entry.query.text, anonymous=True, by_asker=True, state=SHOWN)],
+        )
+        if search.keys is not None:
+            reply = thread.posts.add(number=1, text=given.text, citations=given.citations, state=SHOWN)
+            reply.endorsed, reply.by_tutor = True, given.by_tutor
+            reply.by_staff = not given.by_tutor and KnownAnswer.get_by_id(row.number).answer_place >= 0
+        items[row.number] = lms.Item(id=entry.id, thread=thread)
+    return items
+
+
+def _by_keys(search: Search, numbers: Sequence[int]) -> Search:
+    own, keys = not search.principal.is_staff, tuple(numbers)
+    return replace(
+        search, own=own, keys=keys, limit=len(keys), after=None, in_full=False, filter=lms.Filter()
+    )
+
+
+class _Page:
+    """Reads what several threads need with one statement for each table."""
+
+    def __init__(self, threads: Sequence[Thread], search: Search) -> None:
+        numbers, reader = [thread.row.number for thread in threads], search.principal
+        self._reader, self._is_whole, self._mode = reader, search.keys is not None, forum_mode()
+        self._all_read_ms = all_read_ms(reader)
+        self._marks = {number: mark for number, *mark in _marks.tuples(reader.username, numbers)}
+        self._me_too = dict(_me_too.tuples(numbers))
+        self._waiting = {number for (number,) in _waiting.tuples(numbers)}
+        self._reports = grouped((each[:2], each[2]) for each in _reports.tuples(numbers) if reader.is_staff)
+        shown = (post for thread in threads for post in thread.posts[: None if self._is_whole else 1])
+        named = [reader.username, *(post.author for post in shown if post.shows_name and post.author)]
+        self._names = shown_names(named)
+        self._staff = {username for (username,) in _staff.tuples(named)}
+        self._files = grouped(
+            ((row.query_id, row.follow_up_place, row.answer_place), file_message(row))
+            for row in _files.rows(numbers if self._is_whole else [])
+        )
+        # The tutor's answers and requests for more time depend on the reader and on the present dates.
+        rows = (thread.row for thread in threads)
+        private = [row.number for row in rows if row.named or (self._is_whole and not row.for_class)]
+        self._questions = (
+            {each.id: each.query for each in find_questions(_by_keys(search, private))} if private else {}
+        )
+
+    def thread(self, thread: Thread) -> lms.Thread:
+        row, reader = thread.row, self._reader
+        seen = seen_posts(thread, reader)
+        current = self._current(thread, seen)
+        unread = self._unread(thread, current)
+        own = next((each for each in seen if each.post.author == reader.username), None)
+        item = lms.Thread(
+            audience=_audience(row),
+            subject_id=row.subject_id,
+            posts=[self._post(thread, each, unread) for each in seen[: None if self._is_whole else 1]],
+            reply_count=sum(bool(each.post.text) for each in seen[1:]),
+            unread=len(unread),
+            active_at=timestamp(max(each.post.posted_ms for each in current)),
+            unanswered=row.number in self._waiting,
+            answered_by_staff=any(each.post.is_staff_reply for each in current),
+            endorsed=thread.entry is not None,
+            pinned=row.pinned,
+            closed=row.resolved,
+            merged_into=ids.QUERY.id(row.merged_into) if row.merged_into else "",
+            me_too=self._me_too.get(row.number, 0),
+            following=bool(self._marks.get(row.number, (0, False))[1]),
+            own=row.asker_id == reader.username,
+            may_reply=may_reply(thread, reader, self._mode),
+            needs_review=reader.is_staff
+            and any(
+                post.state == HELD or (row.number, post.number) in self._reports for post in thread.posts
+            ),
+            started_for_class=row.for_class,
+        )
+        item.following |= item.own and not row.for_class
+        if reader.is_staff:
+            item.own_name = self._names[reader.username]
+        elif own is not None:
+            item.own_name = own.pseudonym or self._names[reader.username]
+        question = self._questions.get(thread.id)
+        if question is not None and question.HasField("time_request"):
+            item.time_request.CopyFrom(question.time_request)
+        item.title = title_of(item.posts[0].text)
+        return item
+
+    def _current(self, thread: Thread, seen: Sequence[SeenPost]) -> list[SeenPost]:
+        """The posts that count for the order of the list, as in `storage.state.thread_index`."""
+        states = (SHOWN, PRIVATE) if thread.row.state == HIDDEN else (SHOWN,)
+        return [seen[0], *(each for each in seen[1:] if each.post.state in states and each.post.author)]
+
+    def _unread(self, thread: Thread, current: Sequence[SeenPost]) -> set[int]:
+        """Matches the condition `lists.is_unread`."""
+        row, reader = thread.row, self._reader
+        is_readers_turn = not row.resolved and row.answered != reader.is_staff
+        if row.past_term or not (row.for_class or is_readers_turn):
+            return set()
+        read_ms = max(self._all_read_ms, self._marks.get(row.number, (0, False))[0])
+        new = [each.post for each in current if each.post.posted_ms > read_ms]
+        # Staff can approve a post or decide on a request without writing anything.
+        return {post.number for post in [each for each in new if each.author != reader.username] or new[-1:]}
+
+    def _post(self, thread: Thread, seen: SeenPost, unread: set[int]) -> lms.ThreadPost:
+        post, number = seen.post, thread.row.number
+        item = lms.ThreadPost(
+            number=post.number,
+            text=post.text,
+            author=seen.pseudonym or self._names.get(post.author or "", ""),
+            anonymous=bool(seen.pseudonym),
+            by_staff=post.is_staff_reply or (not seen.pseudonym and post.author in self._staff),
+            by_tutor=post.author is None,
+            by_asker=seen.by_asker,
+            own=post.author == self._reader.username,
+            posted_at=timestamp(post.posted_ms),
+            edited=bool(post.edited_ms),
+            files=self._files.get((number, *post.file_places)),
+            endorsed=bool(post.number and thread.entry and thread.entry.answer_place == post.answer_place),
+            state=post.state,
+            unread=post.number in unread,
+            reports=self._reports.get((number, post.number), [])[:REPORTS_SHOWN],
+            may_edit=may_edit(thread, post, self._reader, self._mode),
+        )
+        question = self._questions.get(thread.id)
+        if question is not None and post.table is Query:
+            item.text = question.text
+        elif question is not None and post.table is Answer:
+            given = question.answers[post.place]
+            item.text, item.edited = given.text, bool(given.edits)
+            item.endorsed |= bool(given.endorsed_by)
+            item.citations.extend(given.citations)
+        return item
+
+
+def _audience(row: Query) -> lms.ThreadAudience.ValueType:
+    if row.for_class and row.state != HIDDEN:
+        return lms.THREAD_AUDIENCE_CLASS
+    if row.named:
+        return lms.THREAD_AUDIENCE_INSTRUCTORS
+    return lms.THREAD_AUDIENCE_ASKER if row.asker_only else lms.THREAD_AUDIENCE_STAFF

@@ -1,0 +1,200 @@
+"""Lists, searches and counts of threads.
+
+A page walks along an index and stops when it is full. A search has the newest threads first: a rank would
+have to look at every match, and would depend on the words of private threads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from peewee import JOIN, Expression, ModelSelect, Tuple, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.operations import ItemFiles, collection, event_items
+from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
+from lms_cluster.classroom.questions.questions import awaits_instructors
+from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode
+from lms_cluster.classroom.threads.items import all_read_ms, excerpt_items, thread_items, title_of
+from lms_cluster.classroom.threads.posts import HELD
+from lms_cluster.classroom.threads.suggestions import similar_threads
+from lms_cluster.classroom.threads.visibility import is_public, reads_entry, reads_thread
+from lms_cluster.errors import invalid_field
+from protos import lms_pb2 as lms
+from storage.state.models.questions import FollowUp, KnownAnswer, KnownAnswerIndex, Query
+from storage.state.models.threads import ListedThread, PostReport, ThreadIndex, ThreadMark
+from storage.state.search import match_all
+from storage.state.sets import among, tuples, values
+
+COUNT_MAX: Final = 100
+_Place = tuple[int, int, int]
+"""Whether a thread is pinned, its time and its number. A list has the highest first."""
+
+
+def _thread_files(item: lms.Item, search: Search) -> ItemFiles:
+    return ItemFiles([file for post in item.thread.posts for file in post.files])
+
+
+@collection(
+    lms.KIND_THREAD,
+    ids=ids.QUERY,
+    see_all=STAFF,
+    see_own=STUDENT,
+    action="see threads",
+    filters=["similar", "subject_id", "threads", "words"],
+    files=_thread_files,
+    events=[
+        lms.EVENT_KIND_THREAD_REPLIED,
+        lms.EVENT_KIND_THREAD_MODERATED,
+        lms.EVENT_KIND_THREAD_NEEDS_REVIEW,
+    ],
+)
+def find_threads(search: Search) -> list[lms.Item]:
+    if search.keys is not None:
+        numbers = sorted(set(map(int, search.keys)))
+    elif search.filter.similar:
+        numbers = similar_threads(search) if search.after is None else []
+    else:
+        numbers = _matches(search) if search.filter.words.strip() else _page(search)
+    whole = values(Query.select(Query.number).where(among(Query.number, numbers), _reads_whole(search)))
+    items = thread_items(whole, search) | excerpt_items(sorted(set(numbers) - set(whole)), search)
+    return [items[number] for number in numbers if number in items]
+
+
+@event_items(lms.EVENT_KIND_THREAD_STARTED, of=lms.KIND_THREAD)
+@event_items(lms.EVENT_KIND_THREAD_CHANGED, of=lms.KIND_THREAD)
+def find_titles(search: Search) -> list[lms.Item]:
+    """These items are the same for the whole class, so that they are read once for all its streams."""
+    rows = Query.select(Query.number, Query.text, Query.subject_id)
+    rows = rows.where(among(Query.number, search.keys or ()), is_public(), Query.past_term == 0)
+    items = []
+    for number, text, subject_id in tuples(rows):
+        thread = lms.Thread(title=title_of(text), subject_id=subject_id, started_for_class=True)
+        thread.audience = lms.THREAD_AUDIENCE_CLASS
+        items.append(lms.Item(id=ids.QUERY.id(number), thread=thread))
+    return items
+
+
+@collection(lms.KIND_FORUM, noun="forum", see_all=STAFF | STUDENT, action="see threads")
+def find_forum(search: Search) -> list[lms.Item]:
+    def count(condition: Expression) -> int:
+        return len(tuples(_listed().where(_reads_whole(search), condition).limit(COUNT_MAX)))
+
+    forum = lms.Forum(
+        mode=forum_mode(),
+        unread=count(is_unread(search.principal)),
+        unanswered=count(awaits_instructors()),
+        needs_review=count(_needs_review(search.principal)),
+    )
+    return [lms.Item(id=FORUM_ID, forum=forum)] if search.includes(FORUM_ID) else []
+
+
+def _reads_whole(search: Search) -> Expression:
+    return reads_thread(search.principal) & search.may_read(Query.past_term)
+
+
+def _listed() -> ModelSelect[Any]:
+    columns = Query.pinned, ListedThread.active_ms, ListedThread.number
+    return ListedThread.select(*columns).join(Query, on=Query.number == ListedThread.number)
+
+
+def _page(search: Search) -> list[int]:
+    """An excerpt has the time of its entry, which private replies do not change."""
+    whole, selected = _listed().where(_reads_whole(search)), _selected(search)
+    excerpts = KnownAnswer.select(0, KnownAnswer.known_ms, KnownAnswer.query).join(Query)
+    excerpts = excerpts.where(_is_excerpt(search))
+    parts = [
+        whole.where(Query.pinned == 1, *selected),
+        whole.where(without_index(Query.pinned) == 0, *selected),
+        *([excerpts.where(*selected)] if _has_excerpts(search) else []),
+    ]
+    if search.after is not None:
+        last = [row for part in (whole, excerpts) for row in tuples(part.where(Query.number == search.after))]
+        if not last:
+            raise invalid_field("page_token", "UNKNOWN_PAGE")
+        parts = [part.where(Tuple(*part.selected_columns) < Tuple(*last[0])) for part in parts]
+    places: list[_Place] = []
+    for part in parts:
+        places += tuples(
+            part.order_by(*(each.desc() for each in part.selected_columns[1:])).limit(search.limit)
+        )
+    return [number for *_, number in sorted(places, reverse=True)[: search.limit]]
+
+
+def _matches(search: Search) -> list[int]:
+    def found(index: Any, table: Any, key: Any, readable: Expression) -> list[int]:
+        words = match_all(search.filter.words, spaced=index is ThreadIndex)
+        rows = index.select(index.rowid).join(Query, JOIN.CROSS).join(table, JOIN.CROSS)
+        rows = rows.where(index.match(words), Query.number == index.rowid, key == Query.number)
+        rows = rows.where(readable, *_selected(search))
+        if search.after is not None:
+            rows = rows.where(index.rowid < search.after)
+        return values(rows.order_by(index.rowid.desc()).limit(search.limit))
+
+    numbers = found(ThreadIndex, ListedThread, ListedThread.number, _reads_whole(search))
+    if _has_excerpts(search):
+        readable = _is_excerpt(search) | (_reads_whole(search) & ~KnownAnswer.provisional)
+        numbers += found(KnownAnswerIndex, KnownAnswer, KnownAnswer.query, readable)
+    return sorted(set(numbers), reverse=True)[: search.limit]
+
+
+def _has_excerpts(search: Search) -> bool:
+    selections = lms.THREAD_SELECTION_UNSPECIFIED, lms.THREAD_SELECTION_ENDORSED
+    return search.filter.threads in selections and not search.filter.past_term
+
+
+def _is_excerpt(search: Search) -> Expression:
+    """A condition on KnownAnswer and Query. The subject of a thread for the staff is not published."""
+    condition = reads_entry(search.principal) & ~_reads_whole(search)
+    return condition & Query.for_class if search.filter.subject_id else condition
+
+
+def _selected(search: Search) -> Sequence[Expression]:
+    """The filter as conditions on Query and ListedThread. Raises LmsError INVALID_FIELD."""
+    reader, subject_id = search.principal, search.filter.subject_id
+    conditions = [Query.subject_id == subject_id.upper()] if subject_id else [Query.number.is_null(False)]
+    match search.filter.threads:
+        case lms.THREAD_SELECTION_UNANSWERED:
+            conditions.append(awaits_instructors())
+        case lms.THREAD_SELECTION_UNREAD:
+            conditions.append(is_unread(reader))
+        case lms.THREAD_SELECTION_FOLLOWED:
+            followed = ThreadMark.select(ThreadMark.query).where(
+                ThreadMark.user == reader.username, ThreadMark.follows
+            )
+            conditions.append(Query.number.in_(followed) | (Query.asker == reader.username))
+        case lms.THREAD_SELECTION_ENDORSED:
+            entry = KnownAnswer.alias()
+            conditions.append(
+                fn.EXISTS(entry.select(1).where(entry.query == Query.number, ~entry.provisional))
+            )
+        case lms.THREAD_SELECTION_NEEDS_REVIEW:
+            conditions.append(_needs_review(reader))
+        case unknown if unknown:
+            raise invalid_field("filter.threads", "UNKNOWN_THREAD_OPTION")
+    return conditions
+
+
+def is_unread(reader: Principal) -> Expression:
+    """A condition on Query and ListedThread. A thread for the staff is unread only for the side whose turn it
+    is, so that an answer of one assistant settles it for all."""
+    read = ThreadMark.select(1).where(
+        ThreadMark.user == reader.username,
+        ThreadMark.query == ListedThread.number,
+        ThreadMark.read_ms >= ListedThread.active_ms,
+    )
+    is_readers_turn = ~Query.resolved & (Query.answered != reader.is_staff)
+    is_new: Expression = (ListedThread.active_ms > all_read_ms(reader)) & ~fn.EXISTS(read)
+    return is_new & (Query.past_term == 0) & (Query.for_class | is_readers_turn)
+
+
+def _needs_review(reader: Principal) -> Expression:
+    held = Query.alias()
+    numbers = (
+        held.select(held.number).where(held.state == HELD)
+        + FollowUp.select(FollowUp.query).where(FollowUp.state == HELD)
+        + PostReport.select(PostReport.query).where(PostReport.is_open)
+    )
+    return Query.number.in_(numbers if reader.is_staff else [])

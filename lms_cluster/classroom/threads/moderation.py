@@ -1,0 +1,204 @@
+"""Reports of students, and what staff do with threads. No step shows a post beyond its author's audience,
+except that an endorsed answer enters the FAQ."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.people.accounts import user_item
+from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
+from lms_cluster.classroom.questions.answers import endorse
+from lms_cluster.classroom.questions.questions import resolve
+from lms_cluster.classroom.questions.visibility import existing_question, require_anonymous
+from lms_cluster.classroom.threads.answers import (
+    endorse_reply,
+    public_replies,
+    remove_lost_quotes,
+    update_answer,
+)
+from lms_cluster.classroom.threads.marks import (
+    add_followers,
+    announce_change,
+    announce_post,
+    announce_text,
+    followers,
+)
+from lms_cluster.classroom.threads.posts import HELD, HIDDEN, SHOWN, Post, Thread, load_thread
+from lms_cluster.classroom.threads.visibility import readable_post, readable_thread, require_class_thread
+from lms_cluster.classroom.times import HOUR_MS
+from lms_cluster.classroom.validation import require_text
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.limits import REPORT_REASON_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
+from storage.state.events import Audience
+from storage.state.models.people import User
+from storage.state.models.questions import Answer, Endorsement
+from storage.state.models.threads import PostReport
+from storage.state.search import delete_known_answer
+
+REPORTS_AN_HOUR: Final = 10
+
+
+@command(
+    "report_post",
+    posted="post_report",
+    roles=STUDENT,
+    action="report posts",
+    label="somebody reports a post",
+    audit=AuditPolicy.NAMELESS,
+    since=13,
+)
+def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostResponse:
+    """Staff are notified of the first open report. A student's second one counts only after an edit."""
+    thread, reporter = readable_thread(data.thread_id, context), context.author.username
+    require_class_thread(thread)
+    post = readable_post(thread, data.post, context.author)
+    require_text("reason", data.reason, REPORT_REASON_CHARACTERS_MAX, optional=True)
+    own = PostReport.select().where(PostReport.reporter == reporter)
+    of_post = (PostReport.query == thread.row.number) & (PostReport.post == post.number)
+    if not own.where(of_post, PostReport.reported_ms >= post.edited_ms).exists():
+        if own.where(PostReport.reported_ms > context.now_ms - HOUR_MS).count() >= REPORTS_AN_HOUR:
+            raise lms_error("TOO_MANY_REPORTS", max=REPORTS_AN_HOUR)
+        if not PostReport.select().where(of_post, PostReport.is_open).exists():
+            context.notify(lms.EVENT_KIND_THREAD_NEEDS_REVIEW, thread.id, Audience.INSTRUCTORS, reporter)
+        PostReport.replace(
+            query=thread.row,
+            post=post.number,
+            reporter=reporter,
+            reason=data.reason,
+            reported_ms=context.now_ms,
+        ).execute()
+    return context.accepted(lms.Item(id=thread.id))
+
+
+@command(
+    "moderate_thread",
+    posted="moderation",
+    roles=STAFF,
+    action="moderate threads",
+    label="{author} moderates a thread",
+    since=13,
+)
+def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostResponse:
+    thread = readable_thread(data.thread_id, context)
+    post, question = readable_post(thread, data.post, context.author), thread.posts[0]
+    is_approval = data.action in (lms.MODERATION_ENDORSE, lms.MODERATION_SHOW)
+    if is_approval and post.author is not None and data.text not in ("", post.text):
+        raise lms_error("POST_CHANGED")
+    match data.action:
+        case lms.MODERATION_ENDORSE:
+            _endorse(thread, post, context)
+        case lms.MODERATION_UNENDORSE:
+            delete_known_answer(thread.row.number)
+            Endorsement.delete().where(Endorsement.query == thread.row).execute()
+        case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
+            require_class_thread(thread)
+            thread.change(question, pinned=data.action == lms.MODERATION_PIN)
+        case lms.MODERATION_CLOSE if not (thread.row.for_class or thread.row.resolved):
+            resolve(lms.NewResolution(query_id=thread.id), context)
+        case lms.MODERATION_CLOSE:
+            thread.change(question, resolved=True)
+        case lms.MODERATION_REOPEN:
+            thread.change(question, resolved=False, merged_into=0)
+        case lms.MODERATION_MERGE:
+            _merge(thread, readable_thread(data.merge_into, context), context)
+        case lms.MODERATION_HIDE:
+            _hide(thread, post, context)
+        case lms.MODERATION_SHOW:
+            _show(thread, post, context)
+        case _:
+            raise invalid_field("action", "UNKNOWN_THREAD_OPTION")
+    if thread.row.for_class:
+        update_answer(thread.row.number)
+    announce_change(thread, context, to_class=thread.is_public and post.state == SHOWN)
+    context.detail = f"{lms.Moderation.Name(data.action).removeprefix('MODERATION_')} {post.number}"
+    return context.accepted(lms.Item(id=thread.id))
+
+
+def _endorse(thread: Thread, post: Post, context: ApplyContext) -> None:
+    row = thread.row
+    if post.author is None:
+        endorse(lms.NewEndorsement(query_id=thread.id), context)
+        return
+    if row.private:
+        raise lms_error("QUESTION_PRIVATE", question=thread.id)
+    if not (post in public_replies(thread) if row.for_class else post.is_staff_reply):
+        raise lms_error("NOT_AN_ANSWER")
+    if post.is_staff_reply and Answer.get(query=row, place=post.place).outdated:
+        raise lms_error("ANSWER_OUTDATED")
+    if post != thread.endorsed:
+        endorse_reply(thread, post, context)
+        _tell_author(thread, post, context)
+
+
+def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:
+    """No post moves, and no count changes: either could link an anonymous author to a name."""
+    require_anonymous(thread.row)
+    is_live = target.is_public and target.row.past_term == thread.row.past_term
+    if not is_live and target.entry is None:
+        raise lms_error("NO_CLASS_THREAD", question=target.id)
+    if target.id == thread.id or target.row.merged_into:
+        raise lms_error("MERGED_INTO_ITSELF")
+    thread.change(thread.posts[0], resolved=True, pinned=False, merged_into=target.row.number)
+    people = followers(thread)
+    if is_live:
+        add_followers(target.row.number, people)
+    others = [each for each in people if each != context.author.username]
+    context.notify_privately(lms.EVENT_KIND_THREAD_MODERATED, thread.id, others)
+
+
+def _hide(thread: Thread, post: Post, context: ApplyContext) -> None:
+    _close_reports(thread, post)
+    if post.state not in (SHOWN, HELD):
+        return
+    thread.change(post, state=HIDDEN)
+    remove_lost_quotes(update_answer(thread.row.number), context)
+    _tell_author(thread, post, context)
+    if post.number == 0:
+        add_followers(thread.row.number, [context.author.username])
+
+
+def _show(thread: Thread, post: Post, context: ApplyContext) -> None:
+    _close_reports(thread, post)
+    if post.state not in (HELD, HIDDEN):
+        return
+    thread.change(post, state=SHOWN, **({"asked_ms": context.now_ms} if post.state == HELD else {}))
+    shown = load_thread(thread.row.number)
+    (announce_post if post.state == HELD else announce_text)(shown, shown.posts[post.number], context)
+    _tell_author(thread, post, context)
+
+
+def _close_reports(thread: Thread, post: Post) -> None:
+    require_class_thread(thread)
+    PostReport.update(is_open=False).where(
+        PostReport.query == thread.row, PostReport.post == post.number
+    ).execute()
+
+
+def _tell_author(thread: Thread, post: Post, context: ApplyContext) -> None:
+    if thread.row.for_class and post.author is not None and post.author != context.author.username:
+        context.notify(lms.EVENT_KIND_THREAD_MODERATED, thread.id, Audience.PERSON, post.author)
+
+
+@command(
+    "reveal",
+    posted="reveal",
+    roles=ADMINISTRATOR,
+    action="learn who asked a question",
+    label="an administrator looks up who asked a question",
+    new_fields={"NewReveal.post": 13},
+)
+def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
+    """Shows an administrator who wrote a post. The audit record has the question and the reason."""
+    require_text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
+    query = existing_question(data.query_id)
+    require_anonymous(query)
+    context.object = ids.QUERY.id(query.number)
+    context.detail = f"#{data.post}: {data.reason}" if data.post else data.reason
+    authors = {post.number: post.author for post in load_thread(query.number).posts}
+    if authors.get(data.post) is None:
+        raise lms_error("NO_SUCH_POST", question=context.object)
+    return context.accepted(user_item(User.get_by_id(authors[data.post])))

@@ -1,0 +1,236 @@
+"""New threads, replies and edits. Their responses have no text, so stored outcomes keep no copy of a post."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.past_terms import last_ended_term
+from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.questions.answers import answer, edit_answer
+from lms_cluster.classroom.questions.attachments import attach
+from lms_cluster.classroom.questions.questions import (
+    follow_up,
+    notify_instructors,
+    pseudonym,
+    require_below_limit,
+)
+from lms_cluster.classroom.text_versions import EDITS_MAX, edits_of
+from lms_cluster.classroom.threads.answers import endorse_reply, remove_lost_quotes, update_answer
+from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
+from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
+from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Post, Thread, load_thread
+from lms_cluster.classroom.threads.visibility import readable_post, readable_thread
+from lms_cluster.classroom.times import HOUR_MS
+from lms_cluster.classroom.validation import require_text
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.materials import Material
+from storage.state.models.questions import Answer, FollowUp, Query, QuestionFile
+from storage.state.search import delete_known_answer
+
+POSTS_AN_HOUR: Final = 30
+"""Of one student to the class."""
+POSTS_MAX: Final = 300
+THREAD_CHARACTERS_MAX: Final = 300_000
+"""With these two limits, a thread fits into one message."""
+
+
+@command(
+    "start_thread",
+    posted="thread",
+    roles=STUDENT | STAFF,
+    action="start threads",
+    label="somebody asks a question",
+    audit=AuditPolicy.NAMELESS,
+    since=13,
+)
+def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse:
+    for_class = data.audience == lms.THREAD_AUDIENCE_CLASS
+    is_personal = data.audience == lms.THREAD_AUDIENCE_INSTRUCTORS
+    for_staff = is_personal or data.audience == lms.THREAD_AUDIENCE_STAFF
+    if not (for_class or (for_staff and not context.author.is_staff)):
+        raise invalid_field("audience", "UNKNOWN_THREAD_OPTION")
+    require_text("text", data.text, QUESTION_CHARACTERS_MAX)
+    shows_name = data.named or is_personal or context.author.is_staff
+    if for_staff:
+        require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=shows_name)
+    row = Query.create(
+        asker=context.author.username,
+        text=data.text,
+        recipient=lms.RECIPIENT_INSTRUCTOR,
+        answered=context.author.is_staff,
+        delay_reported=False,
+        asked_ms=context.now_ms,
+        after_term=last_ended_term(context),
+        private=for_staff,
+        named=is_personal,
+        for_class=for_class,
+        shows_name=shows_name,
+        subject_id=_subject_id(data.subject_id, context),
+        state=_admit(context, shows_name=shows_name, is_private=False) if for_class else SHOWN,
+    )
+    attach(row, data.files, context)
+    thread = load_thread(row.number)
+    if for_class:
+        announce_post(thread, thread.posts[0], context)
+    else:
+        notify_instructors(lms.EVENT_KIND_QUERY_ASKED, row, context)
+    return _follow(thread, context)
+
+
+def _subject_id(id_: str, context: ApplyContext) -> str:
+    """Raises LmsError NO_SUCH_ITEM."""
+    if not id_:
+        return ""
+    if ids.MATERIAL.number(id_) is not None:
+        return ids.MATERIAL.id(ids.MATERIAL.existing(Material, id_).number)
+    assignment = ids.ASSIGNMENT.existing(Assignment, id_)
+    if assignment.past_term or ((assignment.opens_ms or 0) > context.now_ms and not context.author.is_staff):
+        raise ids.ASSIGNMENT.unknown(id_)
+    return ids.ASSIGNMENT.id(assignment.number)
+
+
+def _admit(context: ApplyContext, *, shows_name: bool, is_private: bool) -> int:
+    """Returns the state of a new post to the class. Raises LmsError CLASS_THREADS_OFF, TOO_MANY_POSTS."""
+    if context.author.is_staff:
+        return PRIVATE if is_private else SHOWN
+    # Named posts are counted apart: their number must not show who has written many anonymous ones.
+    author, since_ms = context.author.username, context.now_ms - HOUR_MS
+    questions = Query.select().where(
+        Query.asker == author, Query.for_class, Query.shows_name == shows_name, Query.asked_ms > since_ms
+    )
+    replies = FollowUp.select().where(
+        FollowUp.author == author, FollowUp.shows_name == shows_name, FollowUp.asked_ms > since_ms
+    )
+    if questions.count() + replies.count() >= POSTS_AN_HOUR:
+        raise lms_error("TOO_MANY_POSTS", max=POSTS_AN_HOUR)
+    if is_private:
+        return PRIVATE
+    if (mode := forum_mode()) == lms.FORUM_MODE_OFF:
+        raise lms_error("CLASS_THREADS_OFF")
+    return HELD if mode == lms.FORUM_MODE_HELD else SHOWN
+
+
+def _follow(thread: Thread, context: ApplyContext) -> lms.PostResponse:
+    mark = own_mark(thread.row.number, context)
+    mark.follows, mark.read_ms = True, context.now_ms
+    mark.save()
+    return context.accepted(lms.Item(id=thread.id))
+
+
+@command(
+    "reply_in_thread",
+    posted="reply",
+    roles=STUDENT | STAFF,
+    action="reply in threads",
+    label="somebody replies in a thread",
+    audit=AuditPolicy.NAMELESS,
+    since=13,
+)
+def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostResponse:
+    thread, is_staff = readable_thread(data.thread_id, context), context.author.is_staff
+    require_text("text", data.text, TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX)
+    shows_name = is_staff or _chosen_name(thread, data, context)
+    if thread.row.for_class:
+        _add_class_reply(thread, data, context, shows_name=shows_name)
+        thread = update_answer(thread.row.number)
+        announce_post(thread, thread.posts[-1], context)
+    elif is_staff:
+        answer(lms.NewAnswer(query_id=thread.id, text=data.text, files=data.files), context)
+    else:
+        follow_up(lms.NewFollowUp(query_id=thread.id, text=data.text, files=data.files), context)
+    return _follow(thread, context)
+
+
+def _chosen_name(thread: Thread, data: lms.NewReply, context: ApplyContext) -> bool:
+    """Whether the student's name is shown. Raises LmsError NAME_CHOSEN."""
+    first = thread.first_post_of(context.author.username)
+    if first is None:
+        return data.named
+    if data.HasField("named") and data.named != first.shows_name:
+        name = shown_name(context.author) if first.shows_name else pseudonym(thread.row.number, first.number)
+        raise lms_error("NAME_CHOSEN", name=name)
+    return first.shows_name
+
+
+def _add_class_reply(thread: Thread, data: lms.NewReply, context: ApplyContext, *, shows_name: bool) -> None:
+    row = thread.row
+    state = _admit(context, shows_name=shows_name, is_private=row.state == HIDDEN)
+    if not may_reply(thread, context.author, forum_mode()):
+        raise lms_error("THREAD_CLOSED", question=thread.id)
+    _require_room(thread, posts=1, characters=len(data.text))
+    answers, follow_ups = thread.count(Answer), thread.count(FollowUp)
+    post = {"query": row, "author": context.author.username, "text": data.text, "state": state}
+    if context.author.is_staff:
+        Answer.create(
+            **post, place=answers, model="", abstained=False, generated=False, answered_ms=context.now_ms
+        )
+        attach(row, data.files, context, answer_place=answers)
+    else:
+        FollowUp.create(
+            **post, place=follow_ups, after_answers=answers, shows_name=shows_name, asked_ms=context.now_ms
+        )
+        attach(row, data.files, context, follow_up_place=follow_ups, shows_name=shows_name)
+
+
+def _require_room(thread: Thread, *, posts: int, characters: int) -> None:
+    characters += sum(len(post.text) for post in thread.posts)
+    if len(thread.posts) + posts > POSTS_MAX or characters > THREAD_CHARACTERS_MAX:
+        raise lms_error("THREAD_FULL", question=thread.id)
+
+
+@command(
+    "edit_post",
+    posted="post_edit",
+    roles=STUDENT | STAFF,
+    action="edit their posts",
+    label="somebody edits a post",
+    audit=AuditPolicy.NAMELESS,
+    since=13,
+)
+def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
+    thread = readable_thread(data.thread_id, context)
+    post, number = readable_post(thread, data.post, context.author), thread.row.number
+    if not may_edit(thread, post, context.author, forum_mode()):
+        raise lms_error("POST_NOT_EDITABLE")
+    require_text("text", data.text, TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX)
+    mark = own_mark(number, context)
+    if mark.edits >= EDITS_MAX and not context.author.is_staff:
+        raise lms_error("TOO_MANY_EDITS", item=thread.id, max=EDITS_MAX)
+    mark.edits += 1
+    mark.save()
+    if data.remove_files:
+        follow_up_place, answer_place = post.file_places
+        QuestionFile.delete().where(
+            QuestionFile.query == number,
+            QuestionFile.follow_up_place == follow_up_place,
+            QuestionFile.answer_place == answer_place,
+        ).execute()
+    if data.text != post.text:
+        _replace_text(thread, post, data.text, context)
+    announce_text(thread, post, context)
+    return context.accepted(lms.Item(id=thread.id))
+
+
+def _replace_text(thread: Thread, post: Post, text: str, context: ApplyContext) -> None:
+    row = thread.row
+    if post.is_staff_reply and not row.for_class:
+        edits = len(edits_of([thread.id]).get((thread.id, post.place), ()))
+        edit_answer(lms.NewAnswerEdit(query_id=thread.id, answer=post.place, text=text, edits=edits), context)
+    thread.change(post, text=text, edited_ms=context.now_ms)
+    if not row.for_class:
+        return
+    _require_room(thread, posts=0, characters=len(text) - len(post.text))
+    if thread.endorsed is not None and post.number in (0, thread.endorsed.number):
+        # Staff vouch only for the texts that they have read.
+        delete_known_answer(row.number)
+        if context.author.is_staff:
+            edited = load_thread(row.number)
+            endorse_reply(edited, edited.posts[thread.endorsed.number], context)
+    remove_lost_quotes(update_answer(row.number), context)

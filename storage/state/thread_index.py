@@ -1,0 +1,87 @@
+"""The order and the words of threads, for lists and searches. Apply writes this index, but never reads it.
+
+Triggers mark a thread whose posts change, by any version of the rules. The index has only the posts that all
+readers of the thread see, so a held or hidden reply changes neither a list nor a search.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from peewee import Database
+
+from protos import lms_pb2 as lms
+from storage.state.unspaced_index import spaced
+
+_STALE: Final = -1
+"""ListedThread.active_ms until the end of the transaction."""
+_WATCHED: Final = (
+    ("INSERT", "query", "new.number", f"new.recipient != {lms.RECIPIENT_TUTOR}"),
+    (
+        "UPDATE",
+        "query",
+        "new.number",
+        "(new.text, new.state, new.asked_ms) != (old.text, old.state, old.asked_ms)",
+    ),
+    ("INSERT", "follow_up", "new.query", "1"),
+    ("UPDATE", "follow_up", "new.query", "1"),
+    ("DELETE", "follow_up", "old.query", "1"),
+    ("INSERT", "answer", "new.query", "new.author IS NOT NULL"),
+    ("UPDATE", "answer", "new.query", "new.author IS NOT NULL"),
+    ("DELETE", "answer", "old.query", "old.author IS NOT NULL"),
+    ("INSERT", "answer_rating", "new.query", "new.doubted"),
+    ("DELETE", "answer_rating", "old.query", "old.doubted"),
+    ("INSERT", "endorsement", "new.query", "1"),
+)
+"""The event, the table, the thread's number, and the condition."""
+_QUESTIONS: Final = """
+SELECT number, text, asked_ms, state, recipient != ?
+  OR EXISTS (SELECT 1 FROM answer_rating WHERE query = number AND doubted)
+  OR EXISTS (SELECT 1 FROM endorsement WHERE query = number)
+FROM listed_thread JOIN query USING (number) WHERE active_ms = ?
+"""
+_REPLIES: Final = """
+SELECT text, asked_ms, state FROM follow_up WHERE query = ?
+UNION ALL SELECT text, answered_ms, state FROM answer WHERE query = ? AND author IS NOT NULL
+"""
+
+
+def create(database: Database) -> None:
+    """Creates the index with the stored questions."""
+    database.execute_sql(
+        "CREATE VIRTUAL TABLE thread_index USING fts5 (question, replies, "
+        "tokenize=\"porter unicode61 remove_diacritics 2 categories 'L* N* Co M*'\")"
+    )
+    for event, table, number, condition in _WATCHED:
+        database.execute_sql(
+            f"CREATE TRIGGER list_{table}_{event.lower()} AFTER {event} ON {table} WHEN {condition} "  # noqa: S608
+            f"BEGIN INSERT OR REPLACE INTO listed_thread VALUES ({number}, {_STALE}); END"
+        )
+    database.execute_sql("INSERT INTO listed_thread SELECT number, ? FROM query", (_STALE,))
+    update(database)
+
+
+def update(database: Database) -> None:
+    """Indexes the marked threads again."""
+    run = database.execute_sql
+    for number, question, asked_ms, state, is_listed in run(
+        _QUESTIONS, (lms.RECIPIENT_TUTOR, _STALE)
+    ).fetchall():
+        seen = {lms.POST_STATE_SHOWN}
+        if state == lms.POST_STATE_HIDDEN:
+            seen.add(lms.POST_STATE_PRIVATE)
+        replies = [(text, at_ms) for text, at_ms, its in run(_REPLIES, (number, number)) if its in seen]
+        run("DELETE FROM thread_index WHERE rowid = ?", (number,))
+        if is_listed or replies:
+            active_ms = max([asked_ms, *(at_ms for _, at_ms in replies)])
+            texts = spaced(question), spaced("\n".join(text for text, _ in replies))
+            run("UPDATE listed_thread SET active_ms = ? WHERE number = ?", (active_ms, number))
+            run("INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", (number, *texts))
+        else:
+            run("DELETE FROM listed_thread WHERE number = ?", (number,))
+
+
+def rebuild(database: Database) -> None:
+    """Drops the words of erased posts, which are otherwise only marked as deleted."""
+    update(database)
+    database.execute_sql("INSERT INTO thread_index (thread_index) VALUES ('rebuild')")

@@ -1,0 +1,97 @@
+"""Two courses differ only in who wrote under a pseudonym, and who reported a post. Nothing that the others
+read may differ: no list, order, count, search, event, cursor, mail, file name, export or audit record."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing, suppress
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+
+from lms_cluster.classroom.chats.recipients import Recipient
+from lms_cluster.classroom.mail.notifications import unseen_events
+from lms_cluster.classroom.operations import COLLECTIONS
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.export import own_data
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from tests.lms_cluster.course import Course, token
+from tests.seeds import seeds
+
+OTHERS = ("cem", "grace", "root")
+THREADS = 6
+"""In those with an even number, Ann and Bob write under their names."""
+
+
+def play(course: Course, random: Random, disguise: dict[str, str]) -> Iterator[object]:
+    """Yields the responses to the others."""
+    course.add("cem", lms.ROLE_STUDENT)
+    for step in range(150):
+        course.now_ms += 1_000
+        number = step + 1 if step < THREADS else random.randint(1, THREADS)
+        named, who = (
+            number % 2 == 0,
+            random.choice(["ann", "bob", "cem", "grace"][: 3 if step < THREADS else 4]),
+        )
+        post = {"thread_id": f"Q{number}", "post": random.randrange(3)}
+        writes: dict[str, dict[str, Any]] = {
+            "reply_in_thread": {"thread_id": f"Q{number}"},
+            "edit_post": {**post, "text": f"quorum {step}"},
+            "mark_thread": {"thread_id": f"Q{number}", "follow": random.random() < 0.8},
+            "report_post": post,
+            "moderate_thread": {
+                **post,
+                "action": random.randint(1, 9),
+                "merge_into": f"Q{step % THREADS + 1}",
+            },
+            "start_thread": {
+                "audience": lms.THREAD_AUDIENCE_STAFF if number == 1 else lms.THREAD_AUDIENCE_CLASS
+            },
+        }
+        name = "start_thread" if step < THREADS else random.choice(["reply_in_thread", *list(writes)[:-1]])
+        who = "grace" if name == "moderate_thread" else who if named else disguise.get(who, who)
+        if name in ("start_thread", "reply_in_thread"):
+            file = course.upload(who, bytes([step]), f"{who}.png")
+            writes[name] |= {"text": f"quorum {step}", "named": named, "files": [file]}
+        outcome = course.outcome(who, None, **{name: writes[name]})
+        if who in OTHERS:
+            yield outcome
+
+
+def read(course: Course, reader: str) -> Iterator[object]:
+    requests: list[tuple[int, dict[str, Any]]] = [(kind, {}) for kind in COLLECTIONS]
+    filters = [
+        *({"threads": each} for each in lms.ThreadSelection.values()),
+        {"words": "quorum"},
+        {"words": "ann"},
+    ]
+    requests += [(lms.KIND_THREAD, {"filter": each}) for each in filters]
+    requests += [(lms.KIND_THREAD, {"id": f"Q{number + 1}"}) for number in range(THREADS)]
+    requests += [(kind, {"filter": {"person": "ann"}}) for kind in (lms.KIND_AUDIT, lms.KIND_ERASURE)]
+    for kind, request in requests:
+        with suppress(LmsError):
+            yield course.get(reader, kind, **request)
+    yield course.events(reader)
+    with course.classroom.reading():
+        principal = principal_of(token(reader))
+        yield own_data(principal, course.now_ms)
+        yield [(event.kind, event.item_id) for event in unseen_events(principal, Recipient(), 0)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(20))
+def test_nothing_that_others_read_depends_on_who_is_anonymous(tmp_path: Path, seed: int) -> None:
+    seen, own = [], []
+    for name, disguise in (("first", {}), ("second", {"ann": "bob", "bob": "ann"})):
+        (tmp_path / name).mkdir()
+        course = Course(tmp_path / name / "classroom.db")
+        with closing(course.classroom):
+            responses = list(play(course, Random(seed), disguise))
+            seen.append([*responses, *(each for reader in OTHERS for each in read(course, reader))])
+            own.append(list(read(course, "ann")))
+    for first, second in zip(*seen, strict=True):
+        assert first == second
+    assert own[0] != own[1]
