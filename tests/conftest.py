@@ -22,6 +22,8 @@ os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
 
 # Otherwise every tutor that a test starts would download GPT-2 and load it.
 os.environ.setdefault("HOMEROOM_QUOTES_ONLY", "1")
+# Only the tests that ask for LibreOffice depend on it.
+os.environ["HOMEROOM_LIBREOFFICE"] = "off"
 
 # Each HTTP client would parse a file with all public certificate authorities, which takes longer than most
 # tests. Those in a folder are read only for a connection that needs them.

@@ -14,6 +14,7 @@ from bot.client import File, MarkPlace, Submission
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
+from documents.libreoffice.sources import can_have_pages
 
 TYPED_TEXT = "text"
 """Stands for the file if the place is in the text that the student has typed."""
@@ -92,6 +93,12 @@ def _fitting(place: MarkPlace, submission: Submission) -> list[MarkPlace]:
         for each in submission.files
         if (each.name.lower().endswith(_WITH_PAGES), each.name.lower().endswith(".ipynb")) == wanted
     ]
+    if place.page and not files:
+        return [
+            MarkPlace(sha256=each.sha256)
+            for each in submission.files
+            if can_have_pages(each.name, is_work=True)
+        ]
     return [*files, MarkPlace()] if place.first_line and submission.text else files
 
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from typing import Any, Protocol, TypeVar
 
+from bot.core.converted_files import ConvertedFiles
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
 from bot.core.naming import NameQuestion
@@ -366,6 +367,8 @@ class ChatState:
 
 class ChatStore(Protocol):
     """Durable storage by chat id."""
+
+    converted: ConvertedFiles
 
     def transaction(self, *, syncs: bool = True) -> AbstractContextManager[None]:
         """The changes in the block are stored together. Without `syncs`, it does not wait for the disk."""

@@ -28,6 +28,7 @@ from bot.core.chat_state import (
 )
 from bot.core.command import Arg, Command
 from bot.core.context import MADE_AT
+from bot.core.converted_files import ConvertedFiles
 from bot.core.dates import Calendar
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.effects import digest_in
@@ -184,6 +185,7 @@ class ChatConversation:
         """Changes each reply for the chat."""
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
+        self.converted: ConvertedFiles | None = None
         self.before_sign_in: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
         self._file_bytes_max: int | None = None
         self.expire_file: Callable[[FileRef], None] = lambda file: None

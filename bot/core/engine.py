@@ -188,7 +188,7 @@ class Engine:
         )
         conversation.attempts = self.attempts
         conversation.before_sign_in, conversation.expire_file = self.before_sign_in, self.expire_file
-        conversation.history_of = self._chats.history_of
+        conversation.history_of, conversation.converted = self._chats.history_of, self._chats.converted
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
         expected = "" if incoming.reply_to else next_message

@@ -32,6 +32,7 @@ from bot.core.chat_state import (
     TextPart,
     Timing,
 )
+from bot.core.converted_files import ConvertedFiles
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
 from bot.core.naming import NameQuestion
 from bot.core.richtext import Span, Style, Text
@@ -50,6 +51,7 @@ TOPICS_KEPT_MAX = 1_000
 """For each group."""
 FILES_KEPT_MAX = 2_000
 FILES_FOLDER = "files"
+PAGES_FOLDER = "pages"
 """Beside the database."""
 ASIDE_PREFIX = "before-restore-"
 """Of the folders beside the database with its earlier content."""
@@ -258,6 +260,7 @@ class BotStore:
         self._group_commit = GroupCommit(path)
         self.history = History(self.database, adapter)
         self.files = KeptFiles(self.database, adapter, path.with_name(FILES_FOLDER))
+        self.converted = ConvertedFiles(path.with_name(PAGES_FOLDER))
         try:
             self._prepare()
         except StoreFailed:
@@ -651,6 +654,7 @@ class BotStore:
     def finish_erasure(self, time_ms: int) -> None:
         """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names."""
         clear_text_caches()
+        self.converted.clear()
         self.database.execute("DELETE FROM sent_file")
         for aside in self.database.path.parent.glob(f"{ASIDE_PREFIX}*"):
             rmtree(aside)

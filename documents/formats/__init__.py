@@ -67,6 +67,8 @@ class Reader:
     unseen: Callable[[bytes], Iterable[Unseen | str]] | None = None
     """Finds the hidden parts of a file from which they cannot be removed. For hidden or invisible text it
     gives the words, so that the instructor can find them."""
+    visible_parts: Callable[[bytes], dict[str, bytes]] | None = None
+    """Rewrites the XML parts of an office file without what they hide. Only its pages are made of these."""
     related_endings: tuple[str, ...] = ()
     """Files that `unseen` understands too, but whose text is not read."""
     skim: Callable[[bytes, int], Sequence[Block | str]] | None = None

@@ -145,6 +145,21 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
                 yield words
 
 
+def visible_parts(content: bytes) -> dict[str, bytes]:
+    archive = open_archive(content)
+    parts = {
+        name: parsed_xml(archive.read_part(name)) for name in ("styles.xml", "content.xml") if name in archive
+    }
+    styles = _Styles(list(parts.values()))
+    for root in parts.values():
+        etree.strip_elements(root, f"{_TEXT}tracked-changes", f"{_OFFICE}annotation", with_tail=False)
+        for shown in list(root.iter(f"{_OFFICE}body", f"{_OFFICE}master-styles")):
+            _remove_hidden(shown, styles)
+        for emptied in [each for each in root.iter(f"{_DRAW}page") if not (each.attrib or len(each))]:
+            emptied.getparent().remove(emptied)
+    return {name: etree.tostring(root) for name, root in parts.items()}
+
+
 class _Styles:
     def __init__(self, parts: Sequence[etree._Element]) -> None:
         def named(kind: str) -> dict[str, etree._Element]:
@@ -353,6 +368,7 @@ DOCUMENT = Reader(
     read_document,
     signature=ZIP_SIGNATURE,
     unseen=unseen_parts,
+    visible_parts=visible_parts,
     styled=styled_paragraphs,
     related_endings=(".ods", ".odg", ".ott", ".otp", ".ots", ".fodt", ".fodp", ".fods"),
 )
@@ -362,5 +378,6 @@ PRESENTATION = Reader(
     read_slides,
     signature=ZIP_SIGNATURE,
     unseen=unseen_parts,
+    visible_parts=visible_parts,
     styled=styled_paragraphs,
 )

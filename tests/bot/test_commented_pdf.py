@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import re
 from datetime import UTC, datetime
+from pathlib import Path
 
 import pytest
-from pypdfium2 import PdfDocument
+from PIL import features
+from pypdfium2 import PdfDocument, raw
 
 from bot.client import Comment, Deduction, File, Grade, Mark, MarkPlace
+from bot.content.commented_pdf import fonts, lines
 from bot.content.commented_pdf.jobs import Job, Written, write
 from documents.formats.pdf.page_picture import drawn_pages
-from tests.bot.web.documents import LAB, SORT
+from tests.bot.web.documents import LAB, SORT, notebook
 from tests.bot.web.spotted_files import GREEN, SPOT_OF_PHOTO, SPOTS_OF_SCAN, middle_of, photo, scan
 from tests.lms_cluster.course_files import pdf, zipped
+
+LOHIT = Path("/usr/share/fonts/truetype/lohit-devanagari/Lohit-Devanagari.ttf")
 
 
 def mark(text: str, name: str = "", points: int = 0, **place) -> Mark:
@@ -35,6 +40,69 @@ def words_in(content: bytes) -> str:
     return " ".join(
         word for page in PdfDocument(content) for word in page.get_textpage().get_text_bounded().split()
     )
+
+
+@pytest.fixture
+def font_folder(tmp_path: Path, monkeypatch):
+    """It stands for the fonts of the machine."""
+
+    def forget() -> None:
+        for cached in (fonts.font_of, fonts._files, lines._width):
+            cached.cache_clear()
+
+    monkeypatch.setattr(fonts, "FOLDERS", [tmp_path])
+    forget()
+    yield tmp_path
+    forget()
+
+
+def objects_in(text: str, kind: int) -> int:
+    return len(list(PdfDocument(written({}, mark(text)).content)[0].get_objects([kind])))
+
+
+@pytest.mark.parametrize(
+    ("formula", "shapes"),
+    [
+        (r"$\frac{n}{2}$", 3),
+        (r"$\binom{n^{2}}{k^{3}}$", 6),
+        (r"$x \not= \R$", 3),
+        (r"$$\begin{matrix}1&2\\3&4\end{matrix}$$", 4),
+    ],
+)
+def test_a_formula_is_typeset(formula: str, shapes: int) -> None:
+    assert "$" not in words_in(written({"a.ipynb": notebook(formula)}, mark(f"Not {formula}.")).content)
+    assert objects_in(formula, raw.FPDF_PAGEOBJ_PATH) == objects_in("x", raw.FPDF_PAGEOBJ_PATH) + shapes
+
+
+@pytest.mark.parametrize("text", ["$5 or $10", "`$x$`", r"$\unknown{x}$", r"$\frac{1$"])
+def test_prices_code_and_broken_formulas_stay_as_written(text: str) -> None:
+    words = words_in(written({"a.sh": "echo $a$"}, mark(text)).content)
+    assert text in words
+    assert "echo $a$" in words
+
+
+@pytest.mark.skipif(
+    not (LOHIT.exists() and features.check("raqm")), reason="needs fonts-lohit-deva and libfribidi0"
+)
+def test_a_script_is_drawn_with_a_font_of_the_machine(font_folder: Path) -> None:
+    (font_folder / "broken.ttf").write_text("torn")
+    (font_folder / LOHIT.name).symlink_to(LOHIT)
+    assert written({}, mark("आधार नहीं है")).notes == []
+    assert objects_in("आधार नहीं है", raw.FPDF_PAGEOBJ_IMAGE) == 1
+
+
+@pytest.mark.skipif(not features.check("raqm"), reason="needs libfribidi0")
+def test_a_line_from_right_to_left_keeps_its_numbers_and_latin_words(font_folder: Path) -> None:
+    (line,) = lines.lines_of("אב sort it גד 12.5 (הו)", fonts.PLAIN, 12, 500)
+    assert [run.text.strip() for run in line.runs if run.text.strip()] == [
+        "(",
+        "הו",
+        ")",
+        "12.5",
+        "גד",
+        "sort it",
+        "אב",
+    ]
 
 
 def test_a_point_is_on_its_spot_with_any_rotation_and_crop() -> None:
@@ -85,7 +153,7 @@ def test_the_points_add_up() -> None:
     ],
     ids=range(7),
 )
-def test_no_script_is_lost_without_a_note(text: str, shown: str, note: str) -> None:
+def test_no_script_is_lost_without_a_note(text: str, shown: str, note: str, font_folder: Path) -> None:
     result = written({}, mark(text))
     assert shown.replace(" ", "") in words_in(result.content).replace(" ", "")
     assert [note in each and each in words_in(result.content) for each in result.notes] == [True] * bool(note)

@@ -17,16 +17,10 @@ from bot.core.messages import Button, Reply, Weight
 from bot.core.references import plain_titles
 from bot.core.richtext import Block, Span, Style, Text
 from bot.state.history import Json
-from documents.formulas import FORMULA
-from protos.shared import fences
+from documents.formulas import typed_formulas
 
 _BREAK = Span("\n")
 _NEXT_WORD = re.compile("_(.)")
-_CODE = rf"{fences.TYPED_BLOCK}|`[^`\n]*`|^(?: {{4}}|\t).*"
-_NO_FORMULA = r"\\\$|(?<=\w)\$(?![$_^\\])"
-"""An escaped dollar, or one that ends a word, as in "5$"."""
-_FORMULA_OR_CODE = re.compile(rf"{_CODE}|{_NO_FORMULA}|(?P<formula>{FORMULA.pattern})(?![({{])", re.MULTILINE)
-"""A bracket follows the dollar in a shell's "$(date)$(pwd)"."""
 
 
 def spans(text: Text) -> list[Json]:
@@ -37,9 +31,7 @@ def _span(span: Span) -> Json:
     """A quote with formulas also has `pieces`. A span with marks has `runs` instead: the `pieces` of each
     marked or unmarked part."""
     shown: Json = {"text": span.text, "style": span.style.value, "detail": span.detail}
-    formulas = []
-    if span.style is Style.QUOTE and "$" in span.text:
-        formulas = [found.span() for found in _FORMULA_OR_CODE.finditer(span.text) if found["formula"]]
+    formulas = typed_formulas(span.text) if span.style is Style.QUOTE else []
     if span.marks:
         shown["runs"] = [
             {"pieces": _pieces(span.text, start, end, formulas), "marked": is_marked}

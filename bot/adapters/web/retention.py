@@ -62,6 +62,7 @@ async def sweep(adapter: WebAdapter) -> None:
             break
         await asyncio.sleep(0)
     store.files.remove_forgotten()
+    await asyncio.to_thread(store.converted.sweep)
 
 
 async def _close(adapter: WebAdapter, chat: str) -> None:

@@ -82,9 +82,11 @@ def browser_of(request: web.Request) -> Browser:
 def conversation_of(request: web.Request) -> ChatConversation:
     """The browser's chat, for reading. Raises Refusal."""
     adapter, chat = request.app[ADAPTER], browser_of(request).chat
-    return ChatConversation(
+    conversation = ChatConversation(
         adapter.registry, adapter, Incoming(adapter.name, chat, ""), adapter.store.load(chat)
     )
+    conversation.converted = adapter.store.converted
+    return conversation
 
 
 async def check_session(adapter: WebAdapter, chat: str) -> User | None:

@@ -13,8 +13,8 @@ from functools import partial
 from typing import NamedTuple
 
 from bot.client import MarkPlace
-from bot.content.commented_pdf.fonts import BOLD
-from bot.content.commented_pdf.jobs import Job, Written
+from bot.content.commented_pdf.fonts import BOLD, FIXED, PLAIN
+from bot.content.commented_pdf.jobs import MEMBERS_MAX, Job, Written
 from bot.content.commented_pdf.paper import Paper
 from bot.content.files.previews import by_path, own_work_in, text_in
 from bot.core.i18n import _
@@ -38,8 +38,6 @@ SECONDS_MAX = 16
 LINES_MAX = 1_000
 """Of a longer file, only the lines near a comment follow."""
 NEAR_LINES = 5
-MEMBERS_MAX = 20
-"""Of a larger archive, only the files with comments are written."""
 CHARACTERS_MAX = 10_000
 """This is the limit for a line, a cell or an output."""
 
@@ -72,7 +70,11 @@ class Document:
             if (content := job.contents.get(file.sha256)) is None:
                 self._incomplete[file.name] = None
                 continue
-            write = self._archive if format_of(file.name) is Format.ZIP else self._file
+            write: Callable[[str, Content, Sequence[Pin]], None] = self._file
+            if format_of(file.name) is Format.ZIP:
+                write = partial(self._archive, file.sha256)
+            elif pages := job.pages.get((file.sha256, "")):
+                write, content = self._pages, pages
             own = [pin for pin in pins if pin.place.sha256 == file.sha256]
             self._try(file.name, partial(write, file.name, content, own))
         notes = []
@@ -125,12 +127,15 @@ class Document:
         self._incomplete[name] = None
         return False
 
-    def _archive(self, name: str, content: Content, pins: Sequence[Pin]) -> None:
+    def _archive(self, sha256: str, name: str, content: Content, pins: Sequence[Pin]) -> None:
         archive, _notes = own_work_in(name, content)
         members = by_path(archive)
 
         def write(path: str, own: Sequence[Pin]) -> None:
-            self._file(path, archive.read(members[path]), own)
+            if pages := self._job.pages.get((sha256, path)):
+                self._pages(path, pages, own)
+            else:
+                self._file(path, archive.read(members[path]), own)
 
         for path, member in members.items():
             own = [pin for pin in pins if pin.place.member == path]
@@ -143,9 +148,7 @@ class Document:
         if not self._admits(name, pins):
             return
         if format_of(name) is Format.PDF:
-            for number in range(1, len(page_shapes(content)) + 1):
-                if self._admits(name, here := [pin for pin in pins if pin.place.page == number]):
-                    self._try(name, partial(self._page, name, content, number, here))
+            self._pages(name, content, pins)
             return
         content = whole(content, TEXT_FILE_BYTES_MAX)
         if picture := opened_picture(content):
@@ -159,6 +162,11 @@ class Document:
             self._notebook(name, decoded(content), pins)
         else:
             self._lines(name, decoded(content), pins)
+
+    def _pages(self, name: str, content: Content, pins: Sequence[Pin]) -> None:
+        for number in range(1, len(page_shapes(content)) + 1):
+            if self._admits(name, here := [pin for pin in pins if pin.place.page == number]):
+                self._try(name, partial(self._page, name, content, number, here))
 
     def _page(self, name: str, content: Content, number: int, pins: Sequence[Pin]) -> None:
         (page,), _count = drawn_pages(content, number, (), PAGE_PIXELS)
@@ -185,7 +193,8 @@ class Document:
         self._paper.heading(name)
         for number, (source, blocks) in enumerate(cells, 1):
             if self._admits(name, here := [pin for pin in pins if pin.place.cell == number]):
-                self._code(name, f"[{number}]", source.text.rstrip(), is_marked=bool(here))
+                font = FIXED if source.is_code else PLAIN
+                self._code(name, f"[{number}]", source.text.rstrip(), is_marked=bool(here), font=font)
                 for block in blocks:
                     self._try(name, partial(self._output, name, block))
                 self._comments(here)
@@ -204,10 +213,10 @@ class Document:
             else:
                 self._paper.remark(_("[Only in the original file: a picture, a drawing or a symbol]"))
 
-    def _code(self, name: str, label: str, text: str, *, is_marked: bool) -> None:
+    def _code(self, name: str, label: str, text: str, *, is_marked: bool, font: str = FIXED) -> None:
         if len(text) > CHARACTERS_MAX:
             self._incomplete[name] = None
-        self._paper.code(label, text[:CHARACTERS_MAX], is_marked=is_marked)
+        self._paper.code(label, text[:CHARACTERS_MAX], is_marked=is_marked, font=font)
 
     def _comments(self, pins: Sequence[Pin]) -> None:
         for number, text in {pin.number: pin.text for pin in pins}.items():

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from bot.client import File, Grade
 from bot.core.i18n import using_language
 from documents.large_files import Content
+
+MEMBERS_MAX = 20
+"""Of a larger archive, only the files with comments are written."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,6 +21,8 @@ class Job:
     files: tuple[File, ...]
     contents: Mapping[str, Content]
     """The keys are digests. A file without its content is left out, with a note."""
+    pages: Mapping[tuple[str, str], Content] = field(default_factory=dict)
+    """The PDFs of office files, by their digest and their path within an archive."""
 
 
 @dataclass(frozen=True, slots=True)

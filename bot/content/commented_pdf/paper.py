@@ -9,7 +9,7 @@ from __future__ import annotations
 import gc
 import io
 from collections.abc import Sequence
-from itertools import groupby
+from pathlib import Path
 
 from PIL import Image
 from reportlab import rl_config
@@ -19,13 +19,14 @@ from reportlab.pdfgen.canvas import Canvas
 from bot.client import MarkPlace
 from bot.content.commented_pdf import fonts
 from bot.content.commented_pdf.fonts import BOLD, FIXED, PLAIN
+from bot.content.commented_pdf.formulas import Formula
+from bot.content.commented_pdf.lines import LEADING, Line, Run, lines_of
 from bot.core.i18n import _
 
 WIDTH, HEIGHT, MARGIN = 595.0, 842.0, 36.0
 INNER_WIDTH = WIDTH - 2 * MARGIN
 HEIGHT_MAX = 10_000.0
 TEXT_SIZE, SMALL_SIZE = 12.0, 9.0
-LEADING = 1.4
 INDENT, GAP, PIN_RADIUS = 30.0, 6.0, 8.5
 NOTE_SIDE = 18.0
 WHOLE = 10_000
@@ -70,28 +71,27 @@ class Paper:
     def amount(self, label: str, amount: str, font: str = PLAIN) -> None:
         """Writes a row of a sum."""
         self._make_room(TEXT_SIZE * LEADING)
-        self._write(amount, font, TEXT_SIZE, WIDTH / 1.5 - fonts.width_of(amount, font, TEXT_SIZE), BLACK)
+        self._write_before(amount, font, TEXT_SIZE, WIDTH / 1.5, BLACK)
         self.text(label, font)
 
     def comment(self, number: int, text: str) -> None:
         self.skip()
-        self._make_room(TEXT_SIZE * LEADING)
-        self._pin(number, MARGIN + INDENT / 2, self._top - PIN_RADIUS)
+        first = next(lines_of(text, PLAIN, TEXT_SIZE, INNER_WIDTH - INDENT))
+        self._make_room(first.height)
+        self._pin(number, MARGIN + INDENT / 2, self._top - first.ascent + TEXT_SIZE - PIN_RADIUS)
         self._paragraph(text, PLAIN, TEXT_SIZE, MARGIN + INDENT, BLACK)
 
-    def code(self, label: str, text: str, *, is_marked: bool) -> None:
+    def code(self, label: str, text: str, *, is_marked: bool, font: str = FIXED) -> None:
         """`label` is the number of the line or the cell."""
-        height = SMALL_SIZE * LEADING
-        self._annotate(text, FIXED, SMALL_SIZE)
-        for at, line in enumerate(fonts.lines_of(text, FIXED, SMALL_SIZE, INNER_WIDTH - INDENT)):
-            self._make_room(height)
+        self._annotate(text, font, SMALL_SIZE)
+        for at, line in enumerate(lines_of(text, font, SMALL_SIZE, INNER_WIDTH - INDENT)):
+            self._make_room(height := line.height)
             if is_marked:
                 self._canvas.setFillColor(HIGHLIGHT)
                 self._canvas.rect(MARGIN, self._top - height, INNER_WIDTH, height, stroke=0, fill=1)
             if label and not at:
-                left = MARGIN + INDENT - GAP - fonts.width_of(label, FIXED, SMALL_SIZE)
-                self._write(label, FIXED, SMALL_SIZE, left, GREY)
-            self._write(line, FIXED, SMALL_SIZE, MARGIN + INDENT, BLACK)
+                self._write_before(label, FIXED, SMALL_SIZE, MARGIN + INDENT - GAP, GREY)
+            self._write(line, MARGIN + INDENT, BLACK)
             self.skip(height)
 
     def figure(self, picture: Image.Image) -> None:
@@ -105,7 +105,7 @@ class Paper:
         width, height = picture.width * scale, picture.height * scale
         comments = {number: text for number, text, _place in pins}
         for_text = sum(
-            GAP + TEXT_SIZE * LEADING * len([*fonts.lines_of(text, PLAIN, TEXT_SIZE, INNER_WIDTH - INDENT)])
+            GAP + sum(line.height for line in lines_of(text, PLAIN, TEXT_SIZE, INNER_WIDTH - INDENT))
             for text in (title, *comments.values())
         )
         self._new_page(min(HEIGHT_MAX, height + for_text + 2 * MARGIN))
@@ -150,10 +150,10 @@ class Paper:
 
     def _paragraph(self, text: str, font: str, size: float, left: float, colour: str) -> None:
         self._annotate(text, font, size)
-        for line in fonts.lines_of(text, font, size, WIDTH - MARGIN - left):
-            self._make_room(size * LEADING)
-            self._write(line, font, size, left, colour)
-            self.skip(size * LEADING)
+        for line in lines_of(text, font, size, WIDTH - MARGIN - left):
+            self._make_room(line.height)
+            self._write(line, left, colour)
+            self.skip(line.height)
 
     def _annotate(self, text: str, font: str, size: float) -> None:
         """Puts the exact words in the margin if the page may lack some. Viewers show a note in their own
@@ -163,29 +163,37 @@ class Paper:
             left = WIDTH - MARGIN + GAP
             self._canvas.textAnnotation(text, (left, self._top - NOTE_SIDE, left + NOTE_SIDE, self._top))
 
-    def _write(self, line: str, font: str, size: float, left: float, colour: str) -> None:
+    def _write_before(self, text: str, font: str, size: float, right: float, colour: str) -> None:
+        line = next(lines_of(text, font, size, WIDTH))
+        self._write(line, right - line.width, colour)
+
+    def _write(self, line: Line, left: float, colour: str) -> None:
+        baseline = self._top - line.ascent
+        for run in line.runs:
+            if isinstance(run, Formula):
+                run.draw(self._canvas, left, baseline)
+            else:
+                self._write_run(run, line.size, left, baseline, colour)
+            left += run.width
+
+    def _write_run(self, run: Run, size: float, left: float, baseline: float, colour: str) -> None:
         """All text passes through here, so no character is lost without a footnote."""
-        runs = [(name, "".join(run)) for name, run in groupby(line, lambda each: fonts.font_of(each, font))]
-        if fonts.MISSING in line:
+        if fonts.MISSING in run.text:
             self._footnotes[
                 _("\ufffd stands for a character that this page cannot show. Open the note in the margin.")
             ] = None
-        if any(name in fonts.OF_VIEWER for name, _run in runs):
+        if run.font in fonts.OF_VIEWER:
             self._footnotes[
                 _("If your viewer lacks Chinese, Japanese or Korean characters, read them in the chat.")
             ] = None
-        if fonts.is_right_to_left(line):
-            picture = fonts.shaped(line)
-            width, height = (side * size / fonts.SHAPED_PIXELS for side in picture.size)
-            width = min(width, WIDTH - MARGIN - left)
-            self._canvas.drawImage(ImageReader(picture), left, self._top - height, width, height, "auto")
-            return
-        text = self._canvas.beginText(left, self._top - size)
-        text.setFillColor(colour)
-        for name, run in runs:
-            text.setFont(name, size)
-            text.textOut(run)
-        self._canvas.drawText(text)
+        if isinstance(run.font, Path):
+            picture = ImageReader(fonts.drawn(run.text, run.font, colour, is_reversed=run.is_reversed))
+            bottom, height = baseline - size * fonts.DESCENT, size * (fonts.ASCENT + fonts.DESCENT)
+            self._canvas.drawImage(picture, left, bottom, run.width, height, "auto")
+        else:
+            self._canvas.setFillColor(colour)
+            self._canvas.setFont(run.font, size)
+            self._canvas.drawString(left, baseline, run.text)
 
     def _make_room(self, height: float) -> None:
         if self._top - height < MARGIN:
@@ -199,7 +207,7 @@ class Paper:
     def _end_page(self) -> None:
         for at, note in enumerate([*self._footnotes]):
             self._top = MARGIN - GAP - at * SMALL_SIZE * LEADING
-            self._write(note, PLAIN, SMALL_SIZE, MARGIN, GREY)
+            self._write(next(lines_of(note, PLAIN, SMALL_SIZE, 2 * WIDTH)), MARGIN, GREY)
         self.notes |= self._footnotes
         self._footnotes = {}
         self._canvas.showPage()

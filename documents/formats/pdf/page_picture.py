@@ -73,6 +73,12 @@ def page_shapes(content: Content) -> list[float]:
     ]
 
 
+def page_texts(content: Content) -> list[str]:
+    """Raises ExtractionError."""
+    pages = islice(opened_pdf(content), PAGES_MAX)
+    return [page.get_textpage().get_text_bounded()[:PAGE_CHARACTERS_MAX] for page in pages]
+
+
 def page_picture(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     """The `drawn_pages` as one JPEG. Raises ValueError and ExtractionError."""
     pages, count = drawn_pages(content, max(1, number), quotes, SIDE_PIXELS)

@@ -8,13 +8,13 @@ from collections.abc import Iterable, Iterator
 from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
-from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
+from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part, without_hidden_shapes
 from documents.formats.powerpoint.invisible import invisible_parts
 from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
 from documents.layout import CELL_BORDER, HEADER, struck_text
 from documents.model import Section
-from documents.office import HIDDEN_SHAPE, name_of, parsed_xml, parts_named, signs_in
+from documents.office import HIDDEN_SHAPE, name_of, open_archive, parsed_xml, parts_named, signs_in
 
 BODIES = ("body", "obj")
 _WEB_ADDRESS = re.compile(r"https?://\S+")
@@ -125,11 +125,21 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     yield from invisible_parts(Deck(content))
 
 
+def visible_parts(content: bytes) -> dict[str, bytes]:
+    """LibreOffice itself leaves out hidden slides, notes and comments."""
+    return {
+        path: etree.tostring(without_hidden_shapes(parsed_xml(part)))
+        for path, part in open_archive(content).xml_parts()
+        if re.search(HIDDEN_SHAPE, part)
+    }
+
+
 SLIDES = Reader(
     Format.SLIDES,
     (".pptx",),
     read_slides,
     signature=ZIP_SIGNATURE,
     unseen=unseen_parts,
+    visible_parts=visible_parts,
     related_endings=(".pptm", ".ppsx", ".ppsm", ".potx"),
 )

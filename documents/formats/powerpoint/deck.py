@@ -17,6 +17,14 @@ PLACEHOLDER = "*/{*}nvPr/{*}ph"
 """The path from a shape to its settings as a placeholder."""
 
 
+def without_hidden_shapes(root: etree._Element) -> etree._Element:
+    for names in root.findall(".//{*}spTree//{*}cNvPr[@hidden]"):
+        if names.get("hidden") in TRUE:
+            shape = names.getparent().getparent()
+            shape.getparent().remove(shape)
+    return root
+
+
 class Deck:
     """Raises ArchiveError and ExtractionError."""
 
@@ -49,11 +57,7 @@ class Part:
             parent = choices.getparent()
             at = parent.index(choices)
             parent[at : at + 1] = [each for first in choices[:1] for each in first]
-        for names in root.findall(".//{*}spTree//{*}cNvPr[@hidden]"):
-            if names.get("hidden") in TRUE:
-                shape = names.getparent().getparent()
-                shape.getparent().remove(shape)
-        return root
+        return without_hidden_shapes(root)
 
     def shapes(self) -> list[etree._Element]:
         return list(self.root.iterfind("{*}cSld/{*}spTree/*"))

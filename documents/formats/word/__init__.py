@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
+from documents.formats.word.drawings import pictures_in
 from documents.formats.word.styles import (
     OFF,
     WORD,
@@ -69,8 +70,11 @@ _SIGNS = {
 
 
 class _Document:
-    def __init__(self, content: bytes) -> None:
+    def __init__(self, content: bytes, *, with_pictures: bool = False) -> None:
         self._archive = open_archive(content)
+        self._with_pictures = with_pictures
+        self.paths: dict[etree._Element, str] = {}
+        """The keys are the roots of the parts."""
         self._styles = Styles(self._parts("styles"))
         self._numbering = Numbering(self._parts("numbering"))
         self._noted: dict[tuple[str, str], int] = {}
@@ -90,6 +94,7 @@ class _Document:
             if re.fullmatch(rf"word/{name}\d*\.xml", path):
                 part = self._archive.read_part(path)
                 root.append(parsed_xml(_STRICT.sub(rb"http://schemas.openxmlformats.org/\1/2006/\2", part)))
+                self.paths[root[-1]] = path
         return root
 
     def _visible(self, root: etree._Element) -> etree._Element:
@@ -186,9 +191,15 @@ class _Document:
             key = name.removesuffix("Reference"), markup.get(f"{WORD}id")
             yield element("noted", f"[{self._noted.setdefault(key, len(self._noted) + 1)}]")
         elif name in _NO_TEXT:
-            yield from [element("missing"), *self._content(markup)]
+            yield from [*self._drawing(markup), *self._content(markup)]
         elif not name.endswith("Pr"):
             yield from self._content(markup)
+
+    def _drawing(self, markup: etree._Element) -> list[Element]:
+        if not self._with_pictures:
+            return [element("missing")]
+        path = next(self.paths[each] for each in markup.iterancestors() if each in self.paths)
+        return pictures_in(markup, self._archive, path)
 
     def _run(self, run: etree._Element) -> list[Node]:
         """The text with those styles that change its meaning."""
@@ -271,8 +282,16 @@ def _append(nodes: list[Node], node: Node) -> None:
         nodes.append(node)
 
 
-def read_word(content: bytes) -> list[Element]:
-    return _Document(content).blocks()
+def read_word(content: bytes, *, with_pictures: bool = False) -> list[Element]:
+    return _Document(content, with_pictures=with_pictures).blocks()
+
+
+def visible_parts(content: bytes) -> dict[str, bytes]:
+    """LibreOffice would print deleted text, and inserted text in the colour of its author."""
+    paths = _Document(content).paths
+    for part in paths:
+        etree.strip_tags(part, f"{WORD}ins", f"{WORD}moveTo")
+    return {path: etree.tostring(part) for part, path in paths.items()}
 
 
 def unseen_parts(content: bytes) -> list[Unseen | str]:
@@ -286,5 +305,6 @@ DOCX = Reader(
     read_word,
     signature=ZIP_SIGNATURE,
     unseen=unseen_parts,
+    visible_parts=visible_parts,
     related_endings=(".docm", ".dotx"),
 )

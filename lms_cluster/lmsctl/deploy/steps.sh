@@ -40,6 +40,7 @@ step_install() {
     "$BIN/pip" install --quiet --constraint constraints.txt ./homeroom-*.whl
   fi
   [ ! -e "files$NGINX_FILE" ] || install_nginx
+  [ ! -e "files$FOLDER/web.env" ] || install_libreoffice
   id "$COURSE" &>/dev/null || useradd --system --user-group --home-dir "$DATA" "$COURSE"
   install -d -o "$COURSE" -g "$COURSE" -m 700 "$DATA"
   install -d -o root -g "$COURSE" -m 750 "$FOLDER"
@@ -95,10 +96,28 @@ use_proxy() {
   done <"files$FOLDER/proxy.env"
 }
 
+is_installed() {
+  [ "$(dpkg-query --show --showformat "\${db:Status-Status}" "$1" 2>/dev/null)" = installed ]
+}
+
 install_package() {
-  [ "$(dpkg-query --show --showformat "\${db:Status-Status}" "$1" 2>/dev/null)" != installed ] || return 0
+  ! is_installed "$1" || return 0
   apt-get -qq update
   apt-get -qq -o DPkg::Lock::Timeout=600 install "$1" >/dev/null
+}
+
+# For the pages of office files, and for all scripts in the PDF with comments.
+install_libreoffice() {
+  local each missing=() variant=-nogui
+  # The packages without windows would remove those of a desktop.
+  ! is_installed libreoffice-core || variant=
+  for each in libreoffice-{writer,impress,calc,math}"$variant" libfribidi0 \
+    fonts-{liberation,crosextra-carlito,crosextra-caladea,noto-core,noto-cjk,noto-color-emoji}; do
+    is_installed "$each" || missing+=("$each")
+  done
+  ((${#missing[@]})) || return 0
+  apt-get -qq update
+  apt-get -qq -o DPkg::Lock::Timeout=600 install --no-install-recommends "${missing[@]}" >/dev/null
 }
 
 # Each open page has up to four connections, so Debian's default is too small for a lecture hall.

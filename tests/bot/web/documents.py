@@ -8,6 +8,7 @@ import json
 from datetime import UTC, datetime, timedelta
 from uuid import uuid4
 
+import docx
 from PIL import Image
 
 from bot.client import AssignmentRules, File, LmsClient, NewMaterial
@@ -65,6 +66,18 @@ def png(size=(240, 120)) -> bytes:
     output = io.BytesIO()
     Image.new("RGB", size, "teal").save(output, "PNG")
     return output.getvalue()
+
+
+def report() -> bytes:
+    """A Word file of two pages. Its plot is cropped to half of its width, and its second page has a table."""
+    document = docx.Document()
+    document.add_paragraph("Count the herons").add_run("Seventeen").font.hidden = True
+    plot = document.add_picture(io.BytesIO(png()))._inline.find(".//{*}blip")
+    plot.addnext(plot.makeelement(plot.tag.replace("blip", "srcRect"), {"r": "50000"}))
+    document.add_page_break()
+    document.add_table(1, 1).cell(0, 0).text = "Herons nest in colonies."
+    document.save(saved := io.BytesIO())
+    return saved.getvalue()
 
 
 def notebook(*cells: str | tuple) -> str:

@@ -34,8 +34,22 @@ from bot.content.tables.workbooks import write_workbook
 from bot.core.richtext import Span, Style, Text
 from documents import worker
 from tests.bot.web.client import Json, Page, Refused, text_of
-from tests.bot.web.documents import DRAWING, HOSTILE, LAB, NOTES, SCRIPT, SORT, Course, in_days, notebook, png
+from tests.bot.web.documents import (
+    DRAWING,
+    HOSTILE,
+    LAB,
+    NOTES,
+    SCRIPT,
+    SORT,
+    Course,
+    in_days,
+    notebook,
+    png,
+    report,
+)
 from tests.bot.web.serving import Served, serving
+from tests.documents import sample_files
+from tests.libreoffice import use_libreoffice
 from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
 from tests.transcripts.quoting_tutor import quoting_tutor
@@ -291,7 +305,41 @@ async def test_a_word_file_keeps_formulas_and_exponents_and_names_what_is_missin
     )
     assert [texts(view, kind) for kind in ("above", "struck", "cell")] == [["3"], ["wrong"], ["1/2", ""]]
     assert "Only in the original file" in texts(view, "note")[0]
+    assert view["notes"][1].startswith("1 picture or drawing is left out.")
     assert "moved" not in words(view["root"])
+
+
+async def test_without_libreoffice_the_view_has_pictures_and_tables_or_says_what_it_lacks(room: Room) -> None:
+    handout = (await read(room.ada, await room.course.publish("herons.docx", report())))["view"]
+    for view in (handout, await room.shown("herons.docx", report())):
+        assert texts(view, "cell") == ["Herons nest in colonies."]
+        assert picture_in(view["root"]["children"][1]["children"][0]).size == (120, 120)
+        assert "left out" not in "".join(view["notes"])
+        assert "Seventeen" not in words(view["root"])
+    deck = await room.shown("talk.pptx", sample_files.slides(["nothing Herons"]))
+    assert texts(deck, "heading") == ["Herons"]
+    assert "drawings are left out. The server needs LibreOffice" in deck["notes"][1]
+
+
+async def test_a_handout_opens_at_the_page_of_a_quote(room: Room, monkeypatch) -> None:
+    use_libreoffice(monkeypatch)
+    handout = await room.course.publish("colonies.docx", report())
+    root = (await read(room.ada, handout, quotes=["Herons nest in colonies."]))["view"]["root"]
+    assert (root["number"], root["pages"], "quoteTop" in root) == (2, 2, True)
+    assert words((await read(room.ada, handout))["view"]["root"]) == "Count the herons"
+
+
+async def test_each_office_file_of_an_archive_gets_the_view_that_loses_least(room: Room, monkeypatch) -> None:
+    use_libreoffice(monkeypatch)
+    files = {
+        "a.pptx": sample_files.slides(["nothing Herons", "slide Spare"]),
+        "b.xlsx": write_workbook("Counts", [["herons"]]),
+        "c.docx": report()[:900],
+    }
+    work = await room.handed_in({"all.zip": zipped(files)})
+    views = [(await read(room.grace, work, member=at))["view"] for at in range(len(files))]
+    assert [each["root"]["kind"] for each in views] == ["page", "table", "nothing"]
+    assert "hidden slides" in views[0]["notes"][0]
 
 
 async def test_a_workbook_shows_percentages_and_a_formula_that_has_no_result(room: Room) -> None:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from typing import Any
 
 from bot.adapters.web.responses import Refusal, bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.items import handed_in_pictures
 from bot.adapters.web.viewer.jobs import TYPED, Job, Place
+from bot.adapters.web.viewer.office import with_pages
 from bot.chat import Chat
 from bot.content.files.photos import Work, ready_work
 from bot.content.files.stored_content import content_of
@@ -38,8 +39,9 @@ async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> byte
         if (file := next((each for each in work.files if each.sha256 == sha256), None)) is None:
             raise bad_request()
         content = next((each.content for each in work.uploads if each.file == file), None)
-        job = Job(file.name, content or await _stored(chat, sha256), place, is_work=True)
-    shown = await workers.run(job)
+        job = Job(file.name, content or await _stored(chat, sha256), place, is_work=True, version=sha256)
+    with ExitStack() as stack:
+        shown = await workers.run(await with_pages(chat, job, stack))
     pictures = handed_in_pictures(item_id, work.files, shown) if place.member is None else {}
     return shown.response(pictures=pictures, links={}, notes=[], byStaff=False)
 

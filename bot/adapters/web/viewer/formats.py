@@ -5,30 +5,36 @@ from __future__ import annotations
 import csv
 import json
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import PurePosixPath
 from typing import Any
 
 from bot.adapters.web.viewer.elements import trim
 from bot.adapters.web.viewer.highlighting import code_element, first_lines
-from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Shown
+from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
 from bot.adapters.web.viewer.pictures import loses_frames, page_element, picture_data
 from bot.adapters.web.viewer.prose import Prose
-from bot.adapters.web.viewer.quotes import mark
+from bot.adapters.web.viewer.quotes import mark, quoted_page
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
+from bot.content.files.office_pages import NoPages
 from bot.content.files.previews import by_path, own_work_in, text_in
 from bot.content.reading.reading import instruction_parts, read_parts
 from bot.core.command import BadFiles
-from bot.core.i18n import _
+from bot.core.i18n import _, ngettext
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
 from documents.errors import ExtractionError
-from documents.extraction import in_memory
-from documents.formats import Format, format_of, reader_of
+from documents.extraction import in_memory, read_for_students
+from documents.formats import ZIP_SIGNATURE, Format, format_of, reader_of
 from documents.formats.markdown.dialects import language_of
 from documents.formats.notebook import notebook_cells
+from documents.formats.pdf.page_picture import page_texts
 from documents.formats.word import read_word
-from documents.large_files import opened
-from documents.model import Element, element
+from documents.large_files import TEXT_FILE_BYTES_MAX, Content, opened
+from documents.layout import arrange
+from documents.libreoffice.sources import has_drawings, has_unprinted_parts
+from documents.model import Block, Element, element
+from documents.text import clean
 from documents.text_files import decoded
 from protos.limits import FILE_BYTES_MAX
 
@@ -37,8 +43,8 @@ ADDRESSES_MAX = 300
 SHOWN_BYTES_MAX = 100 * 1024 * 1024
 """Of a file that is read whole. A PDF or an archive may have any size."""
 
-_ONLY_AS_TEXT = frozenset({Format.WORD, Format.SLIDES, Format.DOCUMENT, Format.PRESENTATION, Format.EPUB})
-"""The panel shows the stored text of such a material, and needs nothing of its file."""
+_ONLY_AS_TEXT = frozenset({Format.SLIDES, Format.DOCUMENT, Format.PRESENTATION, Format.RTF, Format.EPUB})
+"""Without pages, the panel shows only the text of such a file."""
 _AS_IN_FILE = frozenset({"code", "page", "picture", "archive", "nothing"})
 """Every other kind of view is a conversion, which can lose a part of an answer."""
 _PROSE = frozenset({"", ".txt", ".text", ".md", ".markdown", ".rmd", ".qmd", ".rst", ".tex", ".srt", ".vtt"})
@@ -84,6 +90,13 @@ def show(job: Job) -> Shown:
     )
 
 
+def _as_element(block: Block) -> Element:
+    if isinstance(block, Element):
+        return block
+    heading = [element("heading", block.heading, level=1)] if block.heading else []
+    return element("box", *heading, element("typed", clean(arrange(block.text))), element("rule"))
+
+
 class _View:
     def __init__(self, job: Job) -> None:
         self._job = job
@@ -92,7 +105,7 @@ class _View:
         self.is_cut = False
         self.is_only_text = False
         self.choices: dict[str, Any] = {}
-        """What else the reader can ask for: `sheets`, and `hasSource`."""
+        """What else the reader can ask for: `sheets`, `hasSource` and `hasText`."""
 
     def root(self) -> Element:
         job = self._job
@@ -107,14 +120,14 @@ class _View:
         is_quoted = job.place.quotes and job.extracted
         if is_quoted and format_of(job.name) in {Format.ZIP, Format.CSV, Format.WORKBOOK}:
             return self._extracted()
-        if job.extracted.strip() and format_of(job.name) in _ONLY_AS_TEXT:
-            return self._extracted()
         return self._archive() if format_of(job.name) is Format.ZIP else self._file()
 
     def _file(self) -> Element:
         job, format_ = self._job, format_of(self._job.name)
         if format_ is Format.PDF:
-            return self._page()
+            return self._page(job.content, job.place)
+        if root := self._office_page() or self._office_text():
+            return root
         content = self._content()
         if data := picture_data(job.name, content, job.place.pixels):
             if loses_frames(content, data):
@@ -125,23 +138,64 @@ class _View:
         if format_ is Format.WORKBOOK:
             table, self.is_cut, self.choices["sheets"] = workbook_table(content, job.place.sheet)
             self.is_only_text = True
+            if has_drawings(content):
+                self._note_left_out(_("Charts and pictures are left out."))
             return table
         if text_in(content) is not None:
             return self._text(decoded(content))
-        if (
-            format_ is Format.WORD
-            and not job.extracted
-            and (root := self.prose.convert(read_word(content))).children
-        ):
-            self.is_only_text = True
-            return root
         if not job.extracted.strip():
             raise CannotShow(_("I cannot show this kind of file. Download it to open it."))
         return self._extracted()
 
+    def _office_page(self) -> Element | None:
+        job, place = self._job, self._job.place
+        if isinstance(job.pages, NoPages):
+            return None
+        if place.quotes:
+            if not (number := quoted_page(page_texts(job.pages), place.quotes, place.position)):
+                return None  # the tutor also quotes speaker notes
+            place = replace(place, page=number)
+        if format_ := format_of(job.name):
+            self.choices["hasText"] = True
+            if job.is_work and place.page == 1 and has_unprinted_parts(format_, job.content):
+                self.notes.append(
+                    _("The file also has speaker notes, comments or hidden slides. Download it to see them.")
+                )
+        return self._page(job.pages, place)
+
+    def _office_text(self) -> Element | None:
+        job, format_ = self._job, format_of(self._job.name)
+        if format_ is Format.WORD and job.content.startswith(ZIP_SIGNATURE):
+            root = self.prose.convert(read_word(self._content(), with_pictures=True))
+            if count := self.prose.missing_count:
+                self._note_left_out(
+                    ngettext(
+                        "{count} picture or drawing is left out.",
+                        "{count} pictures or drawings are left out.",
+                        count,
+                    )
+                )
+        elif format_ in _ONLY_AS_TEXT and job.extracted.strip():
+            root = self._extracted()
+        elif format_ in _ONLY_AS_TEXT and job.is_work:
+            root = self.prose.convert([*map(_as_element, read_for_students(format_, job.content))])
+            self._note_left_out(_("This is only the text: all pictures and drawings are left out."))
+        else:
+            return None
+        self.is_only_text = True
+        return root if root.children else None
+
+    def _note_left_out(self, what: str) -> None:
+        if self._job.pages is NoPages.FAILED:
+            what += " " + _("I could not make pages of this file.")
+        elif self._job.pages is NoPages.NOT_INSTALLED and self._job.is_work:
+            what += " " + _("The server needs LibreOffice to show them.")
+        self.notes.append(what)
+
     def _content(self) -> bytes:
         job, format_ = self._job, format_of(self._job.name)
-        if len(job.content) > FILE_BYTES_MAX and format_ in {Format.WORD, Format.WORKBOOK}:
+        bytes_max = TEXT_FILE_BYTES_MAX if format_ is Format.WORD else FILE_BYTES_MAX
+        if len(job.content) > bytes_max and format_ in {Format.WORD, Format.WORKBOOK}:
             return in_memory(reader_of(format_), job.content)
         if len(job.content) > SHOWN_BYTES_MAX:
             raise CannotShow(_("This file is too large or too complex to show. Download it."))
@@ -192,9 +246,9 @@ class _View:
         )
         return root
 
-    def _page(self) -> Element:
+    def _page(self, pdf: Content, place: Place) -> Element:
         try:
-            page = page_element(self._job.content, self._job.place)
+            page = page_element(pdf, place)
         except ExtractionError:
             raise CannotShow(
                 _("I cannot read this PDF: it is damaged, or has a password. Download it.")
@@ -221,5 +275,5 @@ class _View:
             return picture_data(found.name, archive.read(found)) if found else ""
 
         self.prose = Prose(picture)
-        self._job = Job(file.name, archive.read(file), job.place, is_work=job.is_work)
+        self._job = Job(file.name, archive.read(file), job.place, is_work=job.is_work, pages=job.pages)
         return self._file()

@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import posixpath
 from collections.abc import Sequence
+from contextlib import ExitStack
 from dataclasses import replace
 from typing import Any
 
 from bot.adapters.web.responses import bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
+from bot.adapters.web.viewer.office import convert_ahead, with_pages
 from bot.adapters.web.viewer.reports import report_view
 from bot.arguments import is_item_id
 from bot.arguments.titles import submission_label
@@ -45,6 +47,7 @@ async def describe(chat: Chat, item_id: str) -> Json:
     item = await _item(chat, item_id)
     parts = [{"name": file.name, "sha256": file.sha256} for file in _files(item)]
     if isinstance(item, Submission):
+        await convert_ahead(chat, item)
         assignment = await chat.lms.assignment(item.assignment_id)
         title = _work_title(chat, item, assignment)
         if assignment.autograded and (run := await chat.lms.test_run(item.id)) and run.report:
@@ -116,7 +119,8 @@ async def file_view(
         }:
             job = replace(job, title=_title(item), extracted=item.text, headings=item.headings)
     job = replace(job, is_for_class=is_for_class, is_work=isinstance(item, Submission))
-    return await _view(chat, item, job, notes)
+    with ExitStack() as stack:
+        return await _view(chat, item, await with_pages(chat, job, stack), notes)
 
 
 async def _view(chat: Chat, item: Item | None, job: Job, notes: list[str] | None = None) -> bytes:

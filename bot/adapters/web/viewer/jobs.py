@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from bot.client import Heading
+from bot.content.files.office_pages import NoPages
 from bot.core.i18n import set_language
 from documents.large_files import Content
 
@@ -25,6 +26,8 @@ class Place:
     position: float = 0.0
     source: bool = False
     """Markdown or CSV as it was written, with line numbers."""
+    as_text: bool = False
+    """An office file without its layout, which is easier to read on a phone."""
     pixels: int = 0
     """The longer side of a page or a photo, for a reader who scrolls through all. 0 gives the usual size."""
 
@@ -50,6 +53,8 @@ class Job:
     """It was handed in, so a comment can name a cell of it."""
     version: str = ""
     """Identifies the content of a file."""
+    pages: Content | NoPages = NoPages.NOT_NEEDED
+    """The PDF of an office file, or of the wanted member of an archive."""
 
 
 @dataclass(frozen=True, slots=True)

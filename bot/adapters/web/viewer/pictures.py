@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import io
+from collections.abc import Sequence
+from contextlib import suppress
 
 from PIL import Image
 
@@ -15,6 +17,7 @@ from documents.pictures import is_turned, opened_picture, readable_side, upright
 
 SIDE_PIXELS = 2_200
 """The length of the longer side of a page, and of a picture that is made smaller."""
+PACKED_PIXELS = 1_400
 UNCHANGED_BYTES_MAX = 1024 * 1024
 DRAWING_BYTES_MAX = 4 * 1024 * 1024
 
@@ -34,6 +37,19 @@ def picture_data(name: str, content: bytes, pixels: int = 0) -> str:
     if is_small and picture.format in _FOR_BROWSERS and not is_turned(picture):
         return _data(str(picture.format).lower(), content)
     return _as_jpeg(upright(picture, readable_side(picture, pixels) if pixels else SIDE_PIXELS))
+
+
+def packed_picture_data(content: bytes, crop: Sequence[float]) -> str:
+    """Shows a picture of a Word file without the edges that its author has cut off. Empty if it cannot."""
+    with suppress(OSError, ValueError, Image.DecompressionBombError):
+        if picture := opened_picture(content):
+            if any(crop):
+                (left, top, right, bottom), (width, height) = crop, picture.size
+                picture = picture.crop(
+                    (left * width, top * height, (1 - right) * width, (1 - bottom) * height)
+                )
+            return _as_jpeg(upright(picture, PACKED_PIXELS)) if min(picture.size) else ""
+    return ""
 
 
 def loses_frames(content: bytes, data: str) -> bool:

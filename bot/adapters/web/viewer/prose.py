@@ -7,6 +7,7 @@ from urllib.parse import unquote
 
 from bot.adapters.web.viewer.elements import note
 from bot.adapters.web.viewer.highlighting import code_element
+from bot.adapters.web.viewer.pictures import packed_picture_data
 from bot.adapters.web.viewer.tables import output_table
 from bot.content.reading.blocks import Block, Kind
 from bot.content.reading.chat_blocks import embedded_block
@@ -38,6 +39,7 @@ class Prose:
         self.includes: list[str] = []
         self.pictures: list[str] = []
         self.links: list[str] = []
+        self.missing_count = 0
         self._packed_picture = packed_picture
         self._room = INLINE_PICTURES_CHARACTERS_MAX
 
@@ -55,8 +57,8 @@ class Prose:
                 yield Element("output", self._output(part))
             case "picture" | "include":
                 yield self._embedded(part)
-            case "missing":
-                yield note(_("[Only in the original file: a picture, a drawing or a symbol]"))
+            case "missing" | "packed_picture":
+                yield self._drawing(part)
             case "link" | "reference":
                 yield self._linked(part)
             case "table":
@@ -75,6 +77,13 @@ class Prose:
                 yield Element(_KINDS[kind], self._nodes(part.children), values)
             case _:
                 yield from self._nodes(part.children)
+
+    def _drawing(self, part: Element) -> Element:
+        if part.kind == "packed_picture" and self._room > 0 and (data := packed_picture_data(**part.values)):
+            self._room -= len(data)
+            return element("picture", label=_("Picture"), data=data)
+        self.missing_count += 1
+        return note(_("[Only in the original file: a picture, a drawing or a symbol]"))
 
     def _rows(self, table: Element) -> Iterator[Element]:
         """A cell that spans rows or columns leaves empty ones, so that all others keep their places."""

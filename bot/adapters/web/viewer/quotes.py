@@ -5,9 +5,10 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
-from itertools import groupby
+from itertools import accumulate, groupby
 
 from documents.model import Element, Node, element, text_of
 
@@ -27,6 +28,12 @@ def quoted_characters(text: str, quotes: Sequence[str], position: float = 0.0) -
         if span := _find(letters, _letters(quote)[0], round(position * len(letters))):
             found.update(range(owners[span[0]], owners[span[1] - 1] + 1))
     return found
+
+
+def quoted_page(texts: Sequence[str], quotes: Sequence[str], position: float) -> int:
+    """Returns the number of the page on which the quotes begin, or 0."""
+    quoted = quoted_characters("".join(texts), quotes, position)
+    return 1 + bisect_right(list(accumulate(map(len, texts))), min(quoted)) if quoted else 0
 
 
 def mark(root: Element, quotes: Sequence[str], position: float) -> bool:

@@ -30,6 +30,7 @@ from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, signed_in
 from bot.content.commented_pdf import commented_pdf
+from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
 from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
@@ -75,6 +76,19 @@ class PanelRoutes:
 
     async def content(self, request: web.Request) -> web.StreamResponse:
         chat, body = signed_in(request), await body_of(request)
+        deadline = asyncio.get_running_loop().time() + WAIT_SECONDS
+        while True:
+            try:
+                return await self._send_content(request, chat, body)
+            except Converting as conversion:
+                if field_of(body, "polls", False):
+                    return json_response({"isConverting": True})
+                if not await conversion.ends_before(deadline):
+                    raise Refusal(503, str(NOT_READY)) from None
+
+    async def _send_content(
+        self, request: web.Request, chat: ChatConversation, body: dict[str, Any]
+    ) -> web.StreamResponse:
         headers = {"Content-Type": "application/json"}
         async with self._turn(chat):
             try:
@@ -154,6 +168,7 @@ def _place(body: dict[str, Any]) -> Place:
         quotes=tuple(quote[:QUOTE_CHARACTERS_MAX] for quote in _texts(body, "quotes")[:QUOTES_MAX]),
         position=position,
         source=field_of(body, "source", False),
+        as_text=field_of(body, "asText", False),
         pixels=min(_number(body, "pixels"), PIXELS_MAX),
     )
 

@@ -12,6 +12,7 @@ from hashlib import sha256
 from cachetools import LRUCache
 
 from bot.adapters.web.viewer.jobs import Job, Shown, convert
+from bot.content.files.office_pages import NoPages
 from bot.core.i18n import current_language
 from documents import worker
 from documents.worker.limits import Limits
@@ -37,6 +38,8 @@ async def run_for_class(job: Job) -> Shown:
 
 
 def _digest(job: Job) -> bytes:
+    if not isinstance(job.pages, NoPages):
+        job = replace(job, pages=b"")
     settings = repr((current_language(), replace(job, content=b"") if job.version else job))
     return sha256(settings.encode()).digest()
 

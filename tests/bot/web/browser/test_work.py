@@ -9,14 +9,16 @@ import pytest
 from PIL import Image
 from playwright.async_api import Locator, expect
 
+from bot.arguments.places import parse_place
 from bot.client import Comment, Deduction, MarkPlace
 from bot.client.grading_queue import PieceKey
 from tests.bot.test_commented_pdf import words_in
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.client import Refused, text_of
-from tests.bot.web.documents import LAB, SORT, Course
+from tests.bot.web.documents import LAB, SORT, Course, report
 from tests.bot.web.spotted_files import GREEN, SPOT_OF_PHOTO, SPOTS_OF_SCAN, middle_of, photo, scan
+from tests.libreoffice import use_libreoffice
 from tests.lms_cluster.course_files import zipped
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -117,6 +119,41 @@ async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Sit
     async with tab.page.expect_download() as started:
         await shown.get_by_role("link", name="Download File 1.zip").click()
     assert (await started.value).suggested_filename == f"{work}.zip"
+
+
+async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines(
+    site: Site, monkeypatch
+) -> None:
+    use_libreoffice(monkeypatch)
+    course = Course(site.client)
+    work = await course.hand_in("ada", await course.assign(), {"herons.docx": report()})
+    grace, key = await course.of("grace"), PieceKey(work)
+    sha256 = (await grace.submission(work)).files[0].sha256
+    earlier = {
+        "id": "C2",
+        "label": "2",
+        "text": "Which year?",
+        "places": [{"sha256": sha256, "first_line": 1}],
+    }
+    tab = await mounted(site, {"item": work, "marks": [earlier]})
+    page = tab.page.get_by_role("img", name="Page 1 of 2")
+    await expect(page).to_be_visible(timeout=60_000)
+    await expect(tab.page.locator(".pin-note")).to_contain_text("Which year?")
+    await tab.screenshot("work-word")
+    await page.click()
+    assert await chosen(tab, "name", "page") == ("herons.docx", 1)
+    await tab.button("As text").click()
+    await expect(tab.page.locator(".work table")).to_contain_text("colonies")
+    await tab.screenshot("work-word-text")
+
+    await grace.claim(str(uuid4()), key)
+    place = parse_place("page 2", await grace.submission(work))
+    piece = await grace.put_mark(str(uuid4()), key, "", Comment(text="Where?"), [place])
+    await grace.grade_piece(str(uuid4()), key, piece.earned)
+    content = await (await site.other("grace")).download(
+        {"url": f"api/view/download?item={work}&comments=yes"}
+    )
+    assert words_in(content).endswith("herons.docx, page 1 herons.docx, page 2 1 1 Where?")
 
 
 async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:

@@ -16,7 +16,7 @@ import { report } from "./report.js";
 /** @param {{part: Part, onPress: (data: string) => void}} props */
 export function PartView({ part, onPress }) {
   const [place, setPlace] = useState(
-    /** @type {{member?: number, page?: number, sheet?: number, source?: boolean, quotes?: string[]}} */ ({}),
+    /** @type {{member?: number, page?: number, sheet?: number, source?: boolean, asText?: boolean, quotes?: string[]}} */ ({}),
   );
   const [path, setPath] = useState("");
   const [zoom, setZoom] = useState(1);
@@ -64,6 +64,9 @@ export function PartView({ part, onPress }) {
     root?.kind === "page" &&
       html`<${Pager} page=${response.isLoading ? (place.page ?? root.number) : root.number} pages=${root.pages} onPage=${onPage} />`,
     isPicture && html`<${Zoom} zoom=${zoom} onZoom=${setZoom} />`,
+    (content?.view.hasText || place.asText) &&
+      html`<button type="button" class="button" aria-pressed=${Boolean(place.asText)}
+        onClick=${() => setPlace({ ...place, asText: !place.asText })}>${_("As text")}</button>`,
     content?.view.hasSource &&
       !content.byStaff &&
       html`<button type="button" class="button" aria-pressed=${Boolean(place.source)}

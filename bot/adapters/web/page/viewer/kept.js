@@ -10,6 +10,7 @@ const CHARACTERS_MAX = 24_000_000;
 const RESPONSES_MAX = 200;
 /** A hidden tab draws nothing. */
 const DRAWING_MS_MAX = 300;
+const POLL_MS = 400;
 
 /**
  * The least recently used response is the first.
@@ -117,14 +118,19 @@ export async function load(wanted, rank, unwanted) {
   const known = () => (kept.get(key) === outdated ? undefined : kept.get(key)?.data);
   async function read() {
     if (unwanted.aborted) return null;
-    const data = known() ?? (await request(wanted.path, { body: wanted.body, signal }));
-    return signal.aborted ? null : keep(key, data);
+    const data = known() ?? (await request(wanted.path, { body: { ...wanted.body, polls: true }, signal }));
+    if (signal.aborted) return null;
+    return data.isConverting ? data : keep(key, data);
   }
   if (known()) return read();
-  return new Promise((resolve, reject) => {
+  const data = await new Promise((resolve, reject) => {
     waiting.push({ rank, send: () => read().then(resolve, reject) });
     queueMicrotask(sendAll);
   });
+  if (!data?.isConverting) return data;
+  // Other pages are loaded while the server converts an office file.
+  await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  return signal.aborted ? null : load(wanted, rank, unwanted);
 }
 
 /**

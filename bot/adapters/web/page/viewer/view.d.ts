@@ -36,7 +36,7 @@ export interface StoredFile {
 }
 
 export interface Content {
-  view: { root: Element; notes: string[]; sheets?: string[]; hasSource?: boolean };
+  view: { root: Element; notes: string[]; sheets?: string[]; hasSource?: boolean; hasText?: boolean };
   pictures: Record<string, StoredFile>;
   links: Record<string, string>;
   notes: string[];
@@ -81,6 +81,7 @@ export interface WorkSource extends StoredFile {
   member?: number;
   sheet?: number;
   source?: boolean;
+  asText?: boolean;
 }
 
 /** Names a part of a submission in a place. All fields are empty for the typed text. */

@@ -47,9 +47,11 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
   const [isOpen, setOpen] = useState(!beginsClosed || pins.length > 0);
   const hasLines = pins.some(({ place }) => isIn(place, file) && place.first_line);
   const [wantsSource, setSource] = useState(hasLines);
+  const [asText, setAsText] = useState(false);
   const current = pins.find((pin) => pin.isCurrent);
   useLayoutEffect(() => {
     if (current) setOpen(true);
+    if (current?.place.page) setAsText(false);
     if (hasLines) setSource(true);
   }, [JSON.stringify(current?.place), hasLines]);
 
@@ -59,7 +61,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
   const usual = useKept(isWanted.current ? contentOf(source) : null, RANKS.file);
   const hasSource = usual.data?.view.hasSource;
   const [sheet, setSheet] = useState(0);
-  const variant = hasSource && wantsSource ? { source: true } : sheet ? { sheet } : null;
+  const variant = hasSource && wantsSource ? { source: true } : asText || sheet ? { sheet, asText } : null;
   const other = useKept(variant && contentOf({ ...source, ...variant }), RANKS.file);
   const response = variant ? other : usual;
   /** @type {Content | null} */
@@ -118,7 +120,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
   }
 
   /** @type {string[]} */
-  const sheets = usual.data?.view.sheets ?? [];
+  const sheets = (asText ? other : usual).data?.view.sheets ?? [];
   const notes = content ? [...content.notes, ...content.view.notes] : [];
   const strays = content || response.error ? pins.filter((pin) => !placed.includes(pin)) : [];
   /** @type {(text: string) => string} */
@@ -142,6 +144,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
       </button></h3>
       ${sheets.length > 1 && sheets.map((title, at) => toggle(title, at === sheet, () => setSheet(at)))}
       ${hasSource && toggle(_("Line numbers"), wantsSource, () => setSource(!wantsSource))}
+      ${usual.data?.view.hasText && toggle(_("As text"), asText, () => setAsText(!asText))}
       ${file.sha256 && !file.member && !source.item.startsWith("draft-") && download(source, name, settings.hidesNames)}
     </div>
     ${isOpen && inside()}

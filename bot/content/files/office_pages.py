@@ -1,0 +1,123 @@
+"""The pages of office files, for the panel, the desk and the PDF with comments.
+
+Stored pages are found only with the digest that the nodes have just given to this user.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import logging
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from enum import Enum, auto
+from functools import partial
+from pathlib import Path
+
+from bot.chat import Chat
+from bot.client import LmsError
+from bot.content.files.previews import by_path, own_work_in
+from bot.core.i18n import N_
+from documents import libreoffice, worker
+from documents.errors import ExtractionError
+from documents.formats import PDF_SIGNATURE
+from documents.large_files import Content, LargeFile, Output, on_disk
+from documents.libreoffice.sources import can_have_pages, ending_of, source_of
+from protos.shared.text_caches import text_cache
+
+log = logging.getLogger(__name__)
+
+WAIT_SECONDS = 20.0
+NOT_READY = N_("The pages are still being prepared. Please try again in a moment.")
+
+
+class NoPages(Enum):
+    NOT_NEEDED = auto()
+    NOT_INSTALLED = auto()
+    FAILED = auto()
+
+
+class Converting(Exception):
+    """The pages are not ready. Wait without holding a turn, and ask again."""
+
+    def __init__(self, task: asyncio.Task[None]) -> None:
+        self._task = task
+
+    async def ends_before(self, deadline: float) -> bool:
+        """`deadline` is a time of the event loop."""
+        seconds = deadline - asyncio.get_running_loop().time()
+        return seconds > 0 and bool((await asyncio.wait([self._task], timeout=seconds))[0])
+
+
+@dataclass(frozen=True, slots=True)
+class OfficeFile:
+    name: str
+    content: Content
+    sha256: str
+    is_work: bool
+    member: str = ""
+    """Its path, if the other fields describe the archive that has it."""
+
+
+def pages_of(chat: Chat, file: OfficeFile, stack: ExitStack) -> LargeFile | NoPages:
+    """Returns the PDF, which stays open until the stack ends. Raises Converting."""
+    name = file.member or file.name
+    if not can_have_pages(name, is_work=file.is_work):
+        return NoPages.NOT_NEEDED
+    if chat.converted is None or libreoffice.library() is None:
+        return NoPages.NOT_INSTALLED
+    key = hashlib.sha256(repr((file.sha256, file.member, ending_of(name), file.is_work)).encode()).hexdigest()
+    if stored := chat.converted.open(key):
+        if not (pdf := on_disk(stack.enter_context(stored))):
+            return NoPages.FAILED
+        return pdf if pdf.startswith(PDF_SIGNATURE) else NoPages.NOT_NEEDED
+    if task := chat.converted.start(key, chat.username, partial(_convert, file)):
+        raise Converting(task)
+    return NoPages.FAILED
+
+
+async def member_paths(name: str, content: Content, sha256: str) -> list[str]:
+    """Returns the paths in an archive in the order of `by_path`; none if it cannot be read."""
+    if not (kept := _kept_paths(sha256)):
+        with suppress(ExtractionError):
+            kept[:] = await worker.run_async(partial(_paths_in, name, content))
+    return kept
+
+
+@text_cache(32)
+def _kept_paths(_sha256: str) -> list[str]:
+    """The caller fills it."""
+    return []
+
+
+def _paths_in(name: str, content: Content) -> list[str]:
+    return list(by_path(own_work_in(name, content)[0]))
+
+
+async def _convert(file: OfficeFile, folder: Path) -> Path:
+    # The document can print its file's name, which may have the student's.
+    source = folder / f"document{ending_of(file.member or file.name)}"
+    outcome = b""
+    try:
+        with source.open("wb") as output:
+            is_needed = await worker.run_async(partial(_write_source, file, Output(output.write)))
+        if is_needed:
+            return await libreoffice.convert(source)
+        outcome = NoPages.NOT_NEEDED.name.encode()
+    except (ExtractionError, OSError) as error:
+        log.warning("an office file has no pages: %s", getattr(error, "reason", type(error).__name__))
+    except LmsError as error:
+        raise FileNotFoundError from error  # it says nothing about the file, so the next reader tries again
+    with (result := folder / "outcome").open("xb") as output:
+        output.write(outcome)
+    return result
+
+
+def _write_source(file: OfficeFile, output: Output) -> bool:
+    content = file.content
+    if file.member:
+        archive, _notes = own_work_in(file.name, content)
+        content = archive.read(by_path(archive)[file.member])
+    if source := source_of(file.member or file.name, content, is_work=file.is_work):
+        output.write(source)
+    return source is not None

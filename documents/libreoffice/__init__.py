@@ -1,0 +1,79 @@
+"""Converts an office file to a PDF with LibreOffice, if this machine has it."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import os
+import shutil
+import stat
+import sys
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+
+from documents.errors import CRASHED, TOO_SLOW, ExtractionError
+from documents.libreoffice import confined
+from documents.worker.limits import Limits
+
+log = logging.getLogger(__name__)
+
+VARIABLE = "HOMEROOM_LIBREOFFICE"
+"""It has the path of `soffice`, or "off"."""
+LIMITS = Limits(wall_seconds=120, cpu_seconds=60, memory_bytes=2 * 1024 * 1024 * 1024)
+
+_LIBRARIES = ("libmergedlo.so", "libsofficeapp.so")
+_PARTS = {"Writer": "libswlo.so", "Math": "libsmlo.so"}
+"""Without Math, the pages would silently lack their formulas."""
+
+
+def library() -> Path | None:
+    """Returns None if files cannot be converted here."""
+    program = os.environ.get(VARIABLE) or "soffice"
+    return None if program == "off" else _library_of(program)
+
+
+@cache
+def _library_of(program: str) -> Path | None:
+    folder = Path(shutil.which(program) or "/").resolve().parent
+    found = next((folder / name for name in _LIBRARIES if (folder / name).exists()), None)
+    if found is None:
+        reason = "LibreOffice for Linux is not installed"
+    elif missing := [part for part, name in _PARTS.items() if not (folder / name).exists()]:
+        reason = f"LibreOffice {missing[0]} is not installed"
+    elif not confined.can_confine():
+        reason = "the sandbox for LibreOffice needs libseccomp and a kernel with Landlock"
+    else:
+        return found
+    log.info("office files are shown without their pages: %s", reason)
+    return None
+
+
+async def convert(source: Path, limits: Limits = LIMITS) -> Path:
+    """Returns the PDF. `source` must be alone in its folder, which LibreOffice can read and write. Raises
+    ExtractionError and OSError."""
+    folder, nothing = source.parent, asyncio.subprocess.DEVNULL
+    arguments = map(str, (library(), source, limits.cpu_seconds, limits.memory_bytes))
+    # Each thread and each arena of malloc would count against the limit of memory.
+    variables = {"LANG": "C.UTF-8", "MALLOC_ARENA_MAX": "1", "MAX_CONCURRENCY": "1"}
+    process = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-I", "-S", confined.__file__, *arguments),
+        stdin=nothing,
+        stdout=nothing,
+        stderr=nothing,
+        cwd=folder,
+        env={"HOME": str(folder), "TMPDIR": str(folder), **variables},
+        start_new_session=True,
+    )
+    try:
+        status = await asyncio.wait_for(process.wait(), limits.wall_seconds)
+    except TimeoutError:
+        raise ExtractionError(TOO_SLOW) from None
+    finally:
+        with suppress(ProcessLookupError):
+            process.kill()
+        await process.wait()
+    result = folder / confined.RESULT
+    if status or not stat.S_ISREG(result.lstat().st_mode):
+        raise ExtractionError(CRASHED)
+    return result

@@ -1,0 +1,117 @@
+"""The real LibreOffice in its sandbox."""
+
+from __future__ import annotations
+
+import io
+import subprocess
+import sys
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+
+import docx
+import pytest
+
+from documents import libreoffice
+from documents.errors import ExtractionError
+from documents.formats.pdf.page_picture import page_texts
+from documents.libreoffice.sources import can_have_pages, source_of
+from tests.documents.sample_files import SAMPLES, zipped
+from tests.libreoffice import use_libreoffice
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def _installed(monkeypatch) -> None:
+    use_libreoffice(monkeypatch)
+
+
+def parts_of(content: bytes) -> dict[str, bytes]:
+    with zipfile.ZipFile(io.BytesIO(content)) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
+
+
+def whole_word_file(forms: list[str]) -> bytes:
+    """The samples lack the parts that only LibreOffice needs."""
+    docx.Document().save(blank := io.BytesIO())
+    return zipped(parts_of(blank.getvalue()) | parts_of(SAMPLES["docx"][0](["<body>", *forms, "</body>"])))
+
+
+def whole_open_document(kind: str, body: str) -> bytes:
+    prefixes = {"draw": "drawing"} | {
+        each: each for each in ("office", "text", "style", "presentation", "manifest")
+    }
+    names = " ".join(
+        f'xmlns:{a}="urn:oasis:names:tc:opendocument:xmlns:{b}:1.0"' for a, b in prefixes.items()
+    )
+    media_type = f"application/vnd.oasis.opendocument.{kind}"
+    entry = '<manifest:file-entry manifest:full-path="{}" manifest:media-type="{}"/>'
+    entries = entry.format("/", media_type) + entry.format("content.xml", "text/xml")
+    content = f"""<office:document-content {names}><office:automatic-styles>
+        <style:style style:name="Off" style:family="drawing-page">
+        <style:drawing-page-properties presentation:visibility="hidden"/></style:style>
+        </office:automatic-styles><office:body><office:{kind}>{body}</office:{kind}></office:body>
+        </office:document-content>"""
+    manifest = f"<manifest:manifest {names}>{entries}</manifest:manifest>"
+    return zipped({"mimetype": media_type, "content.xml": content, "META-INF/manifest.xml": manifest})
+
+
+_SLIDE = """<draw:page draw:style-name="{}"><draw:frame><draw:text-box><text:p>{}</text:p></draw:text-box>
+    </draw:frame></draw:page>"""
+MATERIALS = {
+    "a.docx": lambda: whole_word_file(
+        [*SAMPLES["docx"][1], "<p><w:del><r><delText>GONE</delText></r></w:del></p>"]
+    ),
+    "a.pptx": lambda: SAMPLES["pptx"][0](["nothing SEEN", "slide GONE", "shape GONE"]),
+    "a.odt": lambda: whole_open_document(
+        "text",
+        """<text:tracked-changes><text:changed-region text:id="a"><text:deletion><office:change-info/>
+        <text:p>GONE</text:p></text:deletion></text:changed-region></text:tracked-changes>
+        <text:p>SEEN<text:change text:change-id="a"/></text:p>
+        <text:p><text:hidden-paragraph/>GONE</text:p>""",
+    ),
+    "a.odp": lambda: whole_open_document(
+        "presentation", _SLIDE.format("", "SEEN") + _SLIDE.format("Off", "GONE")
+    ),
+}
+
+
+@pytest.mark.parametrize("name", MATERIALS)
+async def test_the_pages_of_a_material_lack_its_hidden_parts(name: str, tmp_path: Path) -> None:
+    (source := tmp_path / name).write_bytes(source_of(name, MATERIALS[name](), is_work=False))
+    words = "".join("".join(page_texts((await libreoffice.convert(source)).read_bytes())).split())
+    assert "SEEN" in words
+    assert "GONE" not in words
+
+
+def test_a_material_whose_hidden_parts_cannot_be_removed_has_no_pages() -> None:
+    for name in ("a.doc", "a.ppt", "a.rtf", "a.xlsx"):
+        assert (can_have_pages(name, is_work=True), can_have_pages(name, is_work=False)) == (True, False)
+
+
+@pytest.mark.parametrize("limit", [{"wall_seconds": 0.01}, {"memory_bytes": 64 * 1024 * 1024}], ids=str)
+async def test_a_conversion_ends_at_its_limits(limit: dict, tmp_path: Path) -> None:
+    (source := tmp_path / "a.rtf").write_text(r"{\rtf1 One}")
+    with pytest.raises(ExtractionError):
+        await libreoffice.convert(source, replace(libreoffice.LIMITS, **limit))
+
+
+def test_the_sandbox_allows_only_its_own_folder(tmp_path: Path) -> None:
+    (own := tmp_path / "own").mkdir()
+    (tmp_path / "other").write_text("Another student's work")
+    script = """
+import os, pathlib, runpy, socket, sys
+runpy.run_path(sys.argv[1])["confine"](pathlib.Path.cwd(), 10, 2**31)
+for attempt in sys.argv[2:]:
+    try:
+        eval(attempt)
+        print(attempt)
+    except OSError:
+        pass
+"""
+    allowed = "open('a', 'w')"
+    refused = ["open('../other')", "open('../new', 'w')", "os.listdir('..')", "os.link('../other', 'b')"]
+    refused += ["os.truncate('../other', 0)", "os.symlink('../other', 'c')", "socket.socket()", "os.fork()"]
+    command = [sys.executable, "-I", "-S", "-c", script, libreoffice.confined.__file__, allowed, *refused]
+    assert subprocess.check_output(command, cwd=own, text=True).splitlines() == [allowed]
