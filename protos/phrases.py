@@ -156,6 +156,7 @@ ACTIONS = {
     "start_thread": "start threads",
     "start_trial": "try tests",
     "submit": "submit",
+    "submit_for_student": "hand in for a student",
     "switch_mail": "turn e-mail on or off",
     "unsubscribe": "turn off their e-mail",
     "withdraw": "take answers out of the FAQ",

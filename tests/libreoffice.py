@@ -13,6 +13,7 @@ from documents import libreoffice
 def use_libreoffice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv(libreoffice.VARIABLE)
     monkeypatch.setattr(converted_files, "FREE_BYTES_MIN", 0)
+    monkeypatch.setattr("bot.adapters.web.viewer.routes.WAIT_SECONDS", libreoffice.LIMITS.wall_seconds)
     if not libreoffice.confined.can_confine():
         pytest.skip("needs Linux with Landlock")
     if libreoffice.library() is None:

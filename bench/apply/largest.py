@@ -80,6 +80,8 @@ def _large_team(course: Course, size: Size) -> None:
     course.send(INSTRUCTOR, case, grant_extension=extension)
     attempt = lms.NewExtraAttempt(assignment_id=PROJECT, student=members[0], due=on_day(32))
     course.send(INSTRUCTOR, case, allow_attempt=attempt)
+    mailed = lms.NewStaffSubmission(assignment_id=PROJECT, student=members[0], text="By mail.")
+    course.send(INSTRUCTOR, case, submit_for_student=mailed)
 
 
 def _dates(course: Course, size: Size) -> None:

@@ -253,6 +253,24 @@ class CourseworkCalls(UploadCalls):
         new = lms_pb2.NewSubmission(assignment_id=assignment_id, sent_at=to_timestamp(sent_at))
         return await self._effects(lms_pb2.PostRequest(submission=new))
 
+    async def submit_for_student(
+        self,
+        request_id: str,
+        assignment_id: str,
+        student: str,
+        received_at: datetime,
+        text: str,
+        files: Sequence[File],
+    ) -> Receipt[Submission]:
+        new = lms_pb2.NewStaffSubmission(
+            assignment_id=assignment_id,
+            student=student,
+            received_at=to_timestamp(received_at),
+            text=text,
+            files=map(to_file, files),
+        )
+        return await self._write(Submission, request_id, new)
+
     async def accept_sent_time(
         self, request_id: str, submission_id: str, *, decline: bool = False
     ) -> Receipt[Submission]:

@@ -38,7 +38,8 @@ SUBMISSIONS = Topic(
     "submissions",
     N_("Submissions"),
     (
-        *("submit", "submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
+        *("submit", "submitfor"),
+        *("submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
         *("setteams", "tests", "deductions", "addtime", "extratime"),
     ),
 )

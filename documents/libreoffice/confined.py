@@ -54,7 +54,6 @@ def can_confine() -> bool:
 
 def confine(installation: Path, cpu_seconds: int, memory_bytes: int) -> None:
     """Leaves this process its working directory, and the system's libraries and fonts. Raises OSError."""
-    os.nice(5)
     for limit, value in (
         (resource.RLIMIT_CPU, cpu_seconds),
         (resource.RLIMIT_AS, memory_bytes),

@@ -131,6 +131,17 @@ def submit(story: Story) -> None:
     story.work.append(work)
 
 
+@move(1)
+def submit_for_student(story: Story) -> None:
+    work = Work(_open_task(story), story.pick(story.students), is_handed_in=True)
+    text = story.mark(is_staff, work.is_of, is_erased=work.is_erased)
+    author = story.author_for("submit_for_student")
+    file = story.file(author, is_staff, work.is_of, is_erased=work.is_erased)
+    new = {"assignment_id": work.task.id, "student": work.student.username, "text": text, "files": [file]}
+    work.id = story.send("submit_for_student", author, **new).item.id
+    story.work.append(work)
+
+
 def _recent_work(story: Story) -> Work:
     return story.pick([each for each in story.work if not each.student.erased][-3:])
 

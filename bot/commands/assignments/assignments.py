@@ -360,11 +360,13 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 first = button(_("Results"), "quiz", assignment.id)
             else:
                 first = menu_button("pending", assignment.id)
+            takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
             return [
                 *submissions,
                 first.primary,
                 button(_("Grant an extension"), "extend", assignment.id),
                 *_change_buttons(assignment),
+                *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
             ]
         case _:
             return [others]

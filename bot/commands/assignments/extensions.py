@@ -59,7 +59,7 @@ async def _students_as_choices(chat: Chat, values: object) -> list[Choice]:
 
 
 _ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, check=find_changeable)
-_STUDENT = Arg(
+STUDENT = Arg(
     "student",
     N_("Which student?"),
     parse=people.person_name,
@@ -148,7 +148,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     MAY_EXTEND,
     _ASSIGNMENT,
     replace(
-        _STUDENT,
+        STUDENT,
         prompt=N_("For whom? A student or a section."),
         check=_require_student_or_section,
         people=People("students", or_section=True),
@@ -265,7 +265,7 @@ async def _keep_due_date(chat: Chat, values: AllowAttemptArgs) -> list[Choice]:
     "/allowattempt A1 ada",
     MAY_EXTEND,
     _ASSIGNMENT,
-    _STUDENT,
+    STUDENT,
     lambda calendar: Arg(
         "due",
         N_("A new due date for the student? Give one if the old one has passed."),

@@ -11,7 +11,7 @@ from bot.client import (
 from bot.commands.assignments import sent_earlier
 from bot.commands.routing import Notice, menu_button
 from bot.commands.submissions import router
-from bot.commands.submissions.submissions import essays_wait, student_names_of
+from bot.commands.submissions.submissions import essays_wait, receipt_line, student_names_of, when_handed_in
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
@@ -45,6 +45,17 @@ def received(event: Event, submission: Submission, calendar: Calendar) -> Notice
         return Notice(headline, text, buttons=tuple((each,) for each in buttons))
     # It shows the work, with a button for the grade.
     return Notice(headline, details, Button(_("Grade"), f"submissions:{submission.id}"))
+
+
+@router.notification(Submission, lms.EVENT_KIND_SUBMITTED_BY_STAFF)
+def submitted_by_staff(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "{name} has handed in {assignment} for you",
+        name=submission.handed_in_by_name,
+        assignment=phrases.item_label(submission.assignment_id),
+    )
+    details = lines(when_handed_in(submission, calendar), receipt_line(submission))
+    return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 
 @router.notification(Submission, lms.EVENT_KIND_SENT_TIME_ACCEPTED)

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import groupby
 
+from lms_cluster.classroom.amendments.staff_submissions import plan_work
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
@@ -54,6 +56,19 @@ def _handing_in(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effe
         own = newest_submission(assignment, member)
         if own is not None and own.attempt and (earlier is None or piece_of(own) != piece_of(earlier)):
             yield Effect("REPLACES_SEPARATE_WORK", student=member, attempt=own.attempt)
+
+
+@effects_of("submit_for_student")
+def _handing_in_for_student(data: lms.NewStaffSubmission, context: ApplyContext) -> Iterator[Effect]:
+    assignment, student, dates, time_ms, teammates = plan_work(data, context)
+    newest = filter(None, (newest_submission(assignment, each) for each in (*teammates, student)))
+    for earlier in {piece_of(each): each for each in newest}.values():
+        yield from _replaced_attempt(earlier)
+    lateness = load_late_days(assignment.past_term, [student]).lateness(assignment, student, dates, time_ms)
+    if lateness.late:
+        yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
+    if teammates:
+        yield Effect("FOR_TEAM", students=[student, *teammates])
 
 
 def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:

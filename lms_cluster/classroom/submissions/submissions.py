@@ -191,8 +191,25 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         received_ms=time.received_ms,
         disclosed_ms=time.disclosed_ms if 0 < sent_ms < time.disclosed_ms else 0,
     )
+    receipt = store_content(submission, files, data.answer_places, context)
+    if data.HasField("draft"):
+        apply_change(data.draft, context)
+    id_ = ids.SUBMISSION.id(submission.number)
+    context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
+    item = submission_item(submission, shown_name(context.author), files, receipt)
+    _describe_lateness(item.submission, submission, dates, days)
+    return context.accepted(item)
+
+
+def store_content(
+    submission: Submission,
+    files: Sequence[lms.File],
+    answer_places: Iterable[lms.AnswerPlace],
+    context: ApplyContext,
+) -> SubmissionReceipt:
+    """Stores the files and the receipt of a new submission."""
     # A rubric that has changed must not stop a hand-in, so the criteria are not checked.
-    answers = grouped((each.place.sha256, each) for each in data.answer_places)
+    answers = grouped((each.place.sha256, each) for each in answer_places)
     for place, file in enumerate(files):
         marked = lms.NewSubmission(answer_places=answers.pop(file.sha256, ()))
         SubmissionFile.create(
@@ -203,17 +220,14 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
             media_type=file.media_type,
             answer_places=marked.SerializeToString(deterministic=True),
         )
-    if data.HasField("draft"):
-        apply_change(data.draft, context)
-    digest = submission_digest(data.text, files)
-    receipt = SubmissionReceipt.create(
-        submission=submission, sha256=digest, log_index=context.index, term=context.term
+    author = context.author.username
+    return SubmissionReceipt.create(
+        submission=submission,
+        sha256=submission_digest(submission.text, files),
+        log_index=context.index,
+        term=context.term,
+        handed_in_by="" if author == submission.student_id else author,
     )
-    id_ = ids.SUBMISSION.id(submission.number)
-    context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
-    item = submission_item(submission, shown_name(context.author), files, receipt)
-    _describe_lateness(item.submission, submission, dates, days)
-    return context.accepted(item)
 
 
 def _sent_ms(data: lms.NewSubmission, assignment: Assignment, time: WorkTime) -> int:
@@ -390,6 +404,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
         lms.EVENT_KIND_TEAM_SUBMITTED,
         lms.EVENT_KIND_SENT_TIME_ACCEPTED,
         lms.EVENT_KIND_SENT_TIME_DECLINED,
+        lms.EVENT_KIND_SUBMITTED_BY_STAFF,
         lms.EVENT_KIND_QUIZ_HANDED_IN,
     ],
 )

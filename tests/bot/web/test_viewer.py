@@ -311,12 +311,14 @@ async def test_a_word_file_keeps_formulas_and_exponents_and_names_what_is_missin
 
 async def test_without_libreoffice_the_view_has_pictures_and_tables_or_says_what_it_lacks(room: Room) -> None:
     handout = (await read(room.ada, await room.course.publish("herons.docx", report())))["view"]
-    for view in (handout, await room.shown("herons.docx", report())):
+    files = {"herons.docx": report(), "talk.pptx": sample_files.slides(["nothing Herons"])}
+    work = await room.handed_in({"all.zip": zipped(files)})
+    essay, deck = [(await read(room.grace, work, member=at))["view"] for at in range(2)]
+    for view in (handout, essay):
         assert texts(view, "cell") == ["Herons nest in colonies."]
         assert picture_in(view["root"]["children"][1]["children"][0]).size == (120, 120)
         assert "left out" not in "".join(view["notes"])
         assert "Seventeen" not in words(view["root"])
-    deck = await room.shown("talk.pptx", sample_files.slides(["nothing Herons"]))
     assert texts(deck, "heading") == ["Herons"]
     assert "drawings are left out. The server needs LibreOffice" in deck["notes"][1]
 

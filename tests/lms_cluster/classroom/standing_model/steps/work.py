@@ -56,6 +56,24 @@ class HandIn(Step):
         run.learn_work(task, time)
 
 
+@dataclass(repr=False)
+class HandInFor(Step):
+    student: str
+    title: str
+    hours_ago: int
+    commands = ("submit_for_student",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        yield cls(a_student(random, run), a_task(random, run, is_written).title, random.choice((0, 30, 100)))
+
+    def play(self, run: Run) -> None:
+        task, received = run.task(self.title), at(run.facts.now - self.hours_ago * HOUR)
+        new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "received_at": received}
+        run.post("grace", submit_for_student=new | {"student": run.username(self.student)})
+        run.learn_work(task)
+
+
 def _grade_quiz(run: Run, task: Task, works: list[Work]) -> None:
     for work in works:
         work.origin, work.choices = "", task.unfinished.pop(work.student)

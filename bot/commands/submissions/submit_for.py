@@ -1,0 +1,149 @@
+"""/submitfor: staff hand in for a student, for example work that came by mail."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments.assignment_rules import refusal
+from bot.arguments.people import student_name
+from bot.chat import Chat
+from bot.client import Access
+from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
+from bot.commands.assignments.extensions import STUDENT
+from bot.commands.submissions import router
+from bot.commands.submissions.submissions import receipt_fact, student_names_of, when_handed_in
+from bot.content.files.photos import describe_files, ready_work
+from bot.core import phrases
+from bot.core.blocks import facts
+from bot.core.command import MAY_EXTEND, Arg, BadFiles, BadValue, OptionalFiles
+from bot.core.dates import Calendar, date_arg
+from bot.core.effects import Preview, collecting_previews, report
+from bot.core.i18n import N_, _, percentage
+from bot.core.messages import FileRef, Reply
+from bot.core.richtext import bold, lines, quote
+from bot.replies import card, saved_card, upload_ready
+from bot.replies.grade_lines import open_work_button
+from bot.replies.late_day_lines import late_days_spent
+from protos.limits import TEXT_CHARACTERS_MAX
+
+SHOWN_CHARACTERS = 500
+
+
+class WhoseWork(TypedDict):
+    assignment: str
+    student: str
+
+
+class SubmitForArgs(WhoseWork):
+    received: datetime
+    text: str | None
+    files: tuple[FileRef, ...]
+
+
+async def _check_takes_files(chat: Chat, assignment_id: str) -> None:
+    assignment = await find_changeable(chat, assignment_id)
+    if assignment.questions:
+        raise BadValue(_("Only the student can answer a quiz. To give points, use /grade."))
+    if assignment.access in {Access.ON_PAPER, Access.NOT_OPEN}:
+        raise BadValue(refusal(assignment, chat.calendar))
+
+
+async def _now_if_in_time(chat: Chat, values: WhoseWork) -> str | None:
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    return None if assignment.past_due else chat.calendar.canonical(chat.calendar.now())
+
+
+def _received(calendar: Calendar) -> Arg:
+    question = N_("When did the work reach you? For example fri 17:30. This time decides whether it is late.")
+    return replace(
+        date_arg(calendar, "received", question, label=N_("Received")),
+        parse=calendar.parse_since,
+        known=_now_if_in_time,
+    )
+
+
+async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
+    if not values["text"] and not values["files"]:
+        raise BadFiles(_("Send the student's work: files or text."))
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    # A text stands for the files, which are not uploaded yet. No effect depends on the content.
+    with collecting_previews() as previews:
+        await chat.lms.previewing.submit_for_student(
+            chat.request_id, assignment.id, values["student"], values["received"], "…", ()
+        )
+    report(preview := Preview.sum_of(previews))
+    late, team = preview.effect("HANDS_IN_LATE"), preview.effect("FOR_TEAM")
+    percent, days = (int(late.values[name]) if late else 0 for name in ("percent", "late_days"))
+    earlier = [str(each.text) for each in preview.effects if each.reason.startswith("REPLACES_")]
+    if earlier and not assignment.rules.best_attempt:
+        earlier.append(_("Only the newest attempt is graded."))
+    student = await student_name(chat, values["student"])
+    return card(
+        _("Hand in {assignment} for {student}?", assignment=assignment.label, student=student),
+        *([bold(_("LATE: it was due {due}", due=chat.calendar.due(assignment.due)))] if late else []),
+        facts(
+            (_("For"), team.values["students"] if team else None),
+            (_("Received"), chat.calendar.absolute(values["received"])),
+            (
+                _("Late penalty"),
+                _("up to {percent} of the points", percent=percentage(percent)) if percent else None,
+            ),
+            (_("Files"), lines(*describe_files(values["files"]))),
+        ),
+        *late_days_spent(days),
+        *earlier,
+        *([quote(phrases.excerpt(values["text"], SHOWN_CHARACTERS))] if values["text"] else []),
+        _("{student} is notified.", student=student),
+    )
+
+
+@router.command(
+    "submitfor",
+    N_("hand in for a student"),
+    '/submitfor A1 ada "fri 17:30"',
+    MAY_EXTEND,
+    replace(CHOSEN_ASSIGNMENT, check=_check_takes_files),
+    STUDENT,
+    _received,
+    Arg(
+        "text",
+        N_("The work, as text."),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+        label=N_("Text"),
+    ),
+    OptionalFiles("files", N_("Send the student's work: files or text."), label=N_("Files")),
+    confirm=preview_for_student,
+    confirm_label=N_("Hand in"),
+)
+async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
+    work = await ready_work(chat, values["files"])
+    await upload_ready(chat, work.uploads)
+    receipt = await chat.lms.submit_for_student(
+        chat.request_id,
+        values["assignment"],
+        values["student"],
+        values["received"],
+        values["text"] or "",
+        work.files,
+    )
+    submission = receipt.item
+    return saved_card(
+        receipt,
+        _(
+            "Handed in {assignment}, attempt {attempt}",
+            assignment=phrases.item_label(submission.assignment_id),
+            attempt=submission.attempt,
+        ),
+        facts(
+            (_("For"), student_names_of(submission)),
+            (_("Time"), when_handed_in(submission, chat.calendar)),
+            (_("Handed in by"), submission.handed_in_by_name),
+            receipt_fact(submission),
+        ),
+        buttons=[open_work_button(submission, for_staff=True)],
+    )
