@@ -10,6 +10,7 @@ from bot.client.course_total import CourseTotalCalls, weights_change
 from bot.client.coursework import ChangedAssignment, CourseworkCalls, assignment_change
 from bot.client.derived import *
 from bot.client.events import Event, EventCalls
+from bot.client.grade_grid import GradeGridCalls
 from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, ImportedGrade, staged_import
 from bot.client.grading_queue import GivenGrade, GradedPiece, GradingQueueCalls, PieceKey, RegradeAnswer
 from bot.client.invitations import Decisions, InvitationCalls
@@ -50,6 +51,7 @@ class LmsClient(
     GradingCalls,
     GradingQueueCalls,
     CourseTotalCalls,
+    GradeGridCalls,
     SyllabusCalls,
     QuestionCalls,
     PersonalMessageCalls,

@@ -39,6 +39,7 @@ __all__ = [
     "Autograder",
     "AutograderSettings",
     "Behind",
+    "CellVersion",
     "Comment",
     "CopiedAssignment",
     "CorrectedTotal",
@@ -68,10 +69,15 @@ __all__ = [
     "ForumMode",
     "Gap",
     "GapQuestion",
+    "GradeGrid",
     "GradeGroup",
     "GradeWeights",
     "GraderComparison",
     "GraderFigure",
+    "GridCell",
+    "GridColumn",
+    "GridRow",
+    "GridStudent",
     "Heading",
     "Invitation",
     "JoinMatch",
@@ -126,6 +132,7 @@ __all__ = [
     "RunLimits",
     "SavedDrafts",
     "Scheduled",
+    "ScoreEdit",
     "Section",
     "SectionDue",
     "SetupCheck",
@@ -395,6 +402,17 @@ class Behind:
     low: bool = False
     active_at: datetime | None = None
     quiet: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class CellVersion:
+    value: int = 0
+    deducted: int = 0
+    attempt: int = 0
+    grader: str = ""
+    graded_at: datetime
+    released_at: datetime | None = None
+    restored: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -718,6 +736,15 @@ class GradeChangeFields:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class GradeGrid:
+    id: str = ""
+    columns: tuple[GridColumn, ...] = ()
+    students: tuple[GridStudent, ...] = ()
+    rows: tuple[GridRow, ...] = ()
+    history: tuple[CellVersion, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class GradeGroup:
     name: str = ""
     weight: int = 0
@@ -751,6 +778,39 @@ class GraderFigure:
     pieces: int = 0
     mean_hundredths: int = 0
     uses: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GridCell:
+    value: int = 0
+    deducted: int = 0
+    states: int = 0
+    attempt: int = 0
+    submission_id: str = ""
+    teammates: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GridColumn:
+    assignment_id: str = ""
+    title: str = ""
+    maximum: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GridRow:
+    student: str = ""
+    cells: tuple[GridCell, ...] = ()
+    total: CourseTotal | None = None
+    score: int = 0
+    maximum: int = 0
+    states: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GridStudent:
+    username: str = ""
+    name: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1361,6 +1421,17 @@ class Scheduled:
     text: str = ""
     headings: tuple[Heading, ...] = ()
     placement: Placement
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ScoreEdit:
+    assignment_id: str = ""
+    student: str = ""
+    value: int = 0
+    seen_value: int = 0
+    seen_attempt: int = 0
+    seen_maximum: int = 0
+    restores_attempt: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -97,6 +97,8 @@ def grade_details(
             for number, mark in enumerate(grade.marks, start=1)
         ]
         details += [Listing(rows), facts(*other_points(grade))]
+    elif grade.rubric and (rest := grade.earned - sum(each.earned for each in grade.rubric)):
+        details.append(facts((_("Adjustment"), signed(rest))))
     if grade.written_feedback:
         details.append(join((f"{FEEDBACK_LABEL} ", quote(grade.written_feedback))))
     files = grade.files if with_files else ()

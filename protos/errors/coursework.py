@@ -150,6 +150,24 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "{submission} is an earlier attempt; the grade that counts is that of {newest}.",
     ),
+    "CELL_CHANGED": (
+        Code.ABORTED,
+        "The grade of {name} for {assignment} has changed in the meantime. Check it, and enter yours again.",
+    ),
+    "CELL_HAS_NEW_WORK": (
+        Code.ABORTED,
+        "{name} has handed in {assignment} in the meantime. Check the work, and enter the score again.",
+    ),
+    "CELL_NOT_CLEARABLE": (
+        Code.FAILED_PRECONDITION,
+        "The grade of {name} for {assignment} cannot be deleted: it was released, or has more than "
+        "typed points. Enter another score, or excuse the student.",
+    ),
+    "CELL_BELOW_AUTOMATIC": (
+        Code.FAILED_PRECONDITION,
+        "{name} has {automatic} points in {assignment} without the essays. Enter the points for the whole "
+        "quiz. To give less, change the grade afterwards.",
+    ),
     "REGRADES_CLOSED": (
         Code.FAILED_PRECONDITION,
         "Regrade requests for {assignment} closed on {cutoff}. You can still write to your instructors.",

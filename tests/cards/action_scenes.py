@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from bot.client import PieceKey
 from bot.commands.grading_queue import requests
+from bot.commands.places.gradebook import CellEdit, ColumnEdit, GridEdit, GridRequest
 from bot.commands.quizzes.editor import QuizEdits, WhichQuiz
 from bot.commands.routing import actions
 from bot.core.action_runner import ActionCall
@@ -67,6 +68,13 @@ async def _correct_quiz(course):
     return replace(_call("save_quiz", edits), effects=int(preview.effects, 16))
 
 
+async def _type_score(course):
+    view = (await course.act("grace", _call("gradebook", GridRequest(10, assignment="A2")))).reply.result
+    row = next(each for each in view.rows if each.cells[0].submission_id == "S4")
+    edit = CellEdit(row.student, 900, row.cells[0].value, row.cells[0].attempt)
+    return _call("enter_scores", GridEdit((ColumnEdit("A2", view.columns[0].maximum, (edit,)),)))
+
+
 def _after_question(name, request):
     async def confirmed(course):
         before, call = course.rows(), _call(name, request)
@@ -85,6 +93,7 @@ ACTION_SCENES = {
     "save_piece": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save),
     "save_piece, ahead of its steps": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save_ahead),
     "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
+    "enter_scores": Scene("grace: /gradebook", "alan: /grade S4 1", "changed", action=_type_score),
     "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "1 score", action=_correct_quiz),
     "write_comment": Scene(_SAVED, _OTHER_PRICE, action=_reprice),
     "reword_comment": Scene(_SAVED, _OTHER_PRICE, action=_reword),

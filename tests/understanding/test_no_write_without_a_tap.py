@@ -119,5 +119,6 @@ async def test_the_intents_that_need_no_tap_only_read(course: Course) -> None:
     asking = {name for name in unconfirmed if not course.registry.commands[name].aside}
     assert asking == {
         *("ask", "cancel", "download", "draftquiz", "login", "outstanding", "quiz", "stats", "weights"),
+        "regradewindow",
         *("latedays", "letters", "scheduled", "sync", "approve", "contact", "tests", "deductions"),
     }

@@ -15,7 +15,7 @@ from bot.arguments.sections import (
 )
 from bot.chat import Chat
 from bot.client import Part
-from bot.core.blocks import Badge, Blocks, Listing, Table
+from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, Reply, Role
@@ -40,9 +40,8 @@ class PlaceRequest:
     part: Annotated[int, range(PAGES_MAX)] = 0
     """A list that grows with the class is read in parts, as the user scrolls."""
 
-    def rows(self, size: int = 0) -> Part:
-        size = size or PART_ROWS
-        return Part(self.part * size, size, by_family_name=True)
+    def rows(self) -> Part:
+        return Part(self.part * PART_ROWS, PART_ROWS, by_family_name=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +61,7 @@ class SectionChoice:
 
 @dataclass(frozen=True, slots=True)
 class PlaceView:
-    """Of a later part, the page uses only `groups`, `table` and `has_more`."""
+    """Of a later part, the page uses only `groups` and `has_more`."""
 
     title: str
     details: Blocks = field(default_factory=details)
@@ -74,7 +73,6 @@ class PlaceView:
     """The label of the search field. Empty if there is none."""
     sections: Sequence[SectionChoice] = ()
     groups: Sequence[Listing] = ()
-    table: Table | None = None
     has_more: bool = False
     files: Sequence[PlaceFile] = ()
     document: Document | None = None
@@ -120,12 +118,16 @@ async def in_sections(
         view = await read(chat, request)
     if request.section:
         view = with_section_in_buttons(view, chosen)
-    if request.part or chat.role is Role.STUDENT or not (found := await chat.lms.sections()):
+    if request.part or chat.role is Role.STUDENT:
         return view
-    own = await chosen_sections(chat, None) if request.section else chosen
-    offered = dict.fromkeys([(), own, *((each.id,) for each in found), chosen])
-    choices = [
+    return replace(view, sections=await section_choices(chat, chosen))
+
+
+async def section_choices(chat: Chat, chosen: tuple[str, ...]) -> list[SectionChoice]:
+    if not (found := await chat.lms.sections()):
+        return []
+    offered = dict.fromkeys([(), await chosen_sections(chat, None), *((each.id,) for each in found), chosen])
+    return [
         SectionChoice(section_option(names), listed(names) or _("All sections"), names == chosen)
         for names in offered
     ]
-    return replace(view, sections=choices)

@@ -75,6 +75,15 @@ def _importing(data: lms.NewGradeImport, context: ApplyContext) -> Iterator[Effe
     yield from _left_out_marks({(numbers[row.assignment_id], row.student) for row in rows})
 
 
+@effects_of("enter_scores")
+def _entering_scores(data: lms.NewScores, context: ApplyContext) -> Iterator[Effect]:
+    """Each edit names the value, the attempt and the maximum that its author has seen."""
+    graded = (each for each in data.edits if each.value >= 0)
+    return _left_out_marks(
+        {(ids.ASSIGNMENT.number(each.assignment_id) or 0, each.student) for each in graded}
+    )
+
+
 def _left_out_marks(work: set[tuple[int, str]]) -> Iterator[Effect]:
     return (Effect("LEAVES_OUT_MARKS", student=student) for student in students_with_marks(work))
 

@@ -32,12 +32,11 @@ class ImportedScores:
         if grade.excused or grade.HasField("score_hundredths"):
             row.ClearField("rubric")
         elif exported is not None and total != hundredths_of(grade):
-            if hundredths_of(grade) == exported.earned:
-                row.points, row.hundredths = divmod(min(total, 2**31), 100)
-            elif list(map(hundredths_of, grade.rubric)) == [
-                score for _, score in self._stored_scores(exported)
-            ]:
+            stored = [score for _, score in self._stored_scores(exported)]
+            if list(map(hundredths_of, grade.rubric)) == stored:
                 row.ClearField("rubric")
+            elif hundredths_of(grade) == exported.earned:
+                row.points, row.hundredths = divmod(min(total, 2**31), 100)
         return row
 
     def checked(self, place: int, grade: lms.ImportedGrade, assignment: Assignment) -> Scores:

@@ -69,9 +69,11 @@ async def test_lists_have_parts_and_an_assistant_begins_with_their_section(room,
         ]
         assert titles(await place(grace, name, item=item, words="lin")) == ["Linus"]
     assert (await place(grace, "pending", section="Lab"))["buttons"][0]["data"] == "gradenext:section=Lab"
-    assert (await place(grace, "gradebook", section="Lab"))["buttons"][0][
-        "data"
-    ] == "gradebook:section=Lab:xlsx"
+    exports = await place(grace, "gradebook_menu", menu="export", section="Lab")
+    assert exports["buttons"][0]["data"] == "gradebook:section=Lab:xlsx"
+    own, whole = await place(tom, "gradebook"), await place(tom, "gradebook", section="all")
+    assert [each["name"] for each in own["students"]] == ["Edsger"]
+    assert (len(whole["students"]), own["mayRelease"]) == (3, False)
     assert "changeassignment" in json.dumps(await place(grace, "assignments", item="A1"))
     assert "changeassignment" not in json.dumps(await place(tom, "assignments", item="A1"))
     assert (await grace.say("/pending section=Lab"))["place"]["section"] == "Lab"
@@ -119,7 +121,7 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         assert (reply["place"] or {}).get("address") == address, (sentence, text_of(reply))
         name, _slash, item = address.partition("/")
         assert words in text_of(reply)
-        assert words in json.dumps(await place(page, name, item=item))
+        assert words in json.dumps(await place(page, name, **{"item": item} if item else {}))
 
 
 async def test_a_submission_has_one_button_that_grades_it(room) -> None:

@@ -18,6 +18,7 @@ from protos.lms_pb2 import (
     KIND_FAQ,
     KIND_GAP,
     KIND_GRADE,
+    KIND_GRADE_GRID,
     KIND_GRADE_WEIGHTS,
     KIND_LATE_DAYS,
     KIND_MATERIAL,
@@ -68,6 +69,7 @@ EVERYTHING: dict[int, list[str]] = {
     KIND_COURSE_RULES: ["rules"],
     KIND_LATE_DAYS: ["ann", "bob"],
     KIND_BEHIND: [],
+    KIND_GRADE_GRID: ["grid"],
 }
 OPEN = (
     KIND_MATERIAL,
@@ -98,6 +100,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_ACCOUNT: ["ann"],
         KIND_LATE_DAYS: ["ann"],
         KIND_BEHIND: REFUSED,
+        KIND_GRADE_GRID: REFUSED,
     },
     "bob": {
         **{kind: EVERYTHING[kind] for kind in OPEN},
@@ -116,6 +119,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_ACCOUNT: ["bob"],
         KIND_LATE_DAYS: ["bob"],
         KIND_BEHIND: REFUSED,
+        KIND_GRADE_GRID: REFUSED,
     },
     "root": {
         **{kind: EVERYTHING[kind] for kind in OPEN},
@@ -134,6 +138,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_ACCOUNT: ["root"],
         KIND_LATE_DAYS: REFUSED,
         KIND_BEHIND: REFUSED,
+        KIND_GRADE_GRID: REFUSED,
     },
 }
 

@@ -10,6 +10,7 @@ export interface Actions {
   answer_regrade: { data: AnswerRegrade; result: DeskResult };
   delete_comment: { data: DeleteComment; result: DeskResult };
   discard_changes: { data: PieceRequest; result: DeskResult };
+  enter_scores: { data: GridEditData; result: GridEdit };
   give_comment: { data: GiveComment; result: DeskResult };
   hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
@@ -32,7 +33,10 @@ export interface Actions {
 
 export interface Queries {
   assignments: { data: PlaceRequest; result: PlaceView };
-  gradebook: { data: PlaceRequest; result: PlaceView };
+  cell_history: { data: WhichCell; result: CellHistory };
+  gradebook: { data: GridRequest; result: GridView };
+  gradebook_menu: { data: WhichMenu; result: GridMenu };
+  gradebook_rows: { data: WhichRows; result: GridRows };
   grades: { data: PlaceRequest; result: PlaceView };
   materials: { data: PlaceRequest; result: PlaceView };
   pending: { data: PlaceRequest; result: PlaceView };
@@ -66,6 +70,48 @@ export interface AnswerRegrade {
 export interface Badge {
   words: string;
   tone: "neutral" | "new" | "good" | "warning" | "bad";
+}
+
+export interface CellEdit {
+  student: string;
+  value: number;
+  seen: number;
+  attempt: number;
+  undo: number | null;
+}
+
+export interface CellEditData {
+  student: string;
+  value: number;
+  seen: number;
+  attempt: number;
+  undo?: number | null;
+}
+
+export interface CellHistory {
+  versions: CellVersion[];
+}
+
+export interface CellVersion {
+  value: number;
+  deducted: number;
+  attempt: number;
+  grader: string;
+  gradedAt: Milliseconds;
+  releasedAt: Milliseconds | null;
+  restored: boolean;
+}
+
+export interface ColumnEdit {
+  assignment: string;
+  maximum: number;
+  cells: CellEdit[];
+}
+
+export interface ColumnEditData {
+  assignment: string;
+  maximum: number;
+  cells: CellEditData[];
 }
 
 export interface DeleteComment {
@@ -324,6 +370,66 @@ export interface GiveComment {
   wording?: WordingData | null;
 }
 
+export interface GridCell {
+  value: number;
+  deducted: number;
+  states: number;
+  attempt: number;
+  submissionId: string;
+  teammates: string[];
+}
+
+export interface GridColumn {
+  assignmentId: string;
+  title: string;
+  maximum: number;
+}
+
+export interface GridEdit {
+  columns: ColumnEdit[];
+  bonus: boolean;
+}
+
+export interface GridEditData {
+  columns: ColumnEditData[];
+  bonus?: boolean;
+}
+
+export interface GridMenu {
+  notes: string[];
+  buttons: Button[];
+}
+
+export interface GridRequest {
+  rowCount?: number;
+  words?: string;
+  section?: string;
+  assignment?: string;
+  states?: number;
+  sortBy?: string;
+  descending?: boolean;
+}
+
+export interface GridRows {
+  columns: GridColumn[];
+  rows: StudentScores[];
+}
+
+export interface GridStudent {
+  username: string;
+  name: string;
+}
+
+export interface GridView {
+  columns: GridColumn[];
+  rows: StudentScores[];
+  students: GridStudent[];
+  sections: SectionChoice[];
+  pastTerm: string;
+  maySetTotal: boolean;
+  mayRelease: boolean;
+}
+
 export interface HandInQuiz {
   shown: ShownAttempt;
   revisions: number[];
@@ -457,7 +563,6 @@ export interface PlaceView {
   search: string;
   sections: SectionChoice[];
   groups: Listing[];
-  table: Table | null;
   hasMore: boolean;
   files: PlaceFile[];
   document: Document | null;
@@ -633,9 +738,12 @@ export interface StoredAttempt {
   lostTime: string;
 }
 
-export interface Table {
-  head: string[];
-  rows: string[][];
+export interface StudentScores {
+  student: string;
+  total: string;
+  totalNotes: string[];
+  states: number;
+  cells: GridCell[];
 }
 
 export interface TakeBackComment {
@@ -652,6 +760,16 @@ export interface When {
   courseTime: string;
 }
 
+export interface WhichCell {
+  assignment: string;
+  student: string;
+}
+
+export interface WhichMenu {
+  menu: "release" | "export";
+  section?: string;
+}
+
 export interface WhichQuiz {
   assignment: string | null;
 }
@@ -662,6 +780,11 @@ export interface WhichQuizData {
 
 export interface WhichRegions {
   assignment: string;
+}
+
+export interface WhichRows {
+  students: string[];
+  assignment?: string;
 }
 
 export interface Wording {

@@ -3,12 +3,13 @@
 export const OVERVIEW = "";
 export const CHAT = "chat";
 export const DESK = "desk";
+/** This place takes the room of the messages too. */
+export const GRADEBOOK = "gradebook";
 
 const USER = "[a-z0-9._-]{2,32}";
 /** Each place is the query of its name. The pattern is that of its items. */
 const PLACES = {
   assignments: "A\\d{1,9}",
-  gradebook: "",
   grades: "A\\d{1,9}",
   materials: "M\\d{1,9}",
   pending: "A\\d{1,9}",
@@ -41,7 +42,7 @@ export function isEditor(address) {
 
 /** @param {string} address */
 export function isPlace(address) {
-  return Boolean(placeAt(address)) || isEditor(address);
+  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address);
 }
 
 /**

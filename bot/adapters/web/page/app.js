@@ -1,5 +1,6 @@
 // The page's layout, and its start.
 
+import { GRADEBOOK } from "./addresses.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
@@ -29,7 +30,7 @@ function App() {
   const { subject, opener, isWide } = useStore(side);
   const { address, place, isBeside } = useStore(navigation);
   /** Where the messages are, if a place is shown. */
-  const layout = showsPlace() ? (isBeside ? "beside" : "behind") : "";
+  const layout = showsPlace() ? (isBeside && address !== GRADEBOOK ? "beside" : "behind") : "";
   const { items } = useStore(outbox);
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();

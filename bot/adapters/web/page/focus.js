@@ -10,7 +10,9 @@ export function input() {
 /** On a phone, focus in the input would open the keyboard over the reply. */
 export function focusChat() {
   const shown = /** @type {HTMLElement | null} */ (document.querySelector(".behind > .pane, #history"));
-  (isTouch() ? shown : input())?.focus({ preventScroll: true });
+  // The gradebook covers the chat, and a score must not become a message.
+  const cell = /** @type {HTMLElement | null} */ (document.querySelector(".behind .grid [aria-selected]"));
+  (cell ?? (isTouch() ? shown : input()))?.focus({ preventScroll: true });
 }
 
 /** Moves the focus on when its element disappears: to the button that replaces it, or else to the chat. */

@@ -1,6 +1,6 @@
 // What the page shows, its address, and the browser's history. No other module writes that history.
 
-import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
+import { addressIn, CHAT, DESK, GRADEBOOK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
 import { outbox, press } from "./outbox.js";
 import { Store } from "./store.js";
@@ -137,7 +137,7 @@ function followRequests() {
     if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
     const { address, isBeside } = navigation.state;
     // A question beside a place does not move the text that the user is reading.
-    const stays = isBeside && isPlace(address) && (!item.press || item.pressedOn);
+    const stays = isBeside && isPlace(address) && address !== GRADEBOOK && (!item.press || item.pressedOn);
     const isResumedAtDesk = address === DESK && item.posted;
     if (!stays && !isResumedAtDesk) go(CHAT);
     asked = item;

@@ -1,5 +1,6 @@
 // The first screen, and the bar with the counts. The server only says that they have changed.
 
+import { GRADEBOOK } from "./addresses.js";
 import { RequestError, request } from "./api.js";
 import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
 import { chat } from "./chat.js";
@@ -82,7 +83,8 @@ export function followOverview() {
     if (!user || document.hidden || isReading) return;
     const hasChanged = !screen || !times.fresh || (version !== screen.version && version !== askedFor);
     if (hasChanged) times.late ||= now() + LATE_SECONDS * (0.5 + Math.random() / 2);
-    const isUrgent = !screen || isInView;
+    // The gradebook follows changes by itself, and its edits must not each count the work of the class.
+    const isUrgent = !screen || (isInView && navigation.state.address !== GRADEBOOK);
     const at = Math.min(times.expires, staleAt, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
     const seconds = Math.min(Math.max(at, times.earliest) - now(), WAIT_SECONDS_MAX);
     timer = setTimeout(read, Math.max(0, seconds) * 1000);

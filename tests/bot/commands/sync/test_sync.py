@@ -32,6 +32,7 @@ Files = Mapping[str, str | bytes]
 SETTINGS = """start = 2026-11-02
 late_days = 5
 late_days_per_assignment = 2
+regrade_days = 7
 letters = "A 90, B 79.5, F"
 round = true
 [[group]]
@@ -131,6 +132,7 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
 
     assert (second.rules.best_attempt, second.rules.late_days_max) == (True, 0)
     assert (await ada.lms.course_rules()).late_days.days == 5
+    assert (await ada.lms.course_rules()).regrade_days == 7
 
     exported = (await grace.run("sync", export=True)).files[0].content
     shown, basis = await plan(grace, exported)

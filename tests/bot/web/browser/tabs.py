@@ -21,13 +21,13 @@ DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touch": True}
 SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
 
-_BACKGROUND = re.compile(r"api/(overview|actions/(assignments|materials|grades|pending)$)")
+_BACKGROUND = re.compile(r"api/(overview|actions/(assignments|materials|grades|pending|gradebook_rows)$)")
 _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
     (event) => console.error(`CSP: ${event.violatedDirective} ${event.blockedURI}`))"""
 _RUN_AXE = """async () => (await axe.run({resultTypes: ["violations"], preload: false})).violations.flatMap(
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
-    "#place:not(:has(.scores)), " +
+    "#place, " +
     "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-card-body, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
 
@@ -77,7 +77,7 @@ class Tab:
         self.password = page.locator("input[type=password]")
         self.history = page.locator("#history")
         self.overview = page.locator("#overview")
-        self.view = page.locator("#place")
+        self.view = page.locator("#place, #gradebook")
         self.reader = self.view.locator(".panel")
         self.panel = page.locator(".side")
         self._devtools = None

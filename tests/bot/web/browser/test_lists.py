@@ -48,22 +48,21 @@ async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) ->
     await expect(rows.last).to_be_in_viewport()
 
 
-async def test_the_gradebook_scrolls_through_its_parts_and_follows_a_colleague(site, monkeypatch) -> None:
-    monkeypatch.setattr("bot.content.tables.gradebook.PAGE_SIZE", 2)
+async def test_the_gradebook_on_a_phone_follows_a_colleague(site, monkeypatch) -> None:
     monkeypatch.setattr("bot.commands.overview.for_staff.FRESH", timedelta(hours=1))
     course = Course(site.client)
     await course.hand_in("linus", await course.assign(), {"a.txt": "My proof."})
     grace, elsewhere = await site.open("grace", **PHONE), await site.other("grace")
     await grace.place("Gradebook").tap()
     names = grace.view.get_by_role("rowheader")
-    await expect(names).to_have_text(["Ada (ada)", "Edsger (edsger)", "Linus (linus)"])
+    await expect(names).to_have_text(["Ada ada", "Edsger edsger", "Linus linus"])
     await elsewhere.say("/grade S1 7")
-    await expect(grace.view.get_by_role("cell").last).to_have_text("7*")
+    await expect(grace.view.get_by_role("gridcell").last).to_have_text("7*")
     await grace.check_screen("gradebook-phone")
     await grace.view.get_by_role("searchbox").fill("LÍN")
-    await expect(names).to_have_text(["Linus (linus)"])
+    await expect(names).to_have_text(["Linus linus"])
     await grace.view.get_by_role("searchbox").fill("xyz")
-    await expect(grace.view).to_contain_text("Nothing in this list matches “xyz”.")
+    await expect(grace.view).to_contain_text("No student matches these filters.")
 
     await grace.visit("/submissions", "1 submission")
     await grace.view.get_by_role("listitem").tap()

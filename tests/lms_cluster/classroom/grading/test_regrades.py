@@ -8,6 +8,7 @@ from lms_cluster.classroom.grading.regrades import MESSAGES_MAX
 from protos.lms_pb2 import (
     EVENT_KIND_REGRADE_REPLIED,
     EVENT_KIND_REGRADE_REQUESTED,
+    KIND_GRADE,
     KIND_REGRADE,
     NewRegrade,
     NewRegradeReply,
@@ -132,3 +133,22 @@ def test_only_its_student_withdraws_a_request_and_only_while_it_is_open(released
     assert released.refused("grace", withdraw_regrade={"regrade_id": "R1"}).reason == "WRONG_ROLE"
     answer(released, "It stands.", resolve=True)
     assert released.refused("ann", withdraw_regrade={"regrade_id": "R1"}).reason == "ALREADY_RESOLVED"
+
+
+def test_the_window_for_requests_begins_with_each_release(released: Course) -> None:
+    released.accepted("grace", set_course_rules={"regrade_days": 7})
+    released.accepted("grace", set_course_rules={"late_days": {"days": 1}})
+    grade = released.one("bob", KIND_GRADE, "S2").grade
+    assert grade.regrade_until.seconds == grade.released_at.seconds // 60 * 60 + 7 * 86_400
+    released.now_ms = grade.regrade_until.ToMilliseconds() + 30_000
+    assert ask(released, "ann") == "R1"
+    assert not released.one("bob", KIND_GRADE, "S2").grade.regrade_closed
+
+    released.now_ms += 30_000
+    released.grade("S2", 12, version=1)
+    late = NewRegrade(assignment_id="A1", reason="Page 3.")
+    assert released.refused("bob", request_regrade=late).reason == "REGRADES_CLOSED"
+    assert released.one("bob", KIND_GRADE, "S2").grade.regrade_closed
+    assert ask(released, "ann", "An open request goes on.") == "R1"
+    released.release("A1")
+    assert ask(released, "bob") == "R2"

@@ -1,4 +1,4 @@
-// The rows of a place, as lists or as a table, with their search. Further parts are read as the user scrolls.
+// The rows of a place, with their search. Further parts are read as the user scrolls.
 
 import { Listing } from "../blocks.js";
 import { CONTROLS } from "../overview.js";
@@ -45,13 +45,13 @@ export function Filters({ visit, view: { search, sections } }) {
 /** @param {{visit: Visit}} props */
 export function Rows({ visit }) {
   const { parts, words, isSearching } = visit.state;
-  const { table, groups, title } = parts[0];
-  const isEmpty = !table?.rows.length && groups.every(({ rows }) => rows.length === 0);
+  const { groups } = parts[0];
+  const isEmpty = groups.every(({ rows }) => rows.length === 0);
   const shown = useMemo(
     () =>
       parts.map(
-        (view, at) => html`<${Part} key=${at} visit=${visit} number=${at} tag=${table ? "tbody" : "div"}>
-          ${view.table ? view.table.rows.map(tableRow) : listings(view, parts[at - 1])}
+        (view, at) => html`<${Part} key=${at} visit=${visit} number=${at}>
+          ${listings(view, parts[at - 1])}
         <//>`,
       ),
     [parts],
@@ -61,25 +61,13 @@ export function Rows({ visit }) {
     return words && !isSearching && html`<p class="quiet-text" role="status">${nothing}</p>`;
   }
   return html`
-    ${
-      table
-        ? html`<table class="scores" aria-label=${title}>
-            <thead><tr>${table.head.map((cell) => html`<th key=${cell} scope="col">${cell}</th>`)}</tr></thead>
-            ${shown}
-          </table>`
-        : html`<div class="parts">${shown}</div>`
-    }
+    <div class="parts">${shown}</div>
     ${
       parts.at(-1)?.hasMore &&
-      html`<${Part} key=${parts.length} visit=${visit} number=${parts.length} tag="div">
+      html`<${Part} key=${parts.length} visit=${visit} number=${parts.length}>
         <p class="quiet-text">${_("Loading…")}</p>
       <//>`
     }`;
-}
-
-/** @param {string[]} cells */
-function tableRow([name, ...scores]) {
-  return html`<tr key=${name + scores}><th scope="row">${name}</th>${scores.map((cell) => html`<td>${cell}</td>`)}</tr>`;
 }
 
 /**
@@ -96,15 +84,15 @@ function listings({ groups }, before) {
 
 /**
  * Tells the visit whether it is within a screen of the view.
- * @param {{visit: Visit, number: number, tag: string, children: unknown}} props
+ * @param {{visit: Visit, number: number, children: unknown}} props
  */
-function Part({ visit, number, tag, children }) {
+function Part({ visit, number, children }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
     const element = /** @type {HTMLElement} */ (frame.current);
     const observer = new IntersectionObserver(
       (entries) => visit.setNear(number, Boolean(entries.at(-1)?.isIntersecting)),
-      { root: element.closest("#place"), rootMargin: "100% 10000%" },
+      { root: element.closest("#place"), rootMargin: "100% 0%" },
     );
     observer.observe(element);
     return () => {
@@ -112,5 +100,5 @@ function Part({ visit, number, tag, children }) {
       visit.setNear(number, false);
     };
   }, []);
-  return html`<${tag} ref=${frame}>${children}<//>`;
+  return html`<div ref=${frame}>${children}</div>`;
 }

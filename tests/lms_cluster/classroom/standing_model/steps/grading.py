@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any
 
+from lms_cluster.classroom.gradebook.cells import EXCUSED, NO_GRADE
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.standing_model.facts import Grade, Task, Term, Work
 from tests.lms_cluster.classroom.standing_model.model import Standing, note_reason
@@ -257,6 +258,39 @@ class Import(Step):
             )
             if old is None or old.points != points or (outdone and not row.submission_id):
                 _give(run, term, work, Grade(points, for_student=not row.submission_id))
+
+
+@dataclass(repr=False)
+class TypeInGrid(Step):
+    """Types into a cell of an assignment whose newest attempt counts."""
+
+    student: str
+    title: str
+    points: float | None
+    commands = ("enter_scores",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        task = a_task(random, run)
+        yield cls(a_student(random, run), task.title, some_points(random, task))
+
+    def play(self, run: Run) -> None:
+        task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
+        points, old = _hundredths(self.points), work.grade(drafts=True)
+        if task.best or any(each and each.points == points for each in (old, work.released)):
+            raise Skipped
+        counting = Standing(run.term, self.student, run.facts.now).counting(self.title, drafts=True)
+        seen = counting.grade(drafts=True) if counting else None
+        edit = lms.ScoreEdit(
+            assignment_id=task.id,
+            student=run.username(self.student),
+            value=EXCUSED if points is None else points,
+            seen_value=NO_GRADE if seen is None else EXCUSED if seen.points is None else seen.points,
+            seen_attempt=work.attempt,
+            seen_maximum=round(100 * task.points),
+        )
+        run.post("grace", enter_scores={"edits": [edit], "bonus": True})
+        _give(run, run.term, work, Grade(points, for_student=bool(old and old.for_student)))
 
 
 @dataclass(repr=False)

@@ -1,0 +1,135 @@
+// What opens over the grid: a question before a change, a cell's history, a menu, and the keys.
+
+import { query } from "../actions.js";
+import { choose } from "../navigation.js";
+import { Spans } from "../spans.js";
+import { _ } from "../texts.js";
+import { clockText, dayName } from "../times.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui.js";
+import { book } from "./book.js";
+import { editing } from "./edits.js";
+import { keyList, position } from "./keys.js";
+import { described, NO_GRADE, shownValue } from "./values.js";
+
+const LINES_SHOWN = 12;
+
+/**
+ * The dialog itself takes the focus, so that an Enter that was meant for the next cell confirms nothing.
+ * @param {{title: string, onClose: () => void, confirm?: () => void, children: unknown}} props
+ */
+function Dialog({ title, onClose, confirm, children }) {
+  const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    dialog.current?.focus();
+  }, []);
+  /** @param {() => void} [next] */
+  function close(next) {
+    dialog.current?.close();
+    onClose();
+    next?.();
+  }
+  return html`
+    <dialog class="card grid-dialog" ref=${dialog} tabindex="-1" aria-label=${title} aria-describedby="grid-dialog-text" onCancel=${() => close()}>
+      <h2>${title}</h2>
+      <div id="grid-dialog-text" aria-live="polite">${children}</div>
+      <div class="buttons">
+        ${confirm && html`<button type="button" class="button primary" onClick=${() => close(confirm)}>${_("Save")}</button>`}
+        <button type="button" class="button" onClick=${() => close()}>${confirm ? _("Cancel") : _("Close")}</button>
+      </div>
+    </dialog>`;
+}
+
+/**
+ * @param {string[]} head
+ * @param {string[][]} rows
+ */
+function table(head, rows) {
+  return html`<table>
+    ${head.length > 0 && html`<thead><tr>${head.map((each) => html`<th scope="col">${each}</th>`)}</tr></thead>`}
+    <tbody>${rows.map(([first, ...others]) => html`<tr><th scope="row">${first}</th>${others.map((each) => html`<td>${each}</td>`)}</tr>`)}</tbody>
+  </table>`;
+}
+
+/**
+ * @template Result
+ * @param {() => Promise<Result>} read
+ * @param {(result: Result) => unknown} draw
+ */
+function useRead(read, draw) {
+  const [content, setContent] = useState(/** @type {unknown} */ (html`<p>${_("Loading…")}</p>`));
+  useLayoutEffect(
+    () =>
+      void read()
+        .then(draw, ({ message }) => html`<p class="problem">${message}</p>`)
+        .then(setContent),
+    [],
+  );
+  return content;
+}
+
+/** @param {{question: import("./edits.js").Question}} props */
+export function Question({ question }) {
+  const { title, lines = [], spans, changes = [], confirm } = question;
+  const close = () => editing.set({ questions: editing.state.questions.filter((each) => each !== question) });
+  const replacingFirst = [...changes].sort(
+    (a, b) => Number(a.seen.value === NO_GRADE) - Number(b.seen.value === NO_GRADE),
+  );
+  const rows = replacingFirst.map(({ student, column, seen, value }) => [
+    student.name,
+    column.title,
+    described(seen),
+    shownValue(value) || _("no grade"),
+  ]);
+  return html`
+    <${Dialog} title=${title} onClose=${close} confirm=${confirm}>
+      ${lines.slice(0, LINES_SHOWN).map((line) => html`<p>${line}</p>`)}
+      ${lines.length > LINES_SHOWN && html`<p>${_("{count} more", { count: lines.length - LINES_SHOWN })}</p>`}
+      ${spans && html`<${Spans} spans=${spans} />`}
+      ${rows.length > 0 && table([_("Student"), _("Assignment"), _("Until now"), _("New")], rows)}
+    <//>`;
+}
+
+/** @param {{onClose: () => void}} props */
+export function History({ onClose }) {
+  const [{ student, column, key }] = useState(position);
+  const when = (/** @type {number} */ ms) => `${dayName(ms)}, ${clockText(ms)}`;
+  const content = useRead(
+    () => query("cell_history", { assignment: key, student: student?.username ?? "" }),
+    ({ versions }) => {
+      const rows = versions.map(({ value, deducted, attempt, grader, gradedAt, releasedAt, restored }) => [
+        [shownValue(value), deducted && `${_("late")} −${shownValue(deducted)}`, restored && _("restored")]
+          .filter(Boolean)
+          .join(", "),
+        String(attempt || "–"),
+        grader || _("the tests"),
+        when(gradedAt),
+        releasedAt ? when(releasedAt) : _("draft"),
+      ]);
+      const head = [_("Points"), _("Attempt"), _("Graded by"), _("Graded on"), _("Released")];
+      return rows.length > 0 ? table(head, rows) : html`<p>${_("There is no grade yet.")}</p>`;
+    },
+  );
+  return html`<${Dialog} title="${student?.name}, ${column?.title}" onClose=${onClose}>${content}<//>`;
+}
+
+/** @param {{menu: "release" | "export", title: string, onClose: () => void}} props */
+export function Menu({ menu, title, onClose }) {
+  /** @param {string} data */
+  function press(data) {
+    onClose();
+    choose(data);
+  }
+  const content = useRead(
+    () => query("gradebook_menu", { menu, section: book.state.filter.section }),
+    ({ notes, buttons }) => html`
+      ${notes.map((note) => html`<p>${note}</p>`)}
+      <div class="buttons">${buttons.map(({ label, data }) => html`<button type="button" class="button" onClick=${() => press(data)}>${label}</button>`)}</div>`,
+  );
+  return html`<${Dialog} title=${title} onClose=${onClose}>${content}<//>`;
+}
+
+/** @param {{onClose: () => void}} props */
+export function Keys({ onClose }) {
+  return html`<${Dialog} title=${_("Keys")} onClose=${onClose}>${table([], keyList())}<//>`;
+}

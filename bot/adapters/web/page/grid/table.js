@@ -1,0 +1,263 @@
+// The grid itself. It draws the cells near the screen, and the cursor's, which has the focus.
+
+import { isTouch } from "../focus.js";
+import { _ } from "../texts.js";
+import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
+import { book, setNear, withValue } from "./book.js";
+import { commit, editing, NAME, TOTAL, unsaved } from "./edits.js";
+import { activate, FIXED, handleClipboard, handleKey, moveTo, position } from "./keys.js";
+import { described, EXCUSED, STATE, shownValue } from "./values.js";
+
+/** @import { GridCell, GridStudent, StudentScores } from "../action_types.js" */
+
+/** The same as in grid.css. */
+const ROW_REM = 2.25;
+const COLUMN_REM = 6.5;
+/** The drawn rows and columns change in steps of this size, and reach at least this far beyond the screen. */
+const MARGIN = { rows: 10, columns: 3 };
+
+/** Where the user has left the grid, for the return from the desk. */
+const scrolled = { top: 0, left: 0 };
+const rem = () => Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+
+/**
+ * @param {number} offset
+ * @param {number} length
+ * @param {number} size of a row or a column
+ * @param {number} margin
+ */
+function range(offset, length, size, margin) {
+  const first = Math.floor(offset / size / margin) * margin;
+  return { first: Math.max(0, first - margin), end: first + Math.ceil(length / size) + margin };
+}
+
+/** The bars around the grid leave the margin at the end. */
+function nearScreen() {
+  return {
+    rows: range(scrolled.top, innerHeight, ROW_REM * rem(), MARGIN.rows),
+    columns: range(scrolled.left, innerWidth, COLUMN_REM * rem(), MARGIN.columns),
+  };
+}
+
+export function focusCursor() {
+  const cell = document.querySelector(".grid [aria-selected=true]");
+  /** @type {HTMLElement | null} */ (cell?.querySelector("input") ?? cell)?.focus({ preventScroll: true });
+}
+
+/** @param {{showHistory: () => void}} props */
+export function Table({ showHistory }) {
+  const { view, columns, rows, filter, shownFilter } = book.state;
+  const { cursor, editor } = editing.state;
+  const students = view?.students ?? [];
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const [near, setDrawn] = useState(nearScreen);
+  const here = position();
+  const hasFocus = () => Boolean(frame.current?.contains(document.activeElement));
+  const hadFocus = hasFocus();
+
+  function measure() {
+    if (frame.current)
+      Object.assign(scrolled, { top: frame.current.scrollTop, left: frame.current.scrollLeft });
+    const next = nearScreen();
+    setDrawn((old) => (JSON.stringify(old) === JSON.stringify(next) ? old : next));
+  }
+  useLayoutEffect(() => {
+    const mounted = new AbortController();
+    const options = { signal: mounted.signal, capture: true };
+    addEventListener("resize", measure, options);
+    // Without a field, some browsers send these to the body.
+    for (const type of /** @type {const} */ (["copy", "paste"]))
+      addEventListener(type, (event) => hasFocus() && handleClipboard(event), options);
+    return () => mounted.abort();
+  }, []);
+  useLayoutEffect(() => setNear(near.rows), [near]);
+  const order = JSON.stringify(shownFilter);
+  const lastOrder = useRef(order);
+  useLayoutEffect(() => {
+    frame.current?.scrollTo(scrolled.left, order === lastOrder.current ? scrolled.top : 0);
+    lastOrder.current = order;
+    measure();
+  }, [order]);
+  useLayoutEffect(() => {
+    if (hadFocus) focusCursor();
+  });
+  useLayoutEffect(() => {
+    if (cursor && frame.current) reveal(frame.current);
+  }, [cursor]);
+
+  /** @param {MouseEvent} event */
+  function onClick({ target, detail }) {
+    const cell = target instanceof Element && !target.matches("input") && target.closest("[aria-colindex]");
+    if (!cell) return;
+    const row = Number(cell.parentElement?.getAttribute("aria-rowindex")) - 2;
+    const at = Number(cell.getAttribute("aria-colindex")) - 1;
+    const isAgain = row === here.row && at === here.at && (detail !== 1 || isTouch());
+    if (moveTo(row, at) && (row < 0 || isAgain)) activate();
+  }
+  /** @param {KeyboardEvent} event */
+  function onKeyDown(event) {
+    const pageRows = Math.max(1, Math.floor((frame.current?.clientHeight ?? 0) / (ROW_REM * rem())) - 3);
+    handleKey(event, { pageRows, showHistory });
+  }
+
+  const headings = [
+    { key: NAME, title: _("Student"), detail: String(students.length) },
+    { key: TOTAL, title: _("Total"), detail: "" },
+    ...columns.map(({ assignmentId, title, maximum }) => ({
+      key: assignmentId,
+      title,
+      detail: `/ ${shownValue(maximum)}`,
+    })),
+  ];
+  const direction = shownFilter.descending ? "descending" : "ascending";
+  const waiting = unsaved();
+  return html`
+    <div class="grid" ref=${frame} role="grid" aria-label=${_("Scores")} aria-busy=${!view || filter !== shownFilter}
+      aria-rowcount=${students.length + 1} aria-colcount=${headings.length} style=${{ "--columns": Math.max(1, columns.length) }}
+      onScroll=${measure} onClick=${onClick} onKeyDown=${onKeyDown}>
+      <div class="grid-row grid-head" role="row" aria-rowindex="1">
+        ${headings.map(
+          ({ key, title, detail }, at) => html`
+          <div key=${key} role="columnheader" title=${title} ...${placed(at, here.row < 0 ? here.at : -1)}
+            aria-sort=${key === shownFilter.sortBy ? direction : undefined}><span>${title}</span>${" "}<small>${detail}</small></div>`,
+        )}
+      </div>
+      ${
+        students.length > 0 &&
+        html`<div class="grid-body" role="rowgroup" style=${{ height: `${students.length * ROW_REM}rem` }}>
+        ${drawn(near.rows, students.length, here.row).map((number) => {
+          const student = students[number];
+          const isHere = number === here.row;
+          return html`<${Row} key=${student.username} number=${number} student=${student} scores=${rows.get(student.username)}
+            waiting=${waiting.get(student.username)} columns=${near.columns} cursor=${isHere ? here.at : -1}
+            isEditing=${isHere && editor?.student.username === student.username} />`;
+        })}
+      </div>`
+      }
+    </div>`;
+}
+
+/**
+ * The numbers of the rows or columns to draw.
+ * @param {{first: number, end: number}} near
+ * @param {number} count
+ * @param {number} cursor
+ */
+function drawn({ first, end }, count, cursor) {
+  return [...Array(count).keys()].filter((each) => each === cursor || (each >= first && each < end));
+}
+
+/**
+ * Scrolls the cursor out from under the fixed names and headings.
+ * @param {HTMLElement} frame
+ */
+function reveal(frame) {
+  const cell = frame.querySelector("[aria-selected=true]");
+  if (!cell) return;
+  const isFixed = (/** @type {Element} */ each) => getComputedStyle(each).position === "sticky";
+  const corner = [...frame.querySelectorAll(".grid-head > :nth-child(-n+2)")].findLast(isFixed) ?? frame;
+  const [box, inner, outer] = [cell, corner, frame].map((each) => each.getBoundingClientRect());
+  const right = Math.min(box.left - inner.right, Math.max(0, box.right - outer.left - frame.clientWidth));
+  const down = Math.min(box.top - inner.bottom, Math.max(0, box.bottom - outer.top - frame.clientHeight));
+  frame.scrollBy(isFixed(cell) ? 0 : right, cell.closest(".grid-head") ? 0 : down);
+}
+
+/**
+ * @param {number} at
+ * @param {number} cursor
+ */
+function placed(at, cursor) {
+  return {
+    "aria-colindex": at + 1,
+    "aria-selected": at === cursor || undefined,
+    tabindex: at === cursor ? 0 : -1,
+    style: { gridColumn: String(at + 1) },
+  };
+}
+
+/** @param {StudentScores} scores */
+export function describedTotal({ total, totalNotes, states }) {
+  const notes = [
+    states & STATE.draft && _("with drafts"),
+    states & STATE.missing && _("missing work counts only with 0 points"),
+  ];
+  return [total, ...totalNotes, ...notes].filter(Boolean).join(", ");
+}
+
+/**
+ * @param {{number: number, student: GridStudent, scores?: StudentScores, waiting?: Record<string, number>,
+ *   columns: {first: number, end: number}, cursor: number, isEditing: boolean}} props
+ */
+function Row({ number, student: { name, username }, scores, waiting, columns: near, cursor, isEditing }) {
+  const { columns } = book.state;
+  /** @param {number} place */
+  function scoreCell(place) {
+    const { assignmentId: key } = columns[place];
+    const [stored, value, at] = [scores?.cells[place], waiting?.[key], place + FIXED.length];
+    const cell = stored && value !== undefined ? withValue(stored, value) : stored;
+    const look =
+      value !== undefined ? "is-unsaved" : cell && cell.states & STATE.draft ? "is-draft" : undefined;
+    return html`<div key=${key} role="gridcell" class=${look} aria-label=${cell ? described(cell) : _("Loading…")} ...${placed(at, cursor)}>
+      ${isEditing && at === cursor ? html`<${Editor} />` : cell && content(cell)}
+    </div>`;
+  }
+  return useMemo(
+    () => html`
+      <div class="grid-row ${cursor < 0 ? "" : "has-cursor"}" role="row" aria-rowindex=${number + 2} style=${{ top: `${number * ROW_REM}rem` }}>
+        <div role="rowheader" title=${name} aria-readonly="true" ...${placed(0, cursor)}>
+          <span>${name.replace(` (${username})`, "")}${" "}<small>${username}</small></span>
+        </div>
+        <div role="gridcell" aria-readonly="true" aria-label=${scores ? describedTotal(scores) : _("Loading…")} ...${placed(1, cursor)}>
+          ${scores && html`${scores.totalNotes.length > 0 && html`<small title=${scores.totalNotes.join(", ")}>!</small>`}${starred(scores.total, scores.states)}`}
+        </div>
+        ${drawn(near, columns.length, cursor - FIXED.length).map(scoreCell)}
+      </div>`,
+    [
+      number,
+      name,
+      scores,
+      waiting,
+      columns,
+      near.first,
+      near.end,
+      cursor,
+      isEditing && editing.state,
+      document.documentElement.lang,
+    ],
+  );
+}
+
+/**
+ * @param {string} text
+ * @param {number} states
+ */
+const starred = (text, states) => html`<span>${text}<i>${states & STATE.draft ? "*" : ""}</i></span>`;
+
+/** @param {GridCell} cell */
+function content({ value, deducted, states }) {
+  const late = deducted ? `−${shownValue(deducted)}` : states & STATE.late && _("late");
+  const words =
+    states & STATE.missing
+      ? _("missing")
+      : [states & STATE.ungraded && _("to grade"), late].filter(Boolean).join(", ");
+  const tone = states & STATE.missing ? "is-missing" : states & STATE.ungraded ? "is-ungraded" : "is-late";
+  if (value === EXCUSED && !words)
+    return html`<small class="is-excused">${starred(shownValue(value), states)}</small>`;
+  return html`${words && html`<small class=${tone}>${deducted && words === late ? `${_("late")} ${late}` : words}</small>`}${shownValue(value) && starred(shownValue(value), states)}`;
+}
+
+function Editor() {
+  const { editor, notice } = editing.state;
+  const field = useRef(/** @type {HTMLInputElement | null} */ (null));
+  useLayoutEffect(() => {
+    field.current?.focus({ preventScroll: true });
+    if (!editor?.replaces) field.current?.select();
+  }, []);
+  if (!editor) return null;
+  /** @param {{target: HTMLInputElement}} event */
+  const onInput = ({ target }) => editing.set({ editor: { ...editor, text: target.value } });
+  // A look at another window does not save half a number.
+  const onBlur = () => document.hasFocus() && editing.state.editor === editor && commit();
+  return html`<input ref=${field} value=${editor.text} maxlength="40" autocomplete="off" spellcheck=${false} enterkeyhint="next"
+    aria-label="${editor.student.name}, ${editor.column.title}" aria-invalid=${Boolean(notice.isProblem)} onInput=${onInput} onBlur=${onBlur} />`;
+}

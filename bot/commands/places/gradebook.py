@@ -1,0 +1,206 @@
+"""The gradebook's grid. protos/lms.proto describes the values and the states of its cells."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Annotated, Literal
+
+from bot.arguments import item_id
+from bot.arguments.sections import chosen_sections, only_sections, with_section_in_buttons
+from bot.chat import Chat
+from bot.client import CellVersion, GridCell, GridColumn, GridRow, GridStudent, ScoreEdit
+from bot.commands.gradebook.gradebook import export_buttons
+from bot.commands.gradebook.open_work import not_counted, open_work
+from bot.commands.places import router
+from bot.commands.places.views import SectionChoice, section_choices
+from bot.core.actions import SignedInt
+from bot.core.command import MAY_ASSIGN, MAY_RELEASE, STAFF
+from bot.core.conversation import ChatConversation, with_term
+from bot.core.i18n import _
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Text
+from bot.replies import button
+from bot.replies.grade_lines import out_of, total_and_letter
+
+AssignmentId = Annotated[str, item_id("A")]
+
+
+@dataclass(frozen=True, slots=True)
+class GridRequest:
+    row_count: int = 0
+    words: str = ""
+    section: str = ""
+    """Empty for the user's own sections."""
+    assignment: str = ""
+    states: int = 0
+    sort_by: str = ""
+    descending: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class StudentScores:
+    student: str
+    total: str
+    total_notes: Sequence[str]
+    states: int
+    cells: Sequence[GridCell]
+
+
+@dataclass(frozen=True, slots=True)
+class GridRows:
+    columns: Sequence[GridColumn]
+    rows: Sequence[StudentScores]
+
+
+@dataclass(frozen=True, slots=True)
+class GridView(GridRows):
+    students: Sequence[GridStudent]
+    sections: Sequence[SectionChoice]
+    past_term: str
+    """The reminder that lists show a past term."""
+    may_set_total: bool
+    may_release: bool
+
+
+@router.query("gradebook", STAFF)
+async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
+    chosen = await chosen_sections(chat, request.section or None)
+    with only_sections(chosen):
+        reading = chat.lms.grade_grid(
+            request.row_count,
+            assignment_id=request.assignment,
+            words=request.words,
+            states=request.states,
+            sort_by=request.sort_by,
+            descending=request.descending,
+        )
+        grid, sections = await asyncio.gather(reading, section_choices(chat, chosen))
+    reminder = with_term(Reply(Text()), chat.state)
+    return GridView(
+        grid.columns,
+        [*map(_scores, grid.rows)],
+        grid.students,
+        sections,
+        reminder.text.plain.strip() if isinstance(reminder, Reply) else "",
+        bool(chat.roles & MAY_ASSIGN),
+        bool(chat.roles & MAY_RELEASE),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class WhichRows:
+    students: tuple[str, ...]
+    assignment: str = ""
+
+
+@router.query("gradebook_rows", STAFF)
+async def gradebook_rows(chat: Chat, request: WhichRows) -> GridRows:
+    grid = await chat.lms.grid_rows(request.students, request.assignment)
+    return GridRows(grid.columns, [*map(_scores, grid.rows)])
+
+
+def _scores(row: GridRow) -> StudentScores:
+    total, notes = out_of(row.score, row.maximum) if row.score or row.maximum else "–", []
+    if row.total:
+        total = total_and_letter(row.total)
+        if row.total.final_grade:
+            notes.append(_("set by hand"))
+        elif any(each.unmet for each in row.total.applied):
+            notes.append(_("a minimum is not met"))
+    return StudentScores(row.student, total, notes, row.states, row.cells)
+
+
+@dataclass(frozen=True, slots=True)
+class WhichCell:
+    assignment: AssignmentId
+    student: str
+
+
+@dataclass(frozen=True, slots=True)
+class CellHistory:
+    versions: Sequence[CellVersion]
+
+
+@router.query("cell_history", STAFF)
+async def cell_history(chat: Chat, request: WhichCell) -> CellHistory:
+    return CellHistory(await chat.lms.cell_history(request.assignment, request.student))
+
+
+@dataclass(frozen=True, slots=True)
+class WhichMenu:
+    menu: Literal["release", "export"]
+    section: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class GridMenu:
+    notes: Sequence[str]
+    buttons: Sequence[Button]
+
+
+@router.query("gradebook_menu", STAFF)
+async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
+    """It counts the work of the whole class, so the page reads it only on request."""
+    chosen = await chosen_sections(chat, request.section or None)
+    with only_sections(chosen):
+        if request.menu == "release":
+            waiting = [each for each in await chat.lms.assignments() if each.drafts and not each.withdrawn]
+            note = (
+                _("* marks drafts, which students do not see yet.") if waiting else _("There are no drafts.")
+            )
+            menu = GridMenu([note], [button(each.label, "release", each.id) for each in waiting])
+        else:
+            notes, buttons = await open_work(chat)
+            notes += not_counted(await chat.lms.grade_weights())
+            menu = GridMenu(notes, [*export_buttons(chat), *buttons])
+    return with_section_in_buttons(menu, chosen) if request.section else menu
+
+
+@dataclass(frozen=True, slots=True)
+class CellEdit:
+    """The names are short, so that a column of 1,000 students fits into a request."""
+
+    student: str
+    value: SignedInt
+    seen: SignedInt
+    attempt: int
+    undo: int | None = None
+    """ScoreEdit.restores_attempt."""
+
+
+@dataclass(frozen=True, slots=True)
+class ColumnEdit:
+    assignment: AssignmentId
+    maximum: int
+    cells: tuple[CellEdit, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class GridEdit:
+    columns: tuple[ColumnEdit, ...]
+    bonus: bool = False
+
+
+@router.action("enter_scores", STAFF)
+async def enter_scores(chat: Chat, request: GridEdit) -> GridEdit:
+    """Returns the edit that undoes this one."""
+    edits = [
+        ScoreEdit(
+            assignment_id=column.assignment,
+            student=each.student,
+            value=each.value,
+            seen_value=each.seen,
+            seen_attempt=each.attempt,
+            seen_maximum=column.maximum,
+            restores_attempt=each.undo,
+        )
+        for column in request.columns
+        for each in column.cells
+    ]
+    undo: dict[tuple[str, int], list[CellEdit]] = {}
+    for each in (await chat.lms.enter_scores(chat.request_id, edits, bonus=request.bonus)).item:
+        cell = CellEdit(each.student, each.value, each.seen_value, each.seen_attempt, each.restores_attempt)
+        undo.setdefault((each.assignment_id, each.seen_maximum), []).append(cell)
+    return GridEdit(tuple(ColumnEdit(*column, tuple(cells)) for column, cells in undo.items()), bonus=True)

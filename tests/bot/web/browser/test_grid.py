@@ -1,0 +1,141 @@
+"""The gradebook's grid in the browser."""
+
+from __future__ import annotations
+
+import re
+from uuid import uuid4
+
+import pytest
+from playwright.async_api import Locator, expect
+
+from bot.client import RosterRow
+from tests.bot.web.browser.tabs import Tab
+from tests.bot.web.documents import Course
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def open_grid(site) -> Tab:
+    tab = await site.open("grace", permissions=["clipboard-read", "clipboard-write"])
+    await tab.place("Gradebook").click()
+    await expect(scores(tab).first).to_be_focused()
+    return tab
+
+
+def scores(tab: Tab) -> Locator:
+    return tab.view.locator("[role=gridcell][aria-colindex='3']")
+
+
+async def shows(tab: Tab, *texts: str) -> None:
+    await expect(scores(tab)).to_have_text(list(texts))
+    await expect(tab.view.locator(".is-unsaved")).to_have_count(0)
+
+
+async def press(tab: Tab, keys: str) -> None:
+    for key in keys.split():
+        await tab.page.keyboard.press(key)
+
+
+async def paste(tab: Tab, text: str) -> None:
+    await tab.page.evaluate("(text) => navigator.clipboard.writeText(text)", text)
+    await press(tab, "Control+v")
+
+
+async def test_scores_are_typed_pasted_and_undone_with_the_keyboard(site) -> None:
+    await Course(site.client).assign()
+    grace = await open_grid(site)
+    dialog = grace.page.get_by_role("dialog")
+    await grace.page.keyboard.type("7,5\nex\n3\n4\n")
+    await shows(grace, "7.5*", "excused*", "4*")
+    await expect(scores(grace).first).to_have_accessible_name("7.5, draft")
+    await grace.page.keyboard.type("4o\n")
+    await expect(grace.view.get_by_role("status").last).to_contain_text("“4o” is not a score.")
+    await grace.check_screen("grid")
+    await press(grace, "Escape Control+z Control+z Control+z")
+    await shows(grace, "7.5*", "", "")
+    await press(grace, "Control+y")
+    await shows(grace, "7.5*", "excused*", "")
+
+    await press(grace, "Control+ArrowUp")
+    await paste(grace, "1\r\n#REF!\r\n1,000\r\n4\r\n")
+    await expect(dialog.locator("p")).to_contain_text(
+        ["Line 2: Edsger: “#REF!”", "“1,000”", "no more students"]
+    )
+    await press(grace, "Escape")
+    await paste(grace, "1\n\n3\n")
+    await expect(dialog.get_by_role("row")).to_contain_text(["7.5, draft", "Linus"])
+    await grace.check_screen("grid-paste")
+    await press(grace, "Enter Tab Enter")
+    await shows(grace, "1*", "excused*", "3*")
+    await press(grace, "Control+z")
+    await shows(grace, "7.5*", "excused*", "")
+    await paste(grace, "Linus\t2\nada\t7,5")
+    await shows(grace, "7.5*", "excused*", "2*")
+
+    await grace.page.keyboard.type("75\n")
+    await expect(dialog).to_contain_text("75 is more than the maximum")
+    await press(grace, "Escape Delete ArrowUp Space")
+    await expect(dialog.get_by_role("rowheader")).to_have_text(["7.5, restored", "1", "7.5"])
+    await press(grace, "Escape ArrowUp Enter")
+    await shows(grace, "2*", "7.5*", "")
+    await grace.button("Release drafts").click()
+    await dialog.get_by_role("button", name="Sorting").click()
+    await grace.press("Release", "Released")
+    await shows(grace, "2", "7.5", "")
+
+
+async def test_a_typed_score_respects_a_colleague_and_can_go_to_the_team(site) -> None:
+    course, colleague = Course(site.client), await site.other("grace")
+    await course.assign()
+    await colleague.say("/setteams A1 ada linus")
+    await colleague.press("Confirm")
+    await course.hand_in("ada", "A1", {"a.txt": "Our proof."})
+    grace = await open_grid(site)
+    await shows(grace, "to grade", "", "to grade")
+    await press(grace, "5")
+    await colleague.say("/gradenext A1")
+    await colleague.say("-13 One heron too few.")
+    await colleague.press("Save 7 / 20")
+    await expect(scores(grace).last).to_have_text("7*")
+    await press(grace, "Enter")
+    await expect(grace.page.locator(".banner")).to_contain_text(re.compile("Ada, Sorting: 5.*has changed"))
+    await shows(grace, "7*", "", "7*")
+
+    await press(grace, "ArrowUp 6 Enter")
+    await shows(grace, "6*", "", "7*")
+    await expect(grace.page.locator(".banner")).to_have_count(0)
+    await grace.button("Same for the team").click()
+    await grace.button("Save").click()
+    await shows(grace, "6*", "", "6*")
+    grades = await (await Course(site.client).of("grace")).grades()
+    assert [(each.marks[0].comment.text, each.adjustment) for each in grades] == 2 * [
+        ("One heron too few.", -100)
+    ]
+    await press(grace, "ArrowUp Control+Enter")
+    await grace.desk_shows("S1")
+    await grace.page.go_back()
+    await expect(scores(grace).first).to_be_focused()
+
+
+async def test_a_large_class_is_read_near_the_screen_and_an_edit_outlasts_an_outage(site) -> None:
+    await Course(site.client).assign()
+    rows = [RosterRow(username=f"z{at:03}", display_name=f"Z{at:03}", role="student") for at in range(150)]
+    await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows, dry_run=False)
+    grace = await open_grid(site)
+    await paste(grace, "5\n" * 152)
+    await expect(grace.view).to_contain_text("Saved: 152 scores")
+    await press(grace, "Control+End")
+    await expect(scores(grace).last).to_be_in_viewport(ratio=0.9)
+    await expect(grace.view.get_by_role("columnheader").last).to_be_in_viewport()
+    await expect(scores(grace).last).to_have_accessible_name("no grade")
+
+    requests = []
+    grace.page.on("request", lambda each: requests.append((each.url, each.post_data_json)))
+    grace.failures_allowed = "ERR_FAILED"
+    await grace.intercept("api/actions/enter_scores", lambda route: route.abort())
+    await press(grace, "8 Enter")
+    await expect(grace.view.get_by_role("row").last).to_contain_text("8 / 20*")
+    reads = [body for url, body in requests if "actions/gradebook" in url]
+    assert max(len(each["data"]["students"]) for each in reads) < 50
+    await grace.view.get_by_label("State").select_option("no grade")
+    await expect(grace.view).to_contain_text("No student matches")

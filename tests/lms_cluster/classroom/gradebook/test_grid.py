@@ -1,0 +1,177 @@
+"""The gradebook's grid, and the scores that are typed into it."""
+
+from __future__ import annotations
+
+from random import Random
+
+import pytest
+
+from lms_cluster.classroom.gradebook.cells import EXCUSED, NO_GRADE
+from protos import lms_pb2 as lms
+from tests.lms_cluster.course import Course, at
+from tests.seeds import seeds
+
+DAY_MS = 86_400_000
+RUBRIC = [{"criterion": "proof", "points": 12}, {"criterion": "style", "points": 8}]
+
+
+def assign(course: Course, **fields) -> str:
+    new = {"title": "Essay", "instructions": "Write.", "points": 20, "due": at(course.now_ms + DAY_MS)}
+    return course.accepted("grace", create_assignment=new | fields).item.id
+
+
+def grid(course: Course, **wanted) -> lms.GradeGrid:
+    return course.get("grace", lms.KIND_GRADE_GRID, filter=wanted).items[0].grade_grid
+
+
+def cell(course: Course, student: str = "ann") -> lms.GridCell:
+    return grid(course, people=[student], assignment_id="A1").rows[0].cells[0]
+
+
+def edit(course: Course, value: int, student: str = "ann") -> lms.ScoreEdit:
+    seen = cell(course, student)
+    return lms.ScoreEdit(
+        assignment_id="A1",
+        student=student,
+        value=value,
+        seen_value=seen.value,
+        seen_attempt=seen.attempt,
+        seen_maximum=2000,
+    )
+
+
+def enter(course: Course, *edits: lms.ScoreEdit, author: str = "grace") -> list[lms.ScoreEdit]:
+    return list(course.accepted(author, enter_scores={"edits": edits}).undo)
+
+
+def refusal(course: Course, *edits: lms.ScoreEdit) -> str:
+    return course.refused("grace", enter_scores={"edits": edits}).reason
+
+
+def grade(course: Course, reader: str = "grace") -> lms.Grade:
+    return course.one(reader, lms.KIND_GRADE, "S1").grade
+
+
+def test_a_changed_grade_is_a_draft_until_it_equals_the_released_one_again(course: Course) -> None:
+    course.grade(course.submission("ann", assign(course)))
+    course.release("A1")
+    released, events = grade(course, "ann"), len(course.events("ann"))
+    undo = enter(course, edit(course, 1750), author="alan")
+    assert (cell(course).value, cell(course).states) == (1750, lms.CELL_STATE_DRAFT)
+    assert grade(course, "ann") == released
+    enter(course, *undo, author="alan")
+    released.version = 3
+    assert (grade(course, "ann"), len(course.events("ann")), cell(course).states) == (released, events, 0)
+    history = grid(course, student="ann", assignment_id="A1").history
+    assert [(each.value, each.restored) for each in history] == [(1500, True), (1750, False), (1500, False)]
+    assert refusal(course, edit(course, NO_GRADE)) == "CELL_NOT_CLEARABLE"
+
+
+def test_an_undo_keeps_newer_feedback_and_does_not_release_it(course: Course) -> None:
+    course.grade(course.submission("ann", assign(course)))
+    course.release("A1")
+    undo = enter(course, edit(course, 1000))
+    course.accepted(
+        "alan", grade={"submission_id": "S1", "feedback_only": True, "feedback": "New.", "version": 2}
+    )
+    enter(course, *undo)
+    assert (grade(course).points, grade(course).feedback) == (15, "New.")
+    assert grade(course, "ann").feedback == "Well argued."
+
+
+def test_a_typed_total_keeps_the_points_by_question_through_an_excuse_and_an_import(course: Course) -> None:
+    course.submission("ann", assign(course, rubric=RUBRIC))
+    course.accepted(
+        "grace", grade={"submission_id": "S1", "points": 20, "rubric": RUBRIC, "feedback": "Good."}
+    )
+    assert refusal(course, edit(course, NO_GRADE)) == "CELL_NOT_CLEARABLE"
+    for value in (1900, EXCUSED, 1800):
+        enter(course, edit(course, value))
+    typed = grade(course)
+    assert (typed.points, [each.points for each in typed.rubric], typed.feedback) == (18, [12, 8], "Good.")
+    row = {"assignment_id": "A1", "student": "ann", "points": 18, "rubric": RUBRIC, "version": typed.version}
+    assert course.accepted("grace", import_grades={"grades": [row]}).unchanged == 1
+
+
+def test_nothing_is_saved_if_one_cell_is_not_as_it_was_seen(course: Course) -> None:
+    assign(course)
+    first, second = edit(course, 1000), edit(course, 1100, "bob")
+    assert (
+        refusal(course, first, edit(course, 2001, "bob")) == refusal(course, first, first) == "INVALID_FIELD"
+    )
+    undo = enter(course, edit(course, 500, "bob"))
+    assert refusal(course, first, second) == "CELL_CHANGED"
+    enter(course, edit(course, 600, "bob"), author="alan")
+    assert refusal(course, first, *undo) == "CELL_CHANGED"
+    second = edit(course, 1100, "bob")
+    course.submission("bob", "A1")
+    assert refusal(course, first, second) == "CELL_HAS_NEW_WORK"
+    second.assignment_id = assign(course, points=30)
+    assert refusal(course, first, second) == "ASSIGNMENT_CHANGED"
+    assert (cell(course).value, cell(course, "bob").value) == (NO_GRADE, 600)
+
+
+def test_missing_work_is_missing_again_after_an_undo(course: Course) -> None:
+    assign(course)
+    course.now_ms += 2 * DAY_MS
+    for value in (0, 1200, EXCUSED):
+        enter(course, *enter(course, edit(course, value)))
+        assert cell(course).states == lms.CELL_STATE_MISSING | lms.CELL_STATE_EMPTY
+        assert course.ids("grace", lms.KIND_ASSIGNMENT, filter={"lacks_zeros": True}) == ["A1"]
+        assert course.ids("ann", lms.KIND_SUBMISSION) == course.ids("grace", lms.KIND_SUBMISSION) == []
+    assert course.release("A1").released == 0
+
+
+def test_the_grid_sorts_by_the_score_after_the_late_penalty_and_filters_by_state(course: Course) -> None:
+    def order(**wanted) -> str:
+        return " ".join(each.username for each in grid(course, grid=wanted).students)
+
+    course.add("cyd", lms.ROLE_STUDENT)
+    course.submission("ann", assign(course, late={"percent": 10, "interval_seconds": 86_400}))
+    course.now_ms += DAY_MS + 120_000
+    course.submission("cyd", "A1")
+    assert order(states=lms.CELL_STATE_UNGRADED) == "ann cyd"
+    enter(course, edit(course, 1700), edit(course, 1800, "cyd"))
+    assert (cell(course, "cyd").value, cell(course, "cyd").deducted) == (1800, 200)
+    assert order(sort_by="A1") == order(sort_by="total") == "cyd ann bob"
+    assert (order(states=lms.CELL_STATE_LATE), order(states=lms.CELL_STATE_MISSING)) == ("cyd", "bob")
+    course.accepted(
+        "grace", set_grade_weights={"groups": [{"name": "All", "weight": 100, "assignment_ids": ["A1"]}]}
+    )
+    assert order(sort_by="total", descending=True) == "ann cyd bob"
+    assert grid(course, people=["cyd"]).rows[0].total.percent_hundredths == 8000
+
+
+def test_an_automatic_score_can_be_replaced_and_restored_but_not_deleted(course: Course) -> None:
+    question = {"text": "Who?", "points": 20, "choices": ["a", "b"], "right": [0]}
+    assign(course, cutoff=at(course.now_ms + DAY_MS), quiz={"questions": [question], "practice": True})
+    course.accepted("ann", answer_quiz={"assignment_id": "A1", "attempt": 1, "choices": [0]})
+    assert refusal(course, edit(course, NO_GRADE)) == "CELL_NOT_CLEARABLE"
+    undo = enter(course, edit(course, 500))
+    assert (grade(course).points, grade(course, "ann").points) == (5, 20)
+    enter(course, *undo)
+    assert (grade(course).points, grade(course).released) == (20, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("best", [False, True])
+@pytest.mark.parametrize("seed", seeds(30, 2))
+def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(
+    course: Course, best: bool, seed: int
+) -> None:
+    random = Random(seed)
+    assign(course, best_attempt=best)
+    for _attempt in range(5):
+        steps, released = [], course.one("ann", lms.KIND_PROGRESS, "ann")
+        for value in random.choices([EXCUSED, 0, 500, 1000, 1500], k=4):
+            steps.append((cell(course), enter(course, edit(course, value))))
+            assert cell(course).value == value
+        for before, undo in reversed(steps[random.randrange(3) :]):
+            enter(course, *undo)
+            assert cell(course) == before
+        assert course.one("ann", lms.KIND_PROGRESS, "ann") == released
+        if random.random() < 0.5:
+            course.release("A1")
+        work = course.submission("ann", "A1", f"Attempt {random.random()}")
+        if random.random() < 0.6:
+            course.grade(work, random.choice([5, 10, 15]))
