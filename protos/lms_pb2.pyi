@@ -145,6 +145,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for staff: who grades which share of an assignment. Its id is that of the assignment."""
     KIND_REGIONS: _Kind.ValueType  # 1600
     """For staff. The id is that of the assignment."""
+    KIND_GRADED_WORK: _Kind.ValueType  # 1601
+    """For staff, with Filter.assignment_id. The id is that of the submission."""
     KIND_COMMENT: _Kind.ValueType  # 131
     """Only for staff: the comments that graders have used."""
     KIND_ORIGIN: _Kind.ValueType  # 465
@@ -224,6 +226,8 @@ KIND_DIVISION: Kind.ValueType  # 130
 """Only for staff: who grades which share of an assignment. Its id is that of the assignment."""
 KIND_REGIONS: Kind.ValueType  # 1600
 """For staff. The id is that of the assignment."""
+KIND_GRADED_WORK: Kind.ValueType  # 1601
+"""For staff, with Filter.assignment_id. The id is that of the submission."""
 KIND_COMMENT: Kind.ValueType  # 131
 """Only for staff: the comments that graders have used."""
 KIND_ORIGIN: Kind.ValueType  # 465
@@ -719,6 +723,40 @@ REPLACED_LOWEST: Replaced.ValueType  # 4
 REPLACED_LOWEST_IF_ALL_TAKEN: Replaced.ValueType  # 5
 """The same, unless one of the assignments is excused or has 0 points."""
 Global___Replaced: _TypeAlias = Replaced  # noqa: Y015
+
+class _Rescoring:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _RescoringEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Rescoring.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    RESCORING_UNSPECIFIED: _Rescoring.ValueType  # 0
+    """KEEP_DEDUCTIONS if some work has marks or is partly graded, and otherwise KEEP_POINTS, which
+    is refused if a grade would exceed its new maximum.
+    """
+    RESCORING_KEEP_DEDUCTIONS: _Rescoring.ValueType  # 1
+    """9 of 10 become 14 of 15. Points from tests are scaled."""
+    RESCORING_SCALE: _Rescoring.ValueType  # 2
+    """9 of 10 become 13.5 of 15. The points of comments are scaled too."""
+    RESCORING_KEEP_POINTS: _Rescoring.ValueType  # 3
+    """9 of 10 become 9 of 15. In partly graded work, the part is graded again."""
+
+class Rescoring(_Rescoring, metaclass=_RescoringEnumTypeWrapper):
+    """What happens to graded work when the maximum of an assignment, a criterion or an essay changes. Released grades change at once,
+    and drafts stay drafts. Excuses stay, and so do zeros that comments do not explain.
+    """
+
+RESCORING_UNSPECIFIED: Rescoring.ValueType  # 0
+"""KEEP_DEDUCTIONS if some work has marks or is partly graded, and otherwise KEEP_POINTS, which
+is refused if a grade would exceed its new maximum.
+"""
+RESCORING_KEEP_DEDUCTIONS: Rescoring.ValueType  # 1
+"""9 of 10 become 14 of 15. Points from tests are scaled."""
+RESCORING_SCALE: Rescoring.ValueType  # 2
+"""9 of 10 become 13.5 of 15. The points of comments are scaled too."""
+RESCORING_KEEP_POINTS: Rescoring.ValueType  # 3
+"""9 of 10 become 9 of 15. In partly graded work, the part is graded again."""
+Global___Rescoring: _TypeAlias = Rescoring  # noqa: Y015
 
 class _CellState:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -2446,6 +2484,8 @@ class Assignment(_message.Message):
     BEGUN_FIELD_NUMBER: _builtins.int
     LIMIT_MINUTES_FIELD_NUMBER: _builtins.int
     SCORES_HELD_FIELD_NUMBER: _builtins.int
+    FINAL_GRADE_FIELD_NUMBER: _builtins.int
+    CLOSED_BY_GRADE_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -2505,6 +2545,10 @@ class Assignment(_message.Message):
     """QuizSettings.limit_minutes, without anybody's extra time."""
     scores_held: _builtins.bool
     """For staff: its drafts include scores that the cluster releases at the close."""
+    final_grade: _builtins.bool
+    """As in NewAssignment."""
+    closed_by_grade: _builtins.bool
+    """For a student: that setting is why they have no attempt left."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2635,10 +2679,12 @@ class Assignment(_message.Message):
         begun: _builtins.bool = ...,
         limit_minutes: _builtins.int = ...,
         scores_held: _builtins.bool = ...,
+        final_grade: _builtins.bool = ...,
+        closed_by_grade: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -6069,6 +6115,7 @@ class Item(_message.Message):
     SCHEDULED_FIELD_NUMBER: _builtins.int
     DIVISION_FIELD_NUMBER: _builtins.int
     REGIONS_FIELD_NUMBER: _builtins.int
+    GRADED_WORK_FIELD_NUMBER: _builtins.int
     COMMENT_FIELD_NUMBER: _builtins.int
     MATERIALS_WITH_HIDDEN_PARTS_FIELD_NUMBER: _builtins.int
     ORIGIN_FIELD_NUMBER: _builtins.int
@@ -6157,6 +6204,8 @@ class Item(_message.Message):
     @_builtins.property
     def regions(self) -> Global___Regions: ...
     @_builtins.property
+    def graded_work(self) -> Global___GradedWork: ...
+    @_builtins.property
     def comment(self) -> Global___Comment: ...
     @_builtins.property
     def materials_with_hidden_parts(self) -> Global___MaterialsWithHiddenParts: ...
@@ -6215,6 +6264,7 @@ class Item(_message.Message):
         scheduled: Global___Scheduled | None = ...,
         division: Global___Division | None = ...,
         regions: Global___Regions | None = ...,
+        graded_work: Global___GradedWork | None = ...,
         comment: Global___Comment | None = ...,
         materials_with_hidden_parts: Global___MaterialsWithHiddenParts | None = ...,
         origin: Global___Origin | None = ...,
@@ -6226,11 +6276,11 @@ class Item(_message.Message):
         timed_attempt: Global___TimedAttempt | None = ...,
         extra_time: Global___ExtraTime | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -6428,6 +6478,7 @@ class NewAssignment(_message.Message):
     ON_PAPER_FIELD_NUMBER: _builtins.int
     BEST_ATTEMPT_FIELD_NUMBER: _builtins.int
     LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
+    FINAL_GRADE_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -6440,6 +6491,8 @@ class NewAssignment(_message.Message):
     """The attempt with the highest score after the late penalty counts, instead of the newest. Every attempt can be graded."""
     late_days_max: _builtins.int
     """Instead of LateDayBudget.per_assignment. 0: no late days can be spent on it."""
+    final_grade: _builtins.bool
+    """A student whose work has a released grade has no further attempt, unless staff allow one. Not for a quiz."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -6474,10 +6527,11 @@ class NewAssignment(_message.Message):
         on_paper: _builtins.bool = ...,
         best_attempt: _builtins.bool = ...,
         late_days_max: _builtins.int | None = ...,
+        final_grade: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -6599,6 +6653,7 @@ class NewAssignmentChange(_message.Message):
     ASSIGNMENT_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     MOVE_CUTOFF_FIELD_NUMBER: _builtins.int
+    RESCORING_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     version: _builtins.int
     """The version that this change is based on. Fails with ABORTED if there is a newer one."""
@@ -6606,6 +6661,7 @@ class NewAssignmentChange(_message.Message):
     """Returns the effects without changing anything."""
     move_cutoff: _builtins.bool
     """Instead of `assignment.cutoff`: the cut-off moves with the due date, by the same time on the course's clock."""
+    rescoring: Global___Rescoring.ValueType
     @_builtins.property
     def assignment(self) -> Global___NewAssignment:
         """The whole assignment after the change."""
@@ -6618,10 +6674,11 @@ class NewAssignmentChange(_message.Message):
         assignment: Global___NewAssignment | None = ...,
         dry_run: _builtins.bool = ...,
         move_cutoff: _builtins.bool = ...,
+        rescoring: Global___Rescoring.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "move_cutoff", b"move_cutoff", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "move_cutoff", b"move_cutoff", "rescoring", b"rescoring", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7480,6 +7537,7 @@ class Piece(_message.Message):
     EXCUSED_FIELD_NUMBER: _builtins.int
     EARLIER_FEEDBACK_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    EARLIER_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     """Empty if the grader has no piece."""
@@ -7539,6 +7597,10 @@ class Piece(_message.Message):
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """NewClaim.sections, while they count."""
 
+    @_builtins.property
+    def earlier(self) -> Global___EarlierGrading:
+        """Absent once a person has graded this attempt."""
+
     def __init__(
         self,
         *,
@@ -7567,10 +7629,11 @@ class Piece(_message.Message):
         excused: _builtins.bool = ...,
         earlier_feedback: _builtins.str = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        earlier: Global___EarlierGrading | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7867,6 +7930,108 @@ class Deduction(_message.Message):
 Global___Deduction: _TypeAlias = Deduction  # noqa: Y015
 
 @_typing.final
+class EarlierGrading(_message.Message):
+    """What graders have given the last of a student's earlier attempts that they have worked on."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    FEEDBACK_FIELD_NUMBER: _builtins.int
+    CAN_TAKE_OVER_FIELD_NUMBER: _builtins.int
+    attempt: _builtins.int
+    earned: _builtins.int
+    """Of the whole work before any late penalty, in hundredths of a point. Absent if it got no grade."""
+    feedback: _builtins.str
+    """What NewClaim.take_over adds, as in Grade.feedback."""
+    can_take_over: _builtins.bool
+    """The piece lacks some of that."""
+    def __init__(
+        self,
+        *,
+        attempt: _builtins.int = ...,
+        earned: _builtins.int | None = ...,
+        feedback: _builtins.str = ...,
+        can_take_over: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "attempt", b"attempt", "can_take_over", b"can_take_over", "earned", b"earned", "feedback", b"feedback"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
+    _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
+
+Global___EarlierGrading: _TypeAlias = EarlierGrading  # noqa: Y015
+
+@_typing.final
+class GradedWork(_message.Message):
+    """An attempt that can count, and has a grade or saved parts. Points are in hundredths, before any late penalty."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    PIECE_ID_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
+    COMMENT_IDS_FIELD_NUMBER: _builtins.int
+    student_name: _builtins.str
+    piece_id: _builtins.str
+    """The members of a team have the same."""
+    @_builtins.property
+    def parts(self) -> _containers.RepeatedCompositeFieldContainer[Global___GradedWorkPart]:
+        """The whole work, which has no name, if it has a grade; and each graded part."""
+
+    @_builtins.property
+    def comment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        student_name: _builtins.str = ...,
+        piece_id: _builtins.str = ...,
+        parts: _abc.Iterable[Global___GradedWorkPart] | None = ...,
+        comment_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["comment_ids", b"comment_ids", "parts", b"parts", "piece_id", b"piece_id", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GradedWork: _TypeAlias = GradedWork  # noqa: Y015
+
+@_typing.final
+class GradedWorkPart(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    MAXIMUM_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    GRADER_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    maximum: _builtins.int
+    earned: _builtins.int
+    """Absent if the grade has only a total."""
+    grader: _builtins.str
+    """The display name. Empty unless one person has graded it."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        maximum: _builtins.int = ...,
+        earned: _builtins.int | None = ...,
+        grader: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned", "grader", b"grader", "maximum", b"maximum", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
+    _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
+
+Global___GradedWorkPart: _TypeAlias = GradedWorkPart  # noqa: Y015
+
+@_typing.final
 class Regions(_message.Message):
     """What is at the same place in the first file of every submission, as in an exam on paper. Each place is a rectangle on a page."""
 
@@ -8003,6 +8168,7 @@ class NewClaim(_message.Message):
     ADJUSTMENT_FIELD_NUMBER: _builtins.int
     OWN_FEEDBACK_FIELD_NUMBER: _builtins.int
     DISCARD_FIELD_NUMBER: _builtins.int
+    TAKE_OVER_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
     REOPEN_FIELD_NUMBER: _builtins.int
     SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
@@ -8028,6 +8194,8 @@ class NewClaim(_message.Message):
     own_feedback: _builtins.str
     discard: _builtins.bool
     """Drops what was changed since the piece was saved."""
+    take_over: _builtins.bool
+    """Adds the marks, adjustments and feedback of Piece.earlier. Marks keep their places in files that have not changed."""
     part: _builtins.str
     """Claims only this part, so that others can grade the other parts at the same time. Its name in any case, the number of a
     question, or a position in Piece.part_names such as "#2".
@@ -8062,18 +8230,19 @@ class NewClaim(_message.Message):
         adjustment: _builtins.int = ...,
         own_feedback: _builtins.str = ...,
         discard: _builtins.bool = ...,
+        take_over: _builtins.bool = ...,
         part: _builtins.str = ...,
         reopen: _builtins.bool = ...,
         shown_digest: _builtins.int | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__shown_digest: _TypeAlias = _typing.Literal["shown_digest"]  # noqa: Y015
     _WhichOneofArgType__shown_digest: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest"]  # noqa: Y015
-    _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard"]  # noqa: Y015
+    _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard", "take_over"]  # noqa: Y015
     _WhichOneofArgType_change: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__shown_digest) -> _WhichOneofReturnType__shown_digest | None: ...
@@ -8094,6 +8263,7 @@ class NewPieceGrade(_message.Message):
     PART_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     REGRADE_REPLY_FIELD_NUMBER: _builtins.int
+    STOP_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     earned: _builtins.int
     """Piece.earned as the grader has seen it. Fails with ABORTED if it has changed."""
@@ -8101,6 +8271,8 @@ class NewPieceGrade(_message.Message):
     """Saves only this part. The piece gets its grade with the last one."""
     version: _builtins.int
     """Piece.version. Fails with ABORTED if there is a newer one, unless only a part is saved. An unchanged grade keeps its version."""
+    stop: _builtins.bool
+    """No next piece is claimed."""
     @_builtins.property
     def grade(self) -> Global___NewGrade:
         """Other points, in `points`, `hundredths`, `rubric`, `bonus` and `excused`. Its feedback becomes a comment with the missing points."""
@@ -8118,10 +8290,11 @@ class NewPieceGrade(_message.Message):
         part: _builtins.str = ...,
         version: _builtins.int = ...,
         regrade_reply: Global___NewRegradeReply | None = ...,
+        stop: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "points", b"points", "regrade_reply", b"regrade_reply"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "stop", b"stop", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_points: _TypeAlias = _typing.Literal["earned", "grade"]  # noqa: Y015
     _WhichOneofArgType_points: _TypeAlias = _typing.Literal["points", b"points"]  # noqa: Y015
@@ -10998,6 +11171,8 @@ class AssignmentEffects(_message.Message):
     DRAFT_GRADES_FIELD_NUMBER: _builtins.int
     NOTIFIED_FIELD_NUMBER: _builtins.int
     QUIZ_GRADES_FIELD_NUMBER: _builtins.int
+    RESCORING_FIELD_NUMBER: _builtins.int
+    OTHER_RESCORINGS_FIELD_NUMBER: _builtins.int
     no_longer_late: _builtins.int
     """The numbers of students whose newest attempt is no longer late, or is late now."""
     newly_late: _builtins.int
@@ -11008,6 +11183,12 @@ class AssignmentEffects(_message.Message):
     """Students are notified of the change. False: they do not know the assignment, and are notified when it opens."""
     quiz_grades: _builtins.int
     """Grades of quizzes whose points change with the questions."""
+    rescoring: Global___Rescoring.ValueType
+    """What has happened to graded work. Unspecified if there is none, or no maximum has changed."""
+    @_builtins.property
+    def other_rescorings(self) -> _containers.RepeatedScalarFieldContainer[Global___Rescoring.ValueType]:
+        """What the author could choose instead."""
+
     def __init__(
         self,
         *,
@@ -11017,10 +11198,12 @@ class AssignmentEffects(_message.Message):
         draft_grades: _builtins.int = ...,
         notified: _builtins.bool = ...,
         quiz_grades: _builtins.int = ...,
+        rescoring: Global___Rescoring.ValueType = ...,
+        other_rescorings: _abc.Iterable[Global___Rescoring.ValueType] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["draft_grades", b"draft_grades", "newly_late", b"newly_late", "no_longer_late", b"no_longer_late", "notified", b"notified", "quiz_grades", b"quiz_grades", "released_grades", b"released_grades"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["draft_grades", b"draft_grades", "newly_late", b"newly_late", "no_longer_late", b"no_longer_late", "notified", b"notified", "other_rescorings", b"other_rescorings", "quiz_grades", b"quiz_grades", "released_grades", b"released_grades", "rescoring", b"rescoring"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

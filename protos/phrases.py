@@ -13,6 +13,7 @@ ACTIONS = {
     "KIND_FORUM": "see threads",
     "KIND_GAP": "see gaps in the materials",
     "KIND_GRADE": "see grades",
+    "KIND_GRADED_WORK": "check graded work",
     "KIND_GRADE_GRID": "see the gradebook",
     "KIND_INVITATION": "see the invitation",
     "KIND_JOIN_REQUEST": "see who asks to join",

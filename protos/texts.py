@@ -196,6 +196,7 @@ TEXTS: Mapping[str, str] = {
     "ONE_ATTEMPT": "It can be handed in once.",
     "ANY_ATTEMPTS": "It can be handed in any number of times; the newest attempt is graded.",
     "ATTEMPTS": "It can be handed in {count} times; the newest attempt is graded.",
+    "FINAL_GRADE": "After its grade is released, it cannot be handed in again.",
     "ATTEMPTS_LEFT": "Attempts left for you: {count}.",
     "BEST_OF_ATTEMPTS": "It can be handed in {count} times; the best attempt counts.",
     "BEST_OF_ANY_ATTEMPTS": "It can be handed in any number of times; the best attempt counts.",

@@ -155,6 +155,12 @@ def _grades(course: Course, size: Size) -> None:
     milder = lms.Comment(text="Say why.", deductions=[lms.Deduction(criterion="proof", amount=100)])
     change = lms.NewCommentChange(comment_id="C1", replacement=milder)
     course.send(INSTRUCTOR, "the whole class has it", change_comment=change)
+    scaled = lms.NewAssignmentChange(
+        assignment_id=RELEASED, version=1, assignment=essay(1, due_day=0.5), rescoring=lms.RESCORING_SCALE
+    )
+    scaled.assignment.points += 5
+    scaled.assignment.rubric[0].points += 5
+    course.send(INSTRUCTOR, "all grades are scaled", change_assignment=scaled)
 
 
 def _materials(course: Course, size: Size) -> None:

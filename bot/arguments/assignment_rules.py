@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot import arguments
@@ -135,6 +136,15 @@ BEST = arguments.switch(
     N_("The best attempt counts"),
     N_("Otherwise the newest one counts."),
 )
+FINAL = replace(
+    arguments.switch(
+        "final",
+        N_("Does a released grade end the student's attempts? Type yes or no."),
+        N_("No new attempt after the grade is released"),
+        N_("Otherwise students can read your comments and hand in again."),
+    ),
+    is_prominent=True,
+)
 PAPER = arguments.switch(
     "paper",
     N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
@@ -179,6 +189,7 @@ def rule_facts(rules: AssignmentRules, due: datetime, calendar: Calendar, questi
         (_("Late penalty"), _late_policy(rules.late) if rules.late else None),
         (_("Free late days"), _late_days_limit(rules.late_days_max)),
         (_("Attempts"), _attempts(rules)),
+        (_("After the grade"), _("no new attempt") if rules.final_grade else None),
         (_("Rubric"), ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)),
     ]
 
@@ -252,6 +263,12 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
             reason = _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
         case Access.CLOSED if (closes := assignment.closes) and not assignment.closed_after(sent):
             reason = _("{assignment} closed on {when}.", assignment=title, when=calendar.deadline(closes))
+        case Access.ATTEMPTS_USED | Access.CLOSED if assignment.closed_by_grade:
+            reason = _(
+                "You have your grade for {assignment}, so you cannot hand it in again. "
+                "An instructor can allow another attempt.",
+                assignment=title,
+            )
         case Access.ATTEMPTS_USED | Access.CLOSED if assignment.attempts_left == 0:
             reason = ngettext(
                 "You have used your only attempt at {assignment}. An instructor can allow another one.",

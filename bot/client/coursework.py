@@ -29,6 +29,7 @@ from bot.client.values import (
     File,
     Material,
     NewMaterial,
+    Rescoring,
     Submission,
     TestRun,
 )
@@ -61,6 +62,13 @@ def encoded_change(
         assignment_id=assignment_id, version=version, assignment=new, move_cutoff=move_cutoff
     )
     return to_text(change)
+
+
+def with_rescoring(change: str, method: Rescoring | None) -> str:
+    """Returns the request with this choice for graded work. With None, the nodes choose."""
+    request = lms_pb2.NewAssignmentChange.FromString(base64.b64decode(change))
+    request.rescoring = lms_pb2.Rescoring.Value(f"RESCORING_{method.name if method else 'UNSPECIFIED'}")
+    return to_text(request)
 
 
 class CourseworkCalls(UploadCalls):

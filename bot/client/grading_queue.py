@@ -10,7 +10,7 @@ from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
 from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import Comment, Division, MarkPlace, Piece, Regions
+from bot.client.values import Comment, Division, GradedWork, MarkPlace, Piece, Regions
 from protos import lms_pb2
 
 
@@ -102,10 +102,18 @@ class GradingQueueCalls(Calls):
         return from_message(Piece, (await self._post(post_request(request_id, new))).piece)
 
     async def grade_piece(
-        self, request_id: str, key: PieceKey, given: GivenGrade | int, answer: RegradeAnswer | None = None
+        self,
+        request_id: str,
+        key: PieceKey,
+        given: GivenGrade | int,
+        answer: RegradeAnswer | None = None,
+        *,
+        stop: bool = False,
     ) -> Receipt[GradedPiece]:
-        """`given`: typed points, or Piece.earned as the user has seen it."""
-        new = lms_pb2.NewPieceGrade(submission_id=key.submission_id, part=key.part, version=key.version or 0)
+        """`given`: typed points, or Piece.earned as the user has seen it. `stop` claims no next piece."""
+        new = lms_pb2.NewPieceGrade(
+            submission_id=key.submission_id, part=key.part, version=key.version or 0, stop=stop
+        )
         if answer:
             new.regrade_reply.CopyFrom(to_message(lms_pb2.NewRegradeReply, answer, resolve=True))
         if isinstance(given, int):
@@ -122,6 +130,10 @@ class GradingQueueCalls(Calls):
     async def comments(self, assignment_id: str) -> list[Comment]:
         """The oldest first."""
         return await self._list(Comment, lms_pb2.KIND_COMMENT, lms_pb2.Filter(assignment_id=assignment_id))
+
+    async def graded_work(self, assignment_id: str, *, limit: int | None = None) -> list[GradedWork]:
+        wanted = lms_pb2.Filter(assignment_id=assignment_id)
+        return await self._list(GradedWork, lms_pb2.KIND_GRADED_WORK, wanted, limit)
 
     async def division(self, assignment_id: str) -> Division:
         return await self._one(Division, lms_pb2.KIND_DIVISION, assignment_id)

@@ -53,6 +53,7 @@ __all__ = [
     "DraftCard",
     "DraftEntry",
     "EarlierFile",
+    "EarlierGrading",
     "EmbeddedFile",
     "Erasure",
     "EssayAttempt",
@@ -72,6 +73,8 @@ __all__ = [
     "GradeGrid",
     "GradeGroup",
     "GradeWeights",
+    "GradedWork",
+    "GradedWorkPart",
     "GraderComparison",
     "GraderFigure",
     "GridCell",
@@ -121,6 +124,7 @@ __all__ = [
     "Replaced",
     "Rerun",
     "RerunChange",
+    "Rescoring",
     "RosterRow",
     "RubricLine",
     "RuleKind",
@@ -179,6 +183,7 @@ class AssignmentRules:
     on_paper: bool = False
     best_attempt: bool = False
     late_days_max: int | None = None
+    final_grade: bool = False
 
 
 class Access(Enum):
@@ -301,6 +306,7 @@ class AssignmentFields:
     begun: bool = False
     limit_minutes: int = 0
     scores_held: bool = False
+    closed_by_grade: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -320,6 +326,8 @@ class AssignmentEffects:
     draft_grades: int = 0
     notified: bool = False
     quiz_grades: int = 0
+    rescoring: Rescoring
+    other_rescorings: tuple[Rescoring, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -545,6 +553,14 @@ class EarlierFile:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class EarlierGrading:
+    attempt: int = 0
+    earned: int | None = None
+    feedback: str = ""
+    can_take_over: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class EmbeddedFile:
     path: str = ""
     file: File
@@ -762,6 +778,23 @@ class GradeWeights:
     author: str = ""
     set_at: datetime
     rules: tuple[TotalRule, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GradedWork:
+    id: str = ""
+    student_name: str = ""
+    piece_id: str = ""
+    parts: tuple[GradedWorkPart, ...] = ()
+    comment_ids: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GradedWorkPart:
+    name: str = ""
+    maximum: int = 0
+    earned: int | None = None
+    grader: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1069,6 +1102,7 @@ class Piece:
     excused: bool = False
     earlier_feedback: str = ""
     sections: tuple[str, ...] = ()
+    earlier: EarlierGrading | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1314,6 +1348,12 @@ class RerunChange:
     released: bool = False
     overridden: bool = False
     attempt: int = 0
+
+
+class Rescoring(Enum):
+    KEEP_DEDUCTIONS = "keep_deductions"
+    SCALE = "scale"
+    KEEP_POINTS = "keep_points"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -239,6 +239,8 @@ class Arg:
     """Below the label. Default for typed values: the prompt after its question."""
     input: Input | None = None
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
+    is_prominent: bool = False
+    """The form for a new item shows this option without "More options"."""
     preset: str = ""
     """The value with which its field begins."""
     none_word: str = ""
@@ -335,6 +337,8 @@ class Command:
     amend: Amend | None = None
     """Reads a line that is typed below the card, which is then shown again. Returns the new AMENDMENTS, or
     None if the line means something else. Raises BadValue."""
+    confirm_first: bool = False
+    """The card's own buttons come after Confirm and Cancel, which scripts press by their number."""
     confirms: LazyText = _ALWAYS_CONFIRMS
     """A sentence for the help that says when the command asks for confirmation."""
     confirm_label: LazyText | None = None

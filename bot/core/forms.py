@@ -376,7 +376,8 @@ def _above(reply: Reply, form: Form | None) -> Reply:
 
 def _is_basic(arg: Arg, present: Present | None) -> bool:
     """Whether most uses of the command have it. So has a change, if the value cannot be removed."""
-    return arg.required or not arg.named or arg.kind is Kind.TEXT or bool(present and not arg.none_word)
+    is_usual = not arg.none_word if present else arg.is_prominent
+    return arg.required or not arg.named or arg.kind is Kind.TEXT or is_usual
 
 
 def _as_shown(arg: Arg, word: str, choices: Sequence[Choice]) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
 from documents.formulas import FORMULA
+from protos.shared.name_order import name_list
 
 BEGINNING_CHARACTERS_MAX = 44
 _WITHOUT_TITLES = frozenset("QNJ")
@@ -60,8 +61,8 @@ def beginning(text: str) -> str:
 
 def names_together(names: Sequence[str]) -> str:
     """ "Ada, Edsger and Linus"."""
-    if len(names) < 2:
-        return "".join(names)
+    if len(names) < 2 or any("," in each for each in names):
+        return name_list(names)
     return _("{names} and {last}", names=", ".join(names[:-1]), last=names[-1])
 
 

@@ -8,6 +8,7 @@ from bot.client import (
     AssignmentContent,
     AssignmentEffects,
     LatePolicy,
+    Rescoring,
 )
 from bot.core import phrases
 from bot.core.dates import Calendar
@@ -29,9 +30,17 @@ LABELS = {
     "quiz": N_("Questions"),
     "on_paper": N_("On paper"),
     "best_attempt": N_("The best attempt counts"),
+    "final_grade": N_("No new attempt after the grade is released"),
     "late_days_max": N_("Late days"),
 }
 """The keys are the names of the fields in the API."""
+_RESCORINGS = {
+    Rescoring.KEEP_DEDUCTIONS: N_("Graded work keeps its deductions, so its points move with the maximum."),
+    Rescoring.SCALE: N_("Graded work is scaled, and so are the points of its comments."),
+    Rescoring.KEEP_POINTS: N_(
+        "Graded work keeps its points. If it has comments, the difference is shown as an adjustment."
+    ),
+}
 
 
 def describe_change(change: AssignmentChange, calendar: Calendar) -> list[str]:
@@ -83,7 +92,7 @@ def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  #
             return str(rules.attempts_max) if rules.attempts_max else _("no limit")
         case "late":
             return late_words(rules.late) if rules.late else _("none")
-        case "on_paper" | "best_attempt":
+        case "on_paper" | "best_attempt" | "final_grade":
             return _("yes") if getattr(rules, name) else _("no")
         case "late_days_max":
             return _("as in the course") if rules.late_days_max is None else str(rules.late_days_max)
@@ -104,6 +113,7 @@ def late_words(policy: LatePolicy) -> str:
 
 def describe_effects(effects: AssignmentEffects) -> list[str]:
     return [
+        *([str(_RESCORINGS[effects.rescoring])] if effects.rescoring else []),
         *unless_zero(
             "{count} submission is no longer late.",
             "{count} submissions are no longer late.",

@@ -14,6 +14,7 @@ from lms_cluster.errors import shortened, translatable
 from protos import lms_pb2 as lms
 from protos.effects import LISTED, digest_of
 from protos.limits import EFFECTS_DESCRIBED_MAX
+from protos.shared.name_order import name_list
 
 TEXT_BYTES_MAX = 300
 
@@ -59,7 +60,7 @@ def preview_message(effects: Sequence[Effect]) -> lms.Preview:
         values = dict(effect.values)
         for key, value in values.items():
             if key in {"student", "students", "author"}:
-                values[key] = ", ".join(names.get(each, each) for each in effect.usernames)
+                values[key] = name_list(names.get(each, each) for each in effect.usernames)
             elif isinstance(value, str):
                 values[key] = shortened(value, TEXT_BYTES_MAX)
         text = translatable(effect.reason, **values)

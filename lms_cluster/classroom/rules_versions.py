@@ -146,6 +146,8 @@ BUCKET_VERSION: Final = 13
 """The contents of files can be in an S3 bucket."""
 CRITERION_NAMES_VERSION: Final = 13
 """The name of a criterion can have colons and commas."""
+CORRECTIONS_VERSION: Final = 13
+"""Graded work follows a changed maximum, and a piece has the grading of an earlier attempt."""
 LARGE_FILES_VERSION: Final = 13
 """A file can have more than 20 MB, and an interrupted upload can continue."""
 STUDY_VERSION: Final = 13

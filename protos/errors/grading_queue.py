@@ -19,6 +19,7 @@ ERRORS = {
 }
 
 FIELD_ERRORS = {
+    "FINAL_GRADE_OF_QUIZ": "is not possible for a quiz; limit its attempts instead",
     "PARTS_IN_USE": "some work is partly graded, so these must stay until it is finished: {parts}",
     "ESSAYS_IN_USE": "comments or points of graders refer to these by number, so they cannot move: {parts}",
     "NO_PARTS": "the assignment has neither a rubric nor essays",

@@ -4,6 +4,7 @@ inferred from how that is written. A comma always settles it: "García Márquez,
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from protos.shared import fixed_unicode
@@ -96,3 +97,9 @@ def _split(words: list[_Word]) -> tuple[list[_Word], list[_Word]]:
 
 def _is_addition(word: _Word) -> bool:
     return word.plain in _SUFFIXES or _NUMBER.fullmatch(word.plain) is not None
+
+
+def name_list(names: Iterable[str]) -> str:
+    """Joins the names with commas, or with semicolons if one has a comma: "Lark, Ivo; Wren, Ada"."""
+    listed = list(names)
+    return ("; " if any("," in each for each in listed) else ", ").join(listed)

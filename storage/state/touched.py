@@ -6,7 +6,7 @@ They are in no file and change no row.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import partial
@@ -15,6 +15,7 @@ from typing import Final, NamedTuple
 from peewee import SqliteDatabase
 
 from protos.shared.context_values import ContextValue
+from storage.state.models.assignments import Assignment
 
 
 @dataclass(slots=True)
@@ -32,7 +33,7 @@ class Touched:
     released: set[tuple[int, int]] = field(default_factory=set)
     """The submission and version of each grade that was released."""
     drafted: set[tuple[int, int]] = field(default_factory=set)
-    """The same for each draft with points from the tests."""
+    """The same for each draft with points from the tests, or for a new maximum."""
     scoring: dict[int, tuple[int, bool]] = field(default_factory=dict)
     """For each changed assignment or quiz: its earlier maximum, and whether the best attempt counted."""
 
@@ -181,6 +182,16 @@ _touched: ContextVar[Touched | None] = ContextVar("touched", default=None)
 def recording() -> ContextValue[Touched]:
     """Collects what the statements inside touch, even if they are rolled back."""
     return ContextValue(_touched, Touched())
+
+
+def note_rescored(assignment: Assignment, drafts: Iterable[tuple[int, int]], students: Iterable[str]) -> None:
+    """No trigger can tell these drafts from a grader's, and points can move between criteria while the
+    assignment's row stays. `assignment` is as it was before."""
+    if (touched := _touched.get()) is not None:
+        _touch_scoring(touched, assignment.number, assignment.maximum, assignment.best_attempt)
+        touched.drafted.update(drafts)
+        for student in students:
+            _touch(touched, assignment.past_term, student, assignment.number)
 
 
 def _touch(touched: Touched, past_term: int, student: str, assignment: int) -> None:

@@ -13,7 +13,7 @@ from bot.core.action_runner import ActionCall
 from tests.cards.scenes import SCENES, Scene
 
 CONFIRM_NOTHING = {
-    *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes"),
+    *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes", "take_over"),
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback", "set_region"),
     *("save_answer", "hand_in_quiz"),
     *("remove_file", "move_file", "rotate_file", "mark_pages"),

@@ -25,6 +25,7 @@ from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, sa
 from bot.replies.text_edits import describe_edits
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
+from protos.shared.name_order import name_list
 
 NAMES_SHOWN = 30
 EXCERPT_CHARACTERS = 300
@@ -187,7 +188,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
             assignment=assignment.label,
         ),
         quote(values["text"]),
-        ", ".join(phrases.first_lines((each.name for each in missing), NAMES_SHOWN)),
+        name_list(phrases.first_lines((each.name for each in missing), NAMES_SHOWN)),
         _("They do not see who else gets it. Those who hand in before you confirm do not get it."),
     )
 

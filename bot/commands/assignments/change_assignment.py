@@ -20,8 +20,10 @@ from bot.client import (
     LatePolicy,
     LmsError,
     Receipt,
+    Rescoring,
     assignment_change,
 )
+from bot.client.coursework import with_rescoring
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
@@ -41,6 +43,12 @@ from bot.commands.assignments.new_assignment import (
     due_arg,
     opens_arg,
     opens_at_night,
+)
+from bot.commands.assignments.rescoring import (
+    WithRescoring,
+    choose_rescoring,
+    chosen_rescoring,
+    rescoring_buttons,
 )
 from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
@@ -87,15 +95,16 @@ _BUTTONS = {
     "rubric": N_("Rubric"),
 }
 """More buttons than these are not shown."""
-FIELDS = (*_BUTTONS, "opens", "attempts", "best", "latedays", "paper")
+FIELDS = (*_BUTTONS, "opens", "attempts", "best", "final", "latedays", "paper")
 _OPTIONS: Final = (
     *("title", "instructions", "due", "opens", "cutoff", "rubric", "points"),
-    *("attempts", "late", "min", "best", "latedays", "paper", "nofiles"),
+    *("attempts", "late", "min", "best", "final", "latedays", "paper", "nofiles"),
 )
 """They change several things at once. The points depend on the rubric, and the minimum on the penalty."""
 _OPTION_OF = {
     "attempts_max": "attempts",
     "best_attempt": "best",
+    "final_grade": "final",
     "late_days_max": "latedays",
     "on_paper": "paper",
 }
@@ -111,7 +120,7 @@ _QUESTIONS = {
 }
 
 
-class ChangeAssignmentArgs(Prepared):
+class ChangeAssignmentArgs(Prepared, WithRescoring):
     assignment: str
     field: str | None
     value: str | None
@@ -126,6 +135,7 @@ class ChangeAssignmentArgs(Prepared):
     min: str | None
     rubric: str | None
     best: str | None
+    final: str | None
     latedays: str | None
     paper: str | None
     instructions: str | None
@@ -144,7 +154,7 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
             content = _changed(chat, assignment, content, name, words, has_files=bool(files))
     moves = "due" in changes and "cutoff" not in changes and assignment.rules.cutoff is not None
     prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
-    changed = (await send_change(chat, prepared, "value" if field else "")).item
+    prepared, changed = await try_change(chat, prepared, chosen_rescoring(values), "value" if field else "")
     instructions = content.instructions if "instructions" in changes else ""
     now = chat.calendar.now()
     reply = card(
@@ -156,6 +166,7 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
         *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),
         *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
         *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),
+        buttons=rescoring_buttons(changed.effects),
     )
     return Card(reply, prepared)
 
@@ -207,6 +218,7 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
         "min": f"{late.minimum_percent}%" if late and late.minimum_percent else "",
         "rubric": rubric_text(rules.rubric),
         "best": "yes" if rules.best_attempt else "",
+        "final": "yes" if rules.final_grade else "",
         "latedays": "" if rules.late_days_max is None else str(rules.late_days_max),
         "paper": "yes" if rules.on_paper else "",
     }
@@ -274,6 +286,8 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
     _option(arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files"))),
     present=_present,
     confirm=preview_change,
+    amend=choose_rescoring,
+    confirm_first=True,
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")
@@ -321,6 +335,20 @@ async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Rep
         *_kept(assignment),
         buttons=[open_button(assignment), menu_button("assignments")],
     )
+
+
+async def try_change(
+    chat: Chat, change: str, method: Rescoring | None, argument: str
+) -> tuple[str, ChangedAssignment]:
+    """Returns the request with the method that its card names for graded work, and what it would do."""
+    try:
+        changed = (await send_change(chat, with_rescoring(change, method), argument)).item
+    except (BadArgument, BadArguments):
+        if chat.incoming.may_be_program:
+            raise
+        # If the points that were given exceed the new maximum, the card offers to scale them.
+        changed = (await send_change(chat, with_rescoring(change, Rescoring.SCALE), argument)).item
+    return with_rescoring(change, changed.effects.rescoring), changed
 
 
 async def send_change(chat: Chat, change: str, argument: str) -> Receipt[ChangedAssignment]:
@@ -399,9 +427,19 @@ def _changed_rule(  # noqa: PLR0911 -- one for each field
     wanted = words is not None and arguments.yes_or_no(words)
     if field == "best":
         return replace(rules, best_attempt=wanted)
+    if field == "final":
+        return replace(rules, final_grade=wanted)
     # An exam on paper loses the rules for handing in.
     if wanted:
-        rules = replace(rules, cutoff=None, attempts_max=0, late=None, best_attempt=False, late_days_max=None)
+        rules = replace(
+            rules,
+            cutoff=None,
+            attempts_max=0,
+            late=None,
+            best_attempt=False,
+            final_grade=False,
+            late_days_max=None,
+        )
     return replace(rules, on_paper=wanted)
 
 

@@ -59,6 +59,8 @@ def _attempts(chat: Chat, assignment: Assignment, title: str) -> str:
     most = assignment.rules.attempts_max
     if chat.role is Role.STUDENT and (refusal := assignment_rules.refusal(assignment, chat.calendar)):
         return refusal
+    if not most and assignment.rules.final_grade:
+        return _("{assignment} can be handed in again until its grade is released.", assignment=title)
     if not most:
         return _("{assignment} allows any number of attempts.", assignment=title)
     if chat.role is not Role.STUDENT or assignment.attempts_left is None:

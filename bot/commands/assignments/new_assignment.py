@@ -97,6 +97,7 @@ RULES = (
         input=Input(Kind.LINE, rows=assignment_rules.RUBRIC_ROWS),
     ),
     assignment_rules.BEST,
+    assignment_rules.FINAL,
     assignment_rules.LATE_DAYS,
     assignment_rules.PAPER,
 )
@@ -117,6 +118,7 @@ class NewAssignmentArgs(TypedDict):
     min: int | None
     rubric: tuple[RubricLine, ...] | None
     best: bool | None
+    final: bool | None
     latedays: int | None
     paper: bool | None
     instructions: str | None
@@ -320,7 +322,7 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
         wrong["late"] = _("a minimum score needs a late penalty")
     elif values["latedays"] and values["late"] is None:
         wrong["late"] = _("late days are spent only where late work has a penalty")
-    for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
+    for_handing_in = [name for name in ("cutoff", "attempts", "late", "best", "final") if values[name]]
     if values["paper"] and (for_handing_in or values["latedays"] is not None) and not wrong:
         why = _("is not possible for an exam on paper, because nothing is handed in")
         raise BadValue(f"{next(iter(for_handing_in), 'latedays')}: {why}")
@@ -343,6 +345,7 @@ def _content(values: NewAssignmentArgs) -> AssignmentContent:
         rubric=values["rubric"] or (),
         on_paper=bool(values["paper"]),
         best_attempt=bool(values["best"]),
+        final_grade=bool(values["final"]),
         late_days_max=values["latedays"],
     )
     return AssignmentContent(

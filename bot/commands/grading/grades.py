@@ -55,6 +55,7 @@ from bot.replies.late_day_lines import late_days_spent
 from bot.replies.mark_lines import about_mark
 from bot.replies.people_lists import in_name_order, nobody_matches
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX
+from protos.shared.name_order import name_list
 from protos.shared.name_search import fit
 
 FEEDBACK_SHOWN = 300
@@ -203,7 +204,7 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
         facts(
             (
                 _("Graded by"),
-                _("the tests") if is_from_tests(grade) else ", ".join([*grade.other_graders, grade.grader]),
+                _("the tests") if is_from_tests(grade) else name_list([*grade.other_graders, grade.grader]),
             ),
             (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
         ),

@@ -27,7 +27,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.people_lists import first_rows, nobody_matches, users_in_order
-from protos.shared.name_order import by_family_name
+from protos.shared.name_order import by_family_name, name_list
 
 STUDENTS_SHOWN = 50
 STUDENTS_ON_PAGE = 20
@@ -187,7 +187,7 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
 
 def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
     def listed(names: Sequence[str]) -> str:
-        return phrases.excerpt(", ".join(sorted(names, key=by_family_name)), 1_000)
+        return phrases.excerpt(name_list(sorted(names, key=by_family_name)), 1_000)
 
     sent = _(
         "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
@@ -203,5 +203,5 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
 
 def _still_with_time(missing: Sequence[User]) -> list[str]:
     students = [each.name for each in users_in_order(missing) if each.has_more_time]
-    line = _("Extended, still has time: {students}", students=", ".join(students[:STUDENTS_SHOWN]))
+    line = _("Extended, still has time: {students}", students=name_list(students[:STUDENTS_SHOWN]))
     return [line, *phrases.and_more(len(students) - STUDENTS_SHOWN)] if students else []

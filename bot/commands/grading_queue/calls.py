@@ -50,6 +50,7 @@ OPTIONS = (
     ButtonOption("criterion", arguments.bounded(CRITERION_CHARACTERS_MAX)),
     ButtonOption("at", arguments.bounded(5_000)),
     ButtonOption("clear", arguments.one_of("feedback", "changes")),
+    ButtonOption("take", arguments.one_of("earlier")),
     ButtonOption("save", arguments.points),
     ButtonOption("answer", arguments.bounded(FEEDBACK_CHARACTERS_MAX)),
     ButtonOption("close", arguments.yes_or_no),
@@ -67,7 +68,7 @@ OPTIONS = (
     ButtonOption("feedback", arguments.bounded(FEEDBACK_CHARACTERS_MAX)),
     ButtonOption("once", large_number),
 )
-_CHANGES = frozenset({"comment", "add", "remove", "forget", "adjust", "feedback", "clear"})
+_CHANGES = frozenset({"comment", "add", "remove", "forget", "adjust", "feedback", "clear", "take"})
 _STEPS = _CHANGES | {"text", "save", "then", "answer", "close", "meaning"}
 
 
@@ -83,6 +84,7 @@ class CallArgs(Prepared):
     criterion: str | None
     at: str | None
     clear: str | None
+    take: str | None
     save: int | None
     answer: str | None
     close: bool | None
@@ -145,8 +147,9 @@ async def _change(chat: Chat, work: Work, values: CallArgs) -> Outcome:
         return await marking.forget_comment(chat, work, values["forget"])
     if values["adjust"] is not None:
         return await marking.adjust_points(chat, work, AdjustPoints(work.key, values["adjust"]))
-    if values["clear"] == "changes":
-        return await marking.discard_changes(chat, work, PieceRequest(work.key))
+    if values["take"] or values["clear"] == "changes":
+        step = marking.take_over if values["take"] else marking.discard_changes
+        return await step(chat, work, PieceRequest(work.key))
     feedback = SetFeedback(work.key, values["feedback"] or "", values["shown"])
     return await marking.set_feedback(chat, work, feedback)
 

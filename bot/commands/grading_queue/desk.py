@@ -8,7 +8,7 @@ from contextlib import suppress
 from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart, Submission
+from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart, Regions, Submission
 from bot.commands.grading_queue import piece_cards
 from bot.commands.grading_queue.desk_block import (
     Desk,
@@ -22,10 +22,12 @@ from bot.commands.grading_queue.desk_block import (
 )
 from bot.commands.grading_queue.hidden_names import piece_label, place_label, shown_place
 from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece
+from bot.commands.grading_queue.regions import Region
 from bot.commands.grading_queue.regrade_previews import released_scores
 from bot.commands.grading_queue.requests import Wording
 from bot.commands.grading_queue.work import Work, marks_of, open_part, previous_call
 from bot.content.autograder import runs
+from bot.content.files.covered_names import paper_of
 from bot.content.quiz_formats.pictures import for_page
 from bot.core.command import MAY_RELEASE, BadValue
 from bot.core.context import using
@@ -36,7 +38,7 @@ from bot.replies.mark_lines import amounts, comment_line, price, signed
 
 async def desk_of(chat: Chat, outcome: ShownPiece | NoPiece) -> Desk:
     if isinstance(outcome, ShownPiece):
-        return await _with_piece(chat, outcome.piece, outcome.work)
+        return await _with_piece(chat, outcome)
     return Desk(
         assignment=outcome.assignment.id,
         title=outcome.title,
@@ -47,17 +49,20 @@ async def desk_of(chat: Chat, outcome: ShownPiece | NoPiece) -> Desk:
         previous_piece=_previous_piece(chat, outcome.assignment, None),
         buttons=outcome.buttons,
         work=None,
+        begins_check=False,
     )
 
 
-async def _with_piece(chat: Chat, piece: Piece, work: Work) -> Desk:
+async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
+    piece, work = outcome.piece, outcome.work
     submission, assignment = work.submission, work.assignment
-    title, known, notes, run, regrade = await asyncio.gather(
+    title, known, notes, run, regrade, regions = await asyncio.gather(
         piece_label(chat, submission, piece.submission_ids),
         piece_cards.offered_comments(chat, work),
         piece_cards.about_work(chat, work),
         runs.run_of(chat, submission, assignment),
         _regrade(chat, piece, work),
+        _regions(chat, submission),
     )
     chosen = {each.id: each for each in marks_of(piece)}
     marks = {each.id: Mark(id=each.id, comment=each) for each in known} | chosen
@@ -76,10 +81,14 @@ async def _with_piece(chat: Chat, piece: Piece, work: Work) -> Desk:
         comments=[
             _comment(chat, work, each, each.id in chosen) for each in sorted(marks.values(), key=_order)
         ],
-        answers=_answers(submission, assignment),
+        answers=_answers(submission, assignment, regions),
         parts=[_part(each, assignment) for each in piece.parts],
         regrade=regrade,
         next_submission=piece.next_submission_id,
+        earlier=lines(*piece_cards.earlier_grading(piece, work)),
+        can_take_over=bool(piece.earlier and piece.earlier.can_take_over),
+        paper=paper_of(submission),
+        name_field=Region.of(regions.name_field),
     )
     notes += [*piece_cards.findings(chat, work, run), *await piece_cards.warnings(chat, piece, work)]
     return Desk(
@@ -92,6 +101,7 @@ async def _with_piece(chat: Chat, piece: Piece, work: Work) -> Desk:
         previous_piece=_previous_piece(chat, assignment, work),
         buttons=piece_cards.further_buttons(chat, piece, work),
         work=shown,
+        begins_check=outcome.begins_check,
     )
 
 
@@ -127,13 +137,21 @@ def _comment(chat: Chat, work: Work, mark: Mark, is_chosen: bool) -> DeskComment
     )
 
 
-def _answers(submission: Submission, assignment: Assignment) -> list[DeskAnswer]:
+async def _regions(chat: Chat, submission: Submission) -> Regions:
+    return await chat.lms.regions(submission.assignment_id) if paper_of(submission) else Regions()
+
+
+def _answers(submission: Submission, assignment: Assignment, regions: Regions) -> list[DeskAnswer]:
     files = [""] * bool(submission.text.strip()) + [each.sha256 for each in submission.files]
+    own = {each.criterion for each in submission.answer_places}
+    answers = [*submission.answer_places, *(each for each in regions.answers if each.criterion not in own)]
     return [
-        DeskAnswer(line.criterion, files.index(each.place.sha256), max(1, each.place.page))
+        DeskAnswer(line.criterion, files.index(file), max(1, each.place.page), each.place.y)
         for line in assignment.rules.rubric
-        for each in submission.answer_places
-        if each.place and each.criterion == line.criterion and each.place.sha256 in files
+        for each in answers
+        if each.place
+        and each.criterion == line.criterion
+        and (file := each.place.sha256 or paper_of(submission)) in files
     ]
 
 

@@ -106,6 +106,11 @@ async def discard_changes(chat: Chat, request: requests.PieceRequest) -> DeskRes
     return await _take(chat, marking.discard_changes, request)
 
 
+@router.action("take_over", STAFF, adapt=without_names)
+async def take_over(chat: Chat, request: requests.PieceRequest) -> DeskResult:
+    return await _take(chat, marking.take_over, request)
+
+
 @router.action("leave_piece", STAFF, adapt=without_names)
 async def leave_piece(chat: Chat, request: requests.LeavePiece) -> DeskResult:
     return await _take(chat, saving.leave_piece, request)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from bot.client import PieceKey
 from bot.client.values import MarkPlace
+from bot.commands.grading_queue.regions import Region
 from bot.commands.grading_queue.requests import WriteComment
 from bot.content.quiz_formats.pictures import QuestionPicture
 from bot.core.blocks import When
@@ -53,12 +54,14 @@ class DeskPart:
 
 @dataclass(frozen=True, slots=True)
 class DeskAnswer:
-    """A page that the student has marked for a criterion."""
+    """A page that the student has marked for a criterion, or else the criterion's region."""
 
     criterion: str
     file: int
     """From 0. A typed text counts as the first file."""
     page: int
+    top: int
+    """In ten-thousandths of the page."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +102,12 @@ class DeskWork:
     parts: Sequence[DeskPart]
     regrade: DeskRegrade | None
     next_submission: str
+    earlier: Text
+    """The grading of an earlier attempt."""
+    can_take_over: bool
+    paper: str
+    """The digest of the file that regions are on. It is empty unless the first file has fixed pages."""
+    name_field: Region | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +123,8 @@ class Desk(Block):
     """They lead to the chat or to a place."""
     work: DeskWork | None
     """None after Stop, and when nothing is left."""
+    begins_check: bool
+    """The page goes through graded work from here."""
 
     @property
     def text(self) -> Text:

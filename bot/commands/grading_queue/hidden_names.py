@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import PurePosixPath
 
@@ -12,20 +13,22 @@ from bot.arguments.titles import original_id, submission_label
 from bot.chat import Chat
 from bot.client import MarkPlace, Submission
 from bot.commands.grading.team_grades import team_grades
+from bot.content.files.covered_names import covered_paper, paper_of
 from bot.core import phrases, references
+from bot.core.command import BadValue
 from bot.core.i18n import _
-from bot.core.messages import Reply
+from bot.core.messages import OutgoingFile, Reply
 from bot.replies.mark_lines import place_text
 
 _ENDING = re.compile(r"\.[a-z0-9]{1,5}", re.IGNORECASE)
 
 
-def _number(submission_id: str) -> str:
+def numbered_label(submission_id: str) -> str:
     return _("Submission {number}", number=arguments.number_of(submission_id))
 
 
 def anonymous_label(submission: Submission) -> str:
-    return f"{phrases.item_label(submission.assignment_id)}, {_number(original_id(submission))}"
+    return f"{phrases.item_label(submission.assignment_id)}, {numbered_label(original_id(submission))}"
 
 
 async def piece_label(chat: Chat, submission: Submission, graded_ids: Sequence[str] = ()) -> str:
@@ -51,6 +54,17 @@ def as_shown(chat: Chat, submission: Submission) -> Submission:
             replace(file, name=f"file{number}{masked(chat, submission, ending[0]) if ending else ''}")
         )
     return replace(submission, files=tuple(files))
+
+
+async def with_cover(chat: Chat, submission: Submission, files: Sequence[OutgoingFile]) -> list[OutgoingFile]:
+    """Replaces the paper by its copy with a covered name field, if names are hidden. A file that cannot be
+    read here stays as it is, since it has to be graded."""
+    shown = list(files)
+    for at, file in enumerate(files if chat.hides_names else ()):
+        if file.stored and file.stored.sha256 == paper_of(submission):
+            with suppress(BadValue):
+                shown[at] = replace(await covered_paper(chat.lms, submission) or file, picture=file.picture)
+    return shown
 
 
 def masked(chat: Chat, submission: Submission, text: str) -> str:
@@ -82,5 +96,7 @@ def without_names(chat: Chat, reply: Reply) -> Reply:
     """Gives a number to each submission that the reply refers to, where the core would put in a name."""
     if not chat.hides_names:
         return reply
-    numbers = {each: _number(each) for each in references.untitled(reply) if arguments.is_item_id(each, "S")}
+    numbers = {
+        each: numbered_label(each) for each in references.untitled(reply) if arguments.is_item_id(each, "S")
+    }
     return references.with_titles(reply, numbers)

@@ -95,6 +95,10 @@ async def set_feedback(chat: Chat, work: Work, request: SetFeedback) -> Outcome:
     return same_work(piece, work)
 
 
+async def take_over(chat: Chat, work: Work, request: PieceRequest) -> Outcome:
+    return same_work(await chat.lms.claim(chat.request_id, work.key, take_over=True), work)
+
+
 async def discard_changes(chat: Chat, work: Work, request: PieceRequest) -> Outcome:
     return same_work(await chat.lms.claim(chat.request_id, work.key, discard=True), work)
 

@@ -13,6 +13,7 @@ from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading_queue import (
     calls,
+    checking,
     marking,
     opening,
     released_desk,
@@ -26,7 +27,7 @@ from bot.commands.grading_queue.parts import part_called
 from bot.commands.grading_queue.work import COMMAND, Work
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
-from bot.core.command import STAFF, BadValue, Option
+from bot.core.command import STAFF, BadValue, ButtonOption, Option
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import plain
@@ -41,9 +42,10 @@ class GradeNextArgs(calls.CallArgs):
     submission: str | None
     request: str | None
     section: str | None
+    check: bool | None
 
 
-keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others="))
+keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others=", "check="))
 
 
 @router.command(
@@ -61,6 +63,7 @@ keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others="))
     Option("request", N_("Which regrade request?"), arguments.item_id("R")),
     Option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
     SECTION,
+    ButtonOption("check", arguments.yes_or_no),
     *calls.OPTIONS,
     arguments.text_arg(
         "text", N_("A comment, or the points with your feedback."), FEEDBACK_CHARACTERS_MAX, required=False
@@ -99,6 +102,8 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
         return await opening.open_in_chat(chat, work, values["file"])
     if steps - {"forget"}:
         raise BadValue(_("Type /gradenext and an assignment, such as /gradenext “Clocks”."))
+    if values["check"] and values["assignment"]:
+        return await checking.begin_check(chat, values["assignment"])
     if values["request"]:
         return await opening.open_request(chat, values["request"])
     part = values["part"] or (values["of"] or Scope()).part

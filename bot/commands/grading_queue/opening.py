@@ -12,7 +12,7 @@ from bot.client import Assignment, LmsError, PieceKey
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grades import regrade_thread
 from bot.commands.grading.grading import ungraded_submissions
-from bot.commands.grading_queue.hidden_names import anonymous_label, as_shown
+from bot.commands.grading_queue.hidden_names import anonymous_label, as_shown, with_cover
 from bot.commands.grading_queue.outcomes import GONE, Outcome, lost_work, other_work, part_buttons
 from bot.commands.grading_queue.parts import part_called, parts_of
 from bot.commands.grading_queue.piece_cards import request_lines
@@ -74,7 +74,8 @@ async def open_in_chat(chat: Chat, work: Work, file_number: int | None) -> Outco
     submission = work.submission
     if file_number:
         files = as_shown(chat, submission).files
-        return await file_card(chat, submission.id, files, file_number, work.button(_("Continue")))
+        reply = await file_card(chat, submission.id, files, file_number, work.button(_("Continue")))
+        return replace(reply, files=tuple(await with_cover(chat, submission, reply.files)))
     try:
         return await open_work(chat, work)
     except LmsError as error:

@@ -34,6 +34,7 @@ class ShownPiece:
     refusal: str = ""
     receipt: Reply | None = None
     """Says which grade the step has saved."""
+    begins_check: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,6 +17,7 @@ from bot.commands.grading_queue.hidden_names import (
     masked,
     piece_label,
     place_label,
+    with_cover,
 )
 from bot.commands.grading_queue.work import Work, marks_of, open_part, points_of, previous_call
 from bot.commands.submissions.submissions import circumstances, essays_wait, grade_of, same_files
@@ -51,7 +52,7 @@ async def work_card(chat: Chat, piece: Piece, work: Work) -> Reply:
     run = await runs.run_of(chat, submission, work.assignment)
     files, buttons = preview.files, file_buttons(chat, "submissions", submission.id, shown.files)
     if chat.hides_names:  # The replies of /submissions name the student.
-        files = [*files, *preview.shown]
+        files = await with_cover(chat, submission, [*files, *preview.shown])
         buttons = [work.button(each.label, f"file={number}") for number, each in enumerate(buttons, start=1)]
     else:
         buttons += [button(_("Get the files"), "submissions", submission.id)] if preview.shown else []
@@ -112,11 +113,14 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         actions, leaving = [work.button(_("Close without an answer"), "close=yes")], leaving[1:]
     if piece.unsaved and work.scope.version is not None:
         actions.append(work.button(_("Discard the changes"), "clear=changes"))
+    if piece.earlier and piece.earlier.can_take_over:
+        leaving.append(work.button(_("Take it over"), "take=earlier"))
     reply = card(
         f"{with_part(await piece_label(chat, submission, piece.submission_ids), piece.part)}: {points}",
         *([] if piece.part else rubric_table(piece.rubric, assignment.rules.rubric)),
         *chosen_lines(chat, piece, work),
         *await warnings(chat, piece, work),
+        *earlier_grading(piece, work),
         *([] if piece.part else essays_wait(submission, for_staff=True)),
         request_lines(chat, await chat.lms.regrade(piece.regrade_id))
         if work.scope.is_regrade
@@ -148,10 +152,20 @@ async def warnings(chat: Chat, piece: Piece, work: Work) -> list[Content]:
     found = await _since_the_request(chat, piece) if work.scope.is_regrade else []
     if piece.outdated:
         found.append(_("Somebody has set the points since these comments were chosen. Check the adjustment."))
-    if piece.earlier_feedback:
-        words = phrases.excerpt(piece.earlier_feedback, FEEDBACK_SHOWN)
-        found += [_("Written for an earlier attempt, and not part of this grade:"), quote(words)]
     return found
+
+
+def earlier_grading(piece: Piece, work: Work) -> list[Content]:
+    if (earlier := piece.earlier) is None:
+        return []
+    if earlier.earned is None:
+        headline = _("Written for attempt {number}, which got no grade:", number=earlier.attempt)
+    else:
+        points = out_of(earlier.earned, work.assignment.maximum)
+        headline = _("Attempt {number} got {points}.", number=earlier.attempt, points=points)
+    if earlier.can_take_over:
+        return [headline, quote(phrases.excerpt(earlier.feedback, FEEDBACK_SHOWN))]
+    return [] if earlier.earned is None else [headline]
 
 
 async def _since_the_request(chat: Chat, piece: Piece) -> list[Content]:

@@ -159,6 +159,8 @@ class SavePiece(PieceRequest):
     """The digest of the piece as the grader has seen it. A typed command has none."""
     expected: SeenMarks | None = None
     """Replaces both if the card showed changes that the nodes did not have yet."""
+    stops: bool = False
+    """The page chooses what comes next, so no piece of the pile is claimed."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

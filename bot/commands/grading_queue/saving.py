@@ -74,7 +74,7 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
         earned, shown = piece.earned, piece.effects_digest
     agree_to(shown)
     try:
-        return await save(chat, work, earned, request_id)
+        return await save(chat, work, earned, request_id, stops=request.stops)
     except EffectsChanged as changed:
         saved = changed.preview.effect("SAVES_COMMENTS")
         if saved is None or not shown or shown == saved.digest:
@@ -82,8 +82,10 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
     return await changed_piece(chat, work)
 
 
-async def save(chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "") -> Outcome:
-    saved = await chat.lms.grade_piece(request_id or chat.request_id, work.key, given)
+async def save(
+    chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "", *, stops: bool = False
+) -> Outcome:
+    saved = await chat.lms.grade_piece(request_id or chat.request_id, work.key, given, stop=stops)
     note_left(chat, work)
     receipt = await _receipt(chat, work, saved)
     if work.scope.is_regrade:  # The request still needs its answer.

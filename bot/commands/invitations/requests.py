@@ -18,7 +18,7 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
-from protos.shared.name_order import by_family_name
+from protos.shared.name_order import by_family_name, name_list
 
 LIST = "list"
 CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})
@@ -69,7 +69,7 @@ def _verdict(request: JoinRequest) -> str:
 
 
 def _matched_student(request: JoinRequest) -> str:
-    students = ", ".join(map(user_label, request.candidates))
+    students = name_list(map(user_label, request.candidates))
     match request.match:
         case JoinMatch.EXACT | JoinMatch.SIMILAR:
             return _with_account(request) if request.has_link else students

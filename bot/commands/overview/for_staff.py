@@ -19,6 +19,7 @@ from bot.core.messages import Role
 from bot.core.overview import Place, Screen
 from bot.core.richtext import plain
 from bot.replies import button
+from protos.shared.name_order import name_list
 
 FRESH = timedelta(seconds=30)
 """No event tells of what colleagues save through another process, so a visible page asks this often."""
@@ -89,7 +90,7 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
     missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
     if not missing.total:
         return None
-    names = ", ".join(each.name for each in missing.items)
+    names = name_list(each.name for each in missing.items)
     if others := missing.total - len(missing.items):
         names = _("{names} and {count} more", names=names, count=others)
     return Row(

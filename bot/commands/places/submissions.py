@@ -23,8 +23,7 @@ from bot.commands.places.views import (
     name_term,
 )
 from bot.commands.routing import menu_button
-from bot.commands.submissions.submissions import own_with_title, submission_card, submission_row
-from bot.core.blocks import Listing
+from bot.commands.submissions.submissions import own_with_title, submission_card, submission_list
 from bot.core.command import STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
@@ -56,7 +55,7 @@ async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
         details=details(_counted(len(found)), *waiting, *drafts),
         buttons=[*waiting_buttons, *draft_buttons],
         search="" if request.item else _("Search by title"),
-        groups=[Listing([submission_row(chat, each, of_assignment=bool(request.item)) for each in found])],
+        groups=[await submission_list(chat, found, of_assignment=bool(request.item))],
     )
 
 
@@ -68,7 +67,7 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
         _("Submissions"),
         details(_counted(found.total)),
         parent=button(name, "progress", request.item),
-        groups=[Listing([submission_row(chat, each, of_assignment=False) for each in found.items])],
+        groups=[await submission_list(chat, found.items, of_assignment=False)],
         has_more=has_more(part, found.total),
     )
 
@@ -78,12 +77,14 @@ async def _of_class(chat: Chat, request: PlaceRequest) -> PlaceView:
     part = replace(request.rows(), newest_first=True, one_per_team=True, by_family_name=of_assignment)
     found = await chat.lms.submissions_part(part, request.item, words=request.words)
     waiting, buttons = await sent_earlier.waiting(chat, request.item)
+    if of_assignment and not request.part and await chat.lms.graded_work(request.item, limit=1):
+        buttons = [button(_("Check graded work"), "gradenext", request.item, "check=yes"), *buttons]
     return replace(
         view,
         details=details(_counted(found.total), *waiting),
         buttons=buttons,
         search=_("Search by name"),
-        groups=[Listing([submission_row(chat, each, of_assignment=of_assignment) for each in found.items])],
+        groups=[await submission_list(chat, found.items, of_assignment=of_assignment)],
         has_more=has_more(part, found.total),
     )
 

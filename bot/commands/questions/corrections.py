@@ -33,6 +33,7 @@ from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
 from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.shared.name_order import name_list
 from protos.shared.named_people import people_named_in
 
 CHOICES_MAX = 8
@@ -262,8 +263,8 @@ async def names_warning(chat: Chat, question: str, answer: str) -> list[Text]:
     students = await student_names(chat.lms)
     in_question, in_answer = people_named_in(question, students), people_named_in(answer, students)
     warnings = (
-        (in_question, _("The question names {students}.", students=", ".join(in_question[:NAMES_MAX]))),
-        (in_answer, _("The answer names {students}.", students=", ".join(in_answer[:NAMES_MAX]))),
+        (in_question, _("The question names {students}.", students=name_list(in_question[:NAMES_MAX]))),
+        (in_answer, _("The answer names {students}.", students=name_list(in_answer[:NAMES_MAX]))),
     )
     return [
         bold(" ".join([line, *phrases.and_more(len(named) - NAMES_MAX)])) for named, line in warnings if named

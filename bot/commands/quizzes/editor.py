@@ -11,7 +11,18 @@ from uuid import uuid4
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import ChangedAssignment, File, LmsError, QuestionGroup, Quiz, QuizQuestion, QuizSettings
+from bot.client import (
+    ChangedAssignment,
+    File,
+    LmsError,
+    QuestionGroup,
+    Quiz,
+    QuizQuestion,
+    QuizSettings,
+    Rescoring,
+)
+from bot.client.coursework import with_rescoring
+from bot.commands.assignments import rescoring
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz, require_not_withdrawn
 from bot.commands.assignments.new_assignment import TITLE, new_in_no_group
 from bot.commands.quizzes import router
@@ -94,6 +105,7 @@ class QuizEdits(WhichQuiz):
     quiz: EditedQuiz
     sets_settings: bool
     """False if they stay: nodes refuse settings during an upgrade from 0.6.0."""
+    rescoring: Rescoring | None = None
 
     @property
     def uploads(self) -> set[str]:
@@ -130,6 +142,12 @@ class PreviewedQuestion:
 
 
 @dataclass(frozen=True, slots=True)
+class RescoringChoice:
+    label: str
+    method: Rescoring
+
+
+@dataclass(frozen=True, slots=True)
 class QuizPreview:
     problems: Sequence[EditorProblem]
     """If there are any, the other fields are empty."""
@@ -137,6 +155,8 @@ class QuizPreview:
     questions: Sequence[PreviewedQuestion] = ()
     """Those that change."""
     effects: str = "0"
+    rescorings: Sequence[RescoringChoice] = ()
+    """What else can happen to graded essays whose maximum changes."""
 
 
 @router.query("quiz_to_edit", MAY_ASSIGN)
@@ -181,6 +201,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
     if reader.problems:
         return QuizPreview(reader.problems, Text())
     said: list[Content]
+    choices = []
     with collecting_previews() as previews:
         if plan:
             said = [*describe_new(chat, after, plan), *await new_in_no_group(chat)]
@@ -188,6 +209,9 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
             effects = (await _change(chat, request, after, dry_run=True)).effects
             said = [f"{before.title} → {after.title}"] if before.title != after.title else []
             said += describe_correction(before, after, effects)
+            choices = [
+                RescoringChoice(str(rescoring.LABELS[each]), each) for each in effects.other_rescorings
+            ]
     preview = Preview.sum_of(previews)
     said += [
         *(str(each.text) for each in preview.effects if each.listed),
@@ -198,7 +222,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
         for place, question in enumerate(after.questions)
         if question not in before.questions[place : place + 1]
     ]
-    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}")
+    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}", choices)
 
 
 @router.action("save_quiz", MAY_ASSIGN)
@@ -217,6 +241,7 @@ async def _change(chat: Chat, request: QuizEdits, after: Quiz, *, dry_run: bool)
     assignment = await chat.lms.assignment(request.assignment or "")
     assignment = replace(assignment, title=after.title, version=request.version)
     change = change_request(assignment, after, sets_settings=request.sets_settings)
+    change = with_rescoring(change, request.rescoring)
     try:
         request_id = uuid4().hex if dry_run else chat.request_id
         return (await chat.lms.change_assignment(request_id, change, dry_run=dry_run)).item

@@ -28,8 +28,14 @@ from bot.commands.assignments.assignments import (
     find_quiz,
     require_not_withdrawn,
 )
-from bot.commands.assignments.change_assignment import send_change
+from bot.commands.assignments.change_assignment import send_change, try_change
 from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg, opens_at_night
+from bot.commands.assignments.rescoring import (
+    WithRescoring,
+    choose_rescoring,
+    chosen_rescoring,
+    rescoring_buttons,
+)
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
 from bot.content.quiz_formats.directives import without_stored_pictures
@@ -67,7 +73,7 @@ from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
-from bot.replies.assignment_changes import early_marks
+from bot.replies.assignment_changes import describe_effects, early_marks
 from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX
 
 NO_QUIZ = Quiz(settings=QuizSettings())
@@ -241,7 +247,7 @@ async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan) -> Receipt[Assignment]
     )
 
 
-class ChangeQuizArgs(Prepared, QuestionSource):
+class ChangeQuizArgs(Prepared, QuestionSource, WithRescoring):
     assignment: str
 
 
@@ -250,12 +256,13 @@ async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     before = await chat.lms.quiz(assignment.id)
     after, remarks = await _read(chat, values, before)
     prepared = change_request(assignment, after, sets_settings=after.settings != before.settings)
-    changed = await send_change(chat, prepared, "questions")
+    prepared, changed = await try_change(chat, prepared, chosen_rescoring(values), "questions")
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
-        *describe_correction(before, after, changed.item.effects),
+        *describe_correction(before, after, changed.effects),
         *remarks,
         describe(after.questions, before=before.questions),
+        buttons=rescoring_buttons(changed.effects),
     )
     return Card(reply, prepared)
 
@@ -340,6 +347,8 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     ),
     present=_present,
     confirm=preview_change,
+    amend=choose_rescoring,
+    confirm_first=True,
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "questions")
@@ -388,6 +397,7 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
 
 def _effects(effects: AssignmentEffects) -> list[str]:
     lines = unless_zero("{count} attempt is regraded.", "{count} attempts are regraded.", effects.quiz_grades)
+    lines += describe_effects(effects)
     if effects.notified:
         lines.append(_("The class is notified of the correction."))
     return lines

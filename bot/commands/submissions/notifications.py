@@ -20,6 +20,7 @@ from bot.core.messages import Button
 from bot.core.richtext import Content, lines
 from bot.replies.grade_lines import open_work_button
 from protos import lms_pb2 as lms
+from protos.shared.name_order import name_list
 
 ASSIGNMENTS_MAX = 10
 
@@ -98,7 +99,7 @@ def many_received(submissions: Sequence[Submission]) -> Notice:
     for submission in submissions:
         students.setdefault(submission.assignment_id, {})[student_names_of(submission)] = None
     details = [
-        Row(phrases.item_label(assignment), [phrases.excerpt(", ".join(names), 100)])
+        Row(phrases.item_label(assignment), [phrases.excerpt(name_list(names), 100)])
         for assignment, names in students.items()
     ]
     shown: list[Content] = [Listing(details[:ASSIGNMENTS_MAX])]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from typing import TypedDict
@@ -64,6 +64,7 @@ from bot.replies.grade_lines import (
     grading_buttons,
     is_from_tests,
     open_work_button,
+    out_of,
     release_one_button,
 )
 from bot.replies.late_day_lines import late_days_spent
@@ -188,7 +189,7 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
         ngettext("{count} submission", "{count} submissions", shown.total),
         *named,
         *search,
-        Listing([submission_row(chat, each, of_assignment=bool(wanted)) for each in shown.items]),
+        await submission_list(chat, shown.items, of_assignment=bool(wanted)),
         *shown.place,
         *waiting,
         *drafts,
@@ -215,13 +216,43 @@ async def _own_by_title(chat: Chat, words: str, page: int | None) -> Reply:
         if found
         else nothing_matches(words),
         *shown.option_search(_("Search by title"), words),
-        Listing([submission_row(chat, each, of_assignment=False) for each in shown.items]),
+        await submission_list(chat, shown.items, of_assignment=False),
         buttons=[menu_button("submissions")],
     ).at("submissions", words=words)
 
 
-def submission_row(chat: Chat, submission: Submission, *, of_assignment: bool) -> Row:
-    """In the list `of_assignment`, the row does not repeat that."""
+async def submission_list(chat: Chat, submissions: Sequence[Submission], *, of_assignment: bool) -> Listing:
+    """In the list `of_assignment`, the rows do not repeat that."""
+    graded = [each for each in submissions if each.graded]
+    assignments = {each.assignment_id for each in graded}
+    students = {each.student for each in graded}
+    if chat.role is Role.INSTRUCTOR:
+        students |= {member.username for each in graded for member in each.team}
+    found = (
+        await chat.lms.grades_of(assignments.pop() if len(assignments) == 1 else "", sorted(students))
+        if graded
+        else []
+    )
+    grades = {each.id: each for each in found}
+    return Listing([_row(chat, each, grades, of_assignment=of_assignment) for each in submissions])
+
+
+def _score_badge(submission: Submission, grades: Mapping[str, Grade]) -> Badge | None:
+    """It has each of the different scores of a team."""
+    ids = submission.id, *(each.submission_id for each in submission.team)
+    if not (own := [grades[each] for each in ids if each in grades]):
+        return None
+    points = "; ".join(
+        dict.fromkeys(
+            grade_points(each) if each.excused else out_of(each.score, each.maximum) for each in own
+        )
+    )
+    return (
+        Badge(points, Tone.GOOD) if all(each.released for each in own) else Badge(f"{points}, {_('draft')}")
+    )
+
+
+def _row(chat: Chat, submission: Submission, grades: Mapping[str, Grade], *, of_assignment: bool) -> Row:
     for_staff = chat.role is Role.INSTRUCTOR
     title = label = submission_label(submission, for_staff=for_staff)
     details = [*sent_earlier.mark(submission), *_being_graded(submission)]
@@ -231,8 +262,8 @@ def submission_row(chat: Chat, submission: Submission, *, of_assignment: bool) -
     elif of_assignment and not submission.recorded:
         title = _("Attempt {attempt}", attempt=submission.attempt)
     badge = Badge(_("Late"), Tone.WARNING) if submission.late else None
-    if submission.graded:
-        badge, details = Badge(_("Graded"), Tone.GOOD), [_("late") if submission.late else "", *details]
+    if score := _score_badge(submission, grades):
+        badge, details = score, [_("late") if submission.late else "", *details]
     when = chat.calendar.when(submission.submitted_at)
     return Row(title, details, when, badge, button=button(label, "submissions", submission.id))
 
@@ -559,7 +590,10 @@ def _instructor_buttons(
     if submission.held:
         return [*decisions, menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
-    attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
+    is_final = assignment.rules.final_grade and grade is not None and grade.released
+    attempts_max = extra.get(
+        submission.student, submission.attempt if is_final else assignment.rules.attempts_max
+    )
     # Console scripts of 0.5.0 press "Grade it" on graded work too.
     label = _("Change the grade") if grade else _("Grade it")
     grade_it = grading_buttons(label, submission.id, grade, typed_label=_("Grade it"))

@@ -57,7 +57,7 @@ from bot.core.naming import People
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
 from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.name_order import by_family_name
+from protos.shared.name_order import by_family_name, name_list
 from protos.shared.name_search import fit
 
 JOIN = "join"
@@ -504,7 +504,7 @@ def _without_team(names: Sequence[str], count: int) -> list[str]:
 
 def _listed(names: Sequence[str], count: int) -> str:
     """Lists the first NAMES_SHOWN names, and says how many of `count` are left out."""
-    return " ".join([", ".join(names[:NAMES_SHOWN]), *phrases.and_more(count - NAMES_SHOWN)])
+    return " ".join([name_list(names[:NAMES_SHOWN]), *phrases.and_more(count - NAMES_SHOWN)])
 
 
 def own_members(team: Team) -> str:

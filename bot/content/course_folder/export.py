@@ -233,6 +233,7 @@ class _Export:
             min=minimum or None,
             paper=rules.on_paper or None,
             best=rules.best_attempt or None,
+            final=rules.final_grade or None,
             late_days=rules.late_days_max,
             group=next((group.name for group in groups if item.id in group.assignment_ids), None),
             **(self._tests(folder, item.id, tests) if tests else {}),

@@ -65,7 +65,7 @@ _SHARED_KEYS = (
     *("group", "best", "late_days", "id"),
 )
 _KEYS = {
-    "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "tests", *TEST_KEYS),
+    "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "final", "tests", *TEST_KEYS),
     "quiz": (*_SHARED_KEYS, "practice", *OPTIONS),
 }
 _INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
@@ -378,6 +378,7 @@ def _rules(table: Table, week: int | None, due: datetime, weeks: Weeks) -> Assig
         late=None if late is None else replace(late, minimum_percent=minimum or 0),
         on_paper=bool(table.get("paper", arguments.yes_or_no)),
         best_attempt=bool(table.get("best", arguments.yes_or_no)),
+        final_grade=bool(table.get("final", arguments.yes_or_no)),
         late_days_max=table.get("late_days", arguments.whole_number(0, LATE_DAYS_MAX)),
     )
 

@@ -281,6 +281,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
         if name in SETTINGS.keys() - remembered(item.origin).keys()
         and getattr(new.quiz_settings, name) == getattr(QuizSettings(), name)
     ]
+    if "final_grade" not in remembered(item.origin) and not new.content.rules.final_grade:
+        unset += [name for name in differences.from_folder if name == "final_grade"]
     plan.keep(item.name, (_LABELS[name] for name in (*differences.from_chat, *unset)))
     changed = [name for name in differences.from_folder if name not in unset]
     if "due" in changed and "opens" not in changed and old.rules.opens and old.rules.opens >= new.content.due:

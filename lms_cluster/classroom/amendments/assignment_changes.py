@@ -35,6 +35,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.grading.moved_essays import move_comments
 from lms_cluster.classroom.grading.regions import move_regions
+from lms_cluster.classroom.grading.rescoring import Rescoring
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -44,7 +45,7 @@ from lms_cluster.classroom.quiz_content.quiz_order import move_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes.moved_draws import move_draws
 from lms_cluster.classroom.quizzes.quiz_grades import regrade_quiz
-from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, MARKS_VERSION
+from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION, FAIR_POINTS_VERSION, MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import EARNED, IS_SCORE_OF_GRADE, LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.times import instant_ms
@@ -87,7 +88,11 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     label="{author} changes {assignment_id}",
     prepare=_move_cutoff,
     since=8,
-    new_fields={"NewAssignmentChange.move_cutoff": 9, **NEW_CONTENT_FIELDS},
+    new_fields={
+        "NewAssignmentChange.move_cutoff": 9,
+        "NewAssignmentChange.rescoring": 13,
+        **NEW_CONTENT_FIELDS,
+    },
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
     assignment = changeable_assignment(data.assignment_id)
@@ -96,7 +101,9 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         wrong = violation("version", "WRONG_VALUE", expected=version, sent=data.version)
         raise lms_error("ASSIGNMENT_CHANGED", assignment=id_, violations=[wrong])
     before = current_version(assignment)
-    after = _checked(data.assignment, before, assignment, context)
+    rescoring = _rescoring(data, before, assignment) if context.version >= CORRECTIONS_VERSION else None
+    keeps_points = rescoring is None or not rescoring.moves_points
+    after = _checked(data.assignment, before, assignment, context, keeps_points=keeps_points)
     fields = changed_fields(before, after)
     if not fields:
         raise lms_error("NOTHING_CHANGED", assignment=id_)
@@ -108,7 +115,6 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     old = Assignment(**assignment.__data__)
     notified = _store(assignment, after, context, new_due="due" in fields)
     move_regions(assignment, before.rubric, after.rubric)
-    quiz_grades = 0
     if "quiz" in fields:
         moves = context.version >= FAIR_POINTS_VERSION
         old_quiz = (
@@ -118,7 +124,11 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
             # If answers have moved, `old_quiz` also has the new place of a reworded question.
             move_comments(assignment, before.quiz, after.quiz if old_quiz == before.quiz else old_quiz)
         move_draws(old, before.quiz, after.quiz, version, context)
-        quiz_grades = regrade_quiz(assignment, old_quiz, context)
+    effects = rescoring.follow(assignment, context) if rescoring else lms.AssignmentEffects()
+    rescored = rescoring.submissions if rescoring else set()
+    quiz_grades = (
+        regrade_quiz(assignment, old_quiz, context, rescored) + len(rescored) if "quiz" in fields else 0
+    )
     follow_assignment(assignment, context)
     context.detail = ", ".join(fields)
     item = assignment_item(
@@ -137,7 +147,17 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         response.effects.newly_late = len(is_late - was_late)
     response.effects.notified = notified
     response.effects.quiz_grades = quiz_grades
+    response.effects.MergeFrom(effects)
     return response
+
+
+def _rescoring(
+    data: lms.NewAssignmentChange, before: lms.NewAssignment, assignment: Assignment
+) -> Rescoring | None:
+    """Returns None if the request cannot change a maximum."""
+    new = data.assignment
+    is_same = (new.points, new.rubric) == (before.points, before.rubric) and not new.HasField("quiz")
+    return None if is_same else Rescoring(assignment, data.rescoring, is_quiz=before.HasField("quiz"))
 
 
 @command(
@@ -159,7 +179,12 @@ def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext
 
 
 def _checked(
-    data: lms.NewAssignment, before: lms.NewAssignment, assignment: Assignment, context: ApplyContext
+    data: lms.NewAssignment,
+    before: lms.NewAssignment,
+    assignment: Assignment,
+    context: ApplyContext,
+    *,
+    keeps_points: bool,
 ) -> lms.NewAssignment:
     """The new version with its files. Raises LmsError INVALID_FIELD."""
     fields = Fields()
@@ -168,7 +193,7 @@ def _checked(
     # A date in the past is allowed: it excuses late work, or restores a date that was changed by mistake.
     check_rules(data, fields.moment("due", data.due), fields, context)
     if data.quiz == before.quiz and (data.points < before.points or data.rubric != before.rubric):
-        _check_given_points(data, assignment, fields)
+        _check_given_points(data, assignment, fields, keeps_points=keeps_points)
     criterion = autograder.settings.criterion if (autograder := autograder_of(assignment)) else ""
     if criterion and criterion not in [line.criterion for line in data.rubric]:
         fields.wrong("rubric", "CRITERION_HAS_TESTS", criterion=criterion)
@@ -204,19 +229,21 @@ def _with_quiz(
     return data
 
 
-def _check_given_points(data: lms.NewAssignment, assignment: Assignment, fields: Fields) -> None:
+def _check_given_points(
+    data: lms.NewAssignment, assignment: Assignment, fields: Fields, *, keeps_points: bool
+) -> None:
     """No grade that somebody can see may exceed the new maximum, unless it has a bonus already."""
     current = (Submission.assignment == assignment.number) & (is_newest() | is_newest(released=True))
     grades = GradeVersion.select(EARNED, GradeVersion.submission).join(Submission).where(current)
     grades = grades.where(EARNED <= assignment.maximum, ~follows_maximum(assignment))  # noqa: SIM300
     highest, number = max(grades.tuples().iterator(), default=(0, 0))
-    if 100 * data.points < highest:
+    if keeps_points and 100 * data.points < highest:
         submission = ids.SUBMISSION.id(number)
         fields.wrong("points", "POINTS_GIVEN", given=points_text(highest), submission=submission)
     scores = RubricScore.select(RubricScore.place, LINE_SCORE, RubricScore.submission)
     scores = scores.join(GradeVersion, on=IS_SCORE_OF_GRADE).join(Submission)
     if given := sorted(tuples(scores.where(current))):
-        _check_given_scores(data, assignment, given, fields)
+        _check_given_scores(data, assignment, given if keeps_points else (), fields)
 
 
 def _check_given_scores(

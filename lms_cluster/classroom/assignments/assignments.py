@@ -70,7 +70,9 @@ from storage.state.sets import among
 
 CHANGES_SHOWN = 10
 """An item lists so many of its latest changes."""
-_FOR_HANDING_IN = frozenset({"cutoff", "attempts_max", "late", "quiz", "best_attempt", "late_days_max"})
+_FOR_HANDING_IN = frozenset(
+    {"cutoff", "attempts_max", "late", "quiz", "best_attempt", "late_days_max", "final_grade"}
+)
 """The fields of NewAssignment that an exam on paper cannot have."""
 NEW_CONTENT_FIELDS = {
     "QuizQuestion.hundredths": 9,
@@ -90,6 +92,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.on_paper": 9,
     "NewAssignment.best_attempt": 9,
     "NewAssignment.late_days_max": 9,
+    "NewAssignment.final_grade": 13,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
@@ -246,6 +249,8 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
             fields.wrong(field.name, "NOT_ON_PAPER")
     _check_rubric(data, fields, context.version)
     if data.HasField("quiz"):
+        if data.final_grade:
+            fields.wrong("final_grade", "FINAL_GRADE_OF_QUIZ")
         check_quiz(data, fields, context.version)
         check_pictures(data.quiz, fields, context)
         fields.between("quiz.settings.limit_minutes", data.quiz.settings.limit_minutes, 0, QUIZ_MINUTES_MAX)
@@ -475,7 +480,7 @@ def extra_attempts(assignment: Assignment) -> list[lms.ExtraAttempts]:
             student=student, student_name=shown_name(row.student), attempts_max=row.attempts_max
         )
         for student, row in newest.items()
-        if 0 < assignment.attempts_max < row.attempts_max
+        if assignment.final_grade or 0 < assignment.attempts_max < row.attempts_max
     ]
 
 

@@ -65,6 +65,7 @@ def describe_access(item: lms.Assignment, row: Assignment, dates: DueDates, used
         item.extended_due.FromMilliseconds(dates.due_ms)
     if dates.attempts_max:
         item.attempts_left = max(0, dates.attempts_max - used)
+        item.closed_by_grade = dates.has_final_grade and not item.attempts_left
     if not has_opened(row, now_ms):
         item.opens_later.CopyFrom(item.opens)
     if dates.cutoff_ms is not None:

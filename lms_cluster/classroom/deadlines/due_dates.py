@@ -21,8 +21,10 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms, late_period_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, Extension, ExtraAttempt
+from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
-from storage.state.sets import among, values
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, tuples, values
 
 
 class LatePolicy(NamedTuple):
@@ -73,6 +75,8 @@ class DueDates(NamedTuple):
     """How often the student can hand in. 0 means unlimited."""
     section: str = ""
     """The section whose due date this is."""
+    has_final_grade: bool = False
+    """A released grade has set `attempts_max`."""
 
     def is_late(self, submitted_ms: int) -> bool:
         return has_passed_ms(self.due_ms, submitted_ms)
@@ -94,6 +98,18 @@ class Extensions:
     @cached_property
     def limits(self) -> TimeLimits:
         return TimeLimits(*self._whose)
+
+    @cached_property
+    def _graded_attempts(self) -> dict[tuple[int, str], int]:
+        """The last attempt that has a released grade, by assignment and student."""
+        numbers, student = self._whose
+        rows = Submission.select(Submission.assignment, Submission.student, Submission.attempt).join(
+            GradeVersion
+        )
+        rows = rows.where(among(Submission.assignment, numbers), GradeVersion.released_ms.is_null(False))
+        if student is not None:
+            rows = rows.where(Submission.student == student)
+        return {(number, name): attempt for number, name, attempt in sorted(tuples(rows)) if attempt > 0}
 
     @classmethod
     def of(cls, assignments: Iterable[int], students: Collection[str] | None) -> Extensions:
@@ -120,13 +136,15 @@ class Extensions:
         if assignment.limit_minutes:
             cutoff_ms = self.limits.cutoff_ms(assignment, student, max(cutoff_ms or 0, due_ms))
             due_ms = self.limits.due_ms(assignment, student, due_ms)
-        attempts_max = assignment.attempts_max
+        graded = self._graded_attempts.get(key, 0) if assignment.final_grade else 0
+        attempts_max = graded or assignment.attempts_max
         return DueDates(
             due_ms,
             None if cutoff_ms is None else max(cutoff_ms, due_ms),
             extended=due_ms > assignment.due_ms,
             attempts_max=attempts_max and max(attempts_max, self._attempts_max.get(key, 0)),
             section=section,
+            has_final_grade=bool(graded),
         )
 
     def with_section_date(self) -> Iterable[tuple[int, str]]:

@@ -78,7 +78,7 @@ def existing_comment(comment_id: str, assignment: Assignment) -> Comment:
     return comment
 
 
-def _essay_maximums(assignment: Assignment) -> dict[str, int]:
+def essay_maximums(assignment: Assignment) -> dict[str, int]:
     """Returns the maximum of each question of a quiz that staff may grade."""
     return {
         essay_name(place): hundredths_of(question)
@@ -98,7 +98,7 @@ def check_comment(new: lms.Comment, assignment: Assignment, context: ApplyContex
     fields.at_most(field, len(points), RUBRIC_LINES_MAX)
     most = {"": assignment.maximum, **maximums(assignment)}
     if context.version >= MARKS_VERSION:
-        most |= _essay_maximums(assignment)
+        most |= essay_maximums(assignment)
     for each in points[:RUBRIC_LINES_MAX]:
         if each.criterion not in most:
             fields.wrong(field, "NO_SUCH_CRITERION", criterion=each.criterion[:CRITERION_CHARACTERS_MAX])

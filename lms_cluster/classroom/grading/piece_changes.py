@@ -5,6 +5,7 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading import comments
+from lms_cluster.classroom.grading.earlier_grading import take_over
 from lms_cluster.classroom.grading.mark_places import checked_place
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, appended, part_for, split_feedback, with_places
@@ -20,6 +21,17 @@ from protos.shared import fixed_unicode
 
 def change_piece(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
     before = Sheet.of(piece.current.entries())
+    _apply(data, piece, context)
+    _keep_automatic_points(piece, before)
+    check_size(piece, before)
+    piece.store()
+    if data.mark.take_back:
+        return
+    for _part, id_ in sorted(before.marks.keys() - piece.current.marks.keys()):
+        comments.forget_if_unused(id_)
+
+
+def _apply(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
     if data.mark.take_back:
         for key in _keys(data.mark.id, piece):
             del piece.current.marks[key]
@@ -34,20 +46,14 @@ def change_piece(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) ->
         _set_adjustment(data.adjustment, piece)
     elif data.HasField("own_feedback"):
         _set_feedback(data, piece)
+    elif data.take_over:
+        take_over(piece)
     elif data.discard:
         piece.current = piece.without_changes()
     elif data.forget:
         comments.forget(comments.existing_comment(data.forget, piece.assignment))
-    removed = _keys(data.remove or data.forget, piece)
-    for key in removed:
+    for key in _keys(data.remove or data.forget, piece):
         del piece.current.marks[key]
-    _keep_automatic_points(piece, before)
-    check_size(piece, before)
-    piece.store()
-    if data.mark.take_back:
-        return
-    for _part, id_ in sorted(before.marks.keys() - piece.current.marks.keys()):
-        comments.forget_if_unused(id_)
 
 
 def _keep_automatic_points(piece: OpenPiece, before: Sheet) -> None:

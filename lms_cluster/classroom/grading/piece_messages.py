@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.grading.earlier_grading import describe_earlier
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_saving import rubric_scores
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.grading.working_copies import earlier_feedback
 from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION
 from lms_cluster.classroom.submissions.claims import piece_of
 from protos import lms_pb2 as lms
 from storage.state.models.quizzes import QuizAnswer
@@ -43,6 +45,9 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
             outdated=piece.is_outdated,
             excused=piece.is_excused,
             earlier_feedback="" if piece.grade else earlier_feedback(submission, piece.start.parts),
+            earlier=describe_earlier(piece, submission)
+            if queue.rules_version >= CORRECTIONS_VERSION
+            else None,
             effects_digest=piece.effect_of_saving().digest,
         )
     )

@@ -30,6 +30,7 @@ class Queue:
         """Raises LmsError WITHDRAWN, INVALID_FIELD."""
         require_not_withdrawn(assignment)
         self.assignment, self._context, self._grader = assignment, context, context.author.username
+        self.rules_version = context.version
         self._shares = Shares(assignment)
         self.ungraded = ungraded_pieces(assignment)
         self.parts, self.part, self._waiting = parts_of(assignment), part, set(self.ungraded)

@@ -41,6 +41,7 @@ from storage.state.models.submissions import Submission
         "NewClaim.reopen": 12,
         "NewClaim.shown_digest": 12,
         "NewClaim.sections": 13,
+        "NewClaim.take_over": 13,
     },
 )
 def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
@@ -94,7 +95,12 @@ def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
     action="grade in a row",
     label="a submission is graded",
     since=9,
-    new_fields={"NewPieceGrade.part": 12, "NewPieceGrade.version": 12, "NewPieceGrade.regrade_reply": 12},
+    new_fields={
+        "NewPieceGrade.part": 12,
+        "NewPieceGrade.version": 12,
+        "NewPieceGrade.regrade_reply": 12,
+        "NewPieceGrade.stop": 13,
+    },
 )
 def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:
     """Replaces a grade only with `version`. Otherwise members of a team who have one keep it."""
@@ -110,7 +116,7 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     if data.HasField("regrade_reply"):
         released = release_and_answer(data.regrade_reply, piece, items, context)
         details += [data.regrade_reply.regrade_id, f"{released} released"]
-    else:
+    elif not data.stop:
         following = queue.take_next(others=not queue.is_own(number))
     context.object, context.detail = piece.id, ", ".join(details)
     shown = _ungraded(queue, following)

@@ -48,7 +48,7 @@ class AssignmentFacts:
         optional = {
             Fact.LATE: row.cutoff_ms is not None or row.late_percent > 0,
             Fact.RUBRIC: bool(self.rubric),
-            Fact.ATTEMPTS: row.attempts_max > 0 or row.best_attempt,
+            Fact.ATTEMPTS: row.attempts_max > 0 or row.best_attempt or row.final_grade,
         }
         return optional.get(fact, True) or (row.on_paper and fact is not Fact.RUBRIC)
 
@@ -152,5 +152,7 @@ class AssignmentFacts:
             )
         else:
             yield translatable("ATTEMPTS", count=most) if most else translatable("ANY_ATTEMPTS")
+        if self.assignment.final_grade:
+            yield translatable("FINAL_GRADE")
         if most and self.attempts_used is not None:
             yield translatable("ATTEMPTS_LEFT", count=max(0, most - self.attempts_used))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cache, partial
 from itertools import starmap
 from typing import NamedTuple
@@ -291,10 +291,12 @@ def _add_with_receipts(work: Sequence[NewWork], context: ApplyContext) -> range:
     return numbers
 
 
-def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyContext) -> int:
-    """Grades all attempts again after the questions have changed, and notifies the students whose points
-    change. Returns the number of changed grades. A draft stays a draft. Points that an instructor has changed
-    stay. Raises LmsError INVALID_FIELD if they exceed the new maximum."""
+def regrade_quiz(
+    assignment: Assignment, before: lms.NewQuiz, context: ApplyContext, rescored: Collection[int]
+) -> int:
+    """Grades all attempts but the `rescored` again after the questions have changed, and notifies the
+    students whose points change. Returns the number of changed grades. A draft stays a draft. Points that an
+    instructor has changed stay. Raises LmsError INVALID_FIELD if they exceed the new maximum."""
     quiz = quiz_of(assignment)
     points_before = quiz_maximum(before)
     has_lower_maximum = assignment.maximum < points_before
@@ -318,6 +320,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     written = [
         version._replace(released_ms=None) if number in held else version
         for number, sheet in with_essays.items()
+        if number not in rescored
         for version in _with_essays_regraded(
             number,
             grades.get(number),

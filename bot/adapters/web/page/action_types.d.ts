@@ -28,6 +28,7 @@ export interface Actions {
   set_feedback: { data: SetFeedback; result: DeskResult };
   set_region: { data: SetRegion; result: MarkedRegions };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
+  take_over: { data: PieceRequest; result: DeskResult };
   write_comment: { data: WriteCommentData; result: DeskResult };
 }
 
@@ -50,6 +51,7 @@ export interface Queries {
   regions: { data: WhichRegions; result: MarkedRegions };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
+  work_to_check: { data: Pile; result: WorkToCheck };
 }
 
 export interface AdjustPoints {
@@ -63,6 +65,7 @@ export interface AnswerRegrade {
   earned: number;
   shown: string | null;
   expected?: SeenMarks | null;
+  stops?: boolean;
   answer: string;
   messagesRead: number;
 }
@@ -102,6 +105,19 @@ export interface CellVersion {
   restored: boolean;
 }
 
+export interface CheckedComment {
+  id: string;
+  label: string;
+  criterion: string;
+}
+
+export interface CheckedWork {
+  submission: string;
+  label: string;
+  parts: GradedWorkPart[];
+  comments: string[];
+}
+
 export interface ColumnEdit {
   assignment: string;
   maximum: number;
@@ -130,12 +146,14 @@ export interface Desk {
   previousPiece: PieceKey | null;
   buttons: Button[];
   work: DeskWork | null;
+  beginsCheck: boolean;
 }
 
 export interface DeskAnswer {
   criterion: string;
   file: number;
   page: number;
+  top: number;
 }
 
 export interface DeskChoice {
@@ -211,6 +229,10 @@ export interface DeskWork {
   parts: DeskPart[];
   regrade: DeskRegrade | null;
   nextSubmission: string;
+  earlier: Span[];
+  canTakeOver: boolean;
+  paper: string;
+  nameField: Region | null;
 }
 
 export interface Document {
@@ -368,6 +390,13 @@ export interface GiveComment {
   places?: MarkPlaceData[];
   removedPlace?: MarkPlaceData | null;
   wording?: WordingData | null;
+}
+
+export interface GradedWorkPart {
+  name: string;
+  maximum: number;
+  earned: number | null;
+  grader: string;
 }
 
 export interface GridCell {
@@ -589,6 +618,7 @@ export interface QuizEdits {
   version: number;
   quiz: EditedQuizData;
   setsSettings: boolean;
+  rescoring?: "keep_deductions" | "scale" | "keep_points" | null;
 }
 
 export interface QuizPreview {
@@ -596,6 +626,7 @@ export interface QuizPreview {
   text: Span[];
   questions: PreviewedQuestion[];
   effects: string;
+  rescorings: RescoringChoice[];
 }
 
 export interface QuizToEdit {
@@ -625,6 +656,11 @@ export interface RegionData {
   y: number;
   width: number;
   height: number;
+}
+
+export interface RescoringChoice {
+  label: string;
+  method: "keep_deductions" | "scale" | "keep_points";
 }
 
 export interface RewordComment {
@@ -664,6 +700,7 @@ export interface SavePiece {
   earned: number;
   shown: string | null;
   expected?: SeenMarks | null;
+  stops?: boolean;
 }
 
 export interface SavedAnswer {
@@ -797,6 +834,11 @@ export interface WordingData {
   words: string;
   points?: number;
   criterion?: string;
+}
+
+export interface WorkToCheck {
+  pieces: CheckedWork[];
+  comments: CheckedComment[];
 }
 
 export interface WriteComment {

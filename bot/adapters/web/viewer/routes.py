@@ -30,6 +30,7 @@ from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, signed_in
 from bot.content.commented_pdf import commented_pdf
+from bot.content.files.covered_names import covered_paper
 from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
 from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
@@ -107,9 +108,26 @@ class PanelRoutes:
         item_id, sha256 = _matching(_ID, query, "item"), _matching(_SHA256, query, "sha256")
         if "comments" in query:
             return await self._download_commented(request, chat, item_id)
+        if "covered" in query:
+            return await self._download_covered(request, chat, item_id)
         file = await chat.lms.streamed_file(StoredFile(item_id, sha256, as_student="student" in query))
         name = item_id + "".join(_ENDING.findall(file.name)) if "unnamed" in query else file.name
         return await send_file(request, replace(file, name=name))
+
+    async def _download_covered(
+        self, request: web.Request, chat: ChatConversation, item_id: str
+    ) -> web.StreamResponse:
+        async with self._turn(chat):
+            try:
+                file = await covered_paper(chat.lms, await chat.lms.submission(item_id))
+            except BadValue as error:
+                raise Refusal(422, str(error)) from None
+            if file is None:
+                raise bad_request()
+            headers = file_headers(file.name, file.content)
+            waiting = await asyncio.to_thread(request.app[ADAPTER].store.files.temporary, file.content)
+            del file
+        return await send_from_disk(request, headers, waiting)
 
     async def _download_commented(
         self, request: web.Request, chat: ChatConversation, item_id: str

@@ -96,6 +96,20 @@ def test_a_new_attempt_starts_empty_and_shows_the_earlier_words(begun: Course) -
     assert (piece.earned, piece.earlier_feedback, partly_graded(begun)) == (1200, "Gap. (proof −3)", 0)
 
 
+def test_graded_work_has_the_grader_and_the_points_of_each_saved_part(begun: Course) -> None:
+    save(begun, "uma", edit(begun, "uma", "S3", new_comment=comment("Odd.", clarity=100)), stop=True)
+    begun.grade("S4")
+    begun.submission("dan", "A1")
+    found = begun.get("grace", lms.KIND_GRADED_WORK, filter={"assignment_id": "A1"}).items
+    assert {
+        item.id: [(each.name, each.earned, each.grader) for each in item.graded_work.parts] for item in found
+    } == {
+        "S1": [("proof", 900, "Tom")],
+        "S3": [("", 1900, "Uma"), ("clarity", 700, "Uma"), ("proof", 1200, "Uma")],
+    }
+    assert claim(begun, "grace").submission_id == "S1"
+
+
 def test_saved_parts_stay_when_members_come_and_go(begun: Course) -> None:
     begun.add("fay", lms.ROLE_STUDENT)
     form_team(begun, "ann", "fay")
@@ -115,7 +129,9 @@ def test_a_changed_rubric_loses_no_words_and_changes_no_saved_points_unseen(begu
     edit(begun, part="clarity", own_feedback="Terse.")
     renamed = begun.refused("grace", change_assignment=rubric(clarity=8, logic=12))
     assert renamed.violations[0].reason == "PARTS_IN_USE"
-    begun.accepted("grace", change_assignment=rubric(style=10, proof=10))
+    begun.accepted(
+        "grace", change_assignment=rubric(style=10, proof=10) | {"rescoring": lms.RESCORING_KEEP_POINTS}
+    )
     assert not save(begun, "uma", claim(begun, "uma", part="style")).items
     grade = save(begun, "tom", claim(begun, "tom", part="proof")).item.grade
     assert (grade.points, grade.feedback) == (17, "Gap. (proof −3)\nclarity: Terse.")

@@ -88,11 +88,25 @@ class Model:
                     points = max(0, after + adjustment)
                 work.draft = Version(points, notes, grade.feedback)
 
-    def raise_part(self, part: str, amount: int) -> None:
-        """In work without a grade, the part keeps its comments and has to be saved again."""
-        self.rubric[part] += amount
-        for sheet in self.sheets.values():
-            sheet.saved_parts.discard(part)
+    def raise_maximum(self, amount: int, *, keeps_points: bool) -> None:
+        """Either every grade keeps its comments and its adjustment, or it keeps its points. Then the part has
+        to be saved again in work without a grade."""
+        before = Model(dict(self.rubric), self.maximum, self.best_attempt)
+        self.maximum += amount
+        if self.rubric:
+            self.rubric["proof"] += amount
+
+        def moved(grade: Version | None) -> Version | None:
+            if grade is None or grade.points is None or (not grade.points and before.points(grade.notes)):
+                return grade
+            return grade._replace(points=grade.points + self.points(grade.notes) - before.points(grade.notes))
+
+        if keeps_points:
+            for sheet in self.sheets.values():
+                sheet.saved_parts.discard("proof")
+        else:
+            for work in self.works.values():
+                work.released, work.draft = moved(work.released), moved(work.draft)
 
     def can_count(self, *, graded: bool) -> list[Work]:
         """Returns the newest attempts or the newest graded ones. If the best one counts, it returns all."""

@@ -102,15 +102,16 @@ class Run:
         model = self.model
         self._due = self.random.choice(sorted({DUE_MS + days * DAY_MS for days in (-1, 0, 1)} - {self._due}))
         model.best_attempt ^= self._chance(0.2)
+        keeps_points = self._due == DUE_MS
         if self._chance(0.2):
-            model.maximum += 500
+            model.raise_maximum(500, keeps_points=keeps_points)
             if self._rubric:
                 self._rubric["proof"] += 5
-                model.raise_part("proof", 500)
         new = task(
             self._rubric, due=at(self._due), points=model.maximum // 100, best_attempt=model.best_attempt
         )
         change = {"assignment_id": "A1", "version": next(self._changes), "assignment": new}
+        change["rescoring"] = lms.RESCORING_KEEP_POINTS if keeps_points else lms.RESCORING_KEEP_DEDUCTIONS
         self.course.accepted("grace", change_assignment=change)
 
     def mark(self) -> None:

@@ -3,11 +3,14 @@
 import { randomId } from "../api.js";
 import { Store } from "../store.js";
 import { _ } from "../texts.js";
+import { neighbour } from "./checked_work.js";
+import { entrance, setBookmark } from "./entrance.js";
 import { readPoints } from "./points.js";
 import { releasedChoices } from "./released.js";
 import {
   expectedWork,
   failedSave,
+  followsPile,
   isLeaving,
   isSaving,
   nameOf,
@@ -269,7 +272,8 @@ export function save() {
   closeEditor();
   const { piece, earned, shown, regrade } = desk.work;
   const data = { piece, earned, shown, expected: steps().length > 0 ? marksOf(desk.work) : null };
-  if (!regrade) return take("save_piece", data, { leaves: true }, { label: desk.title });
+  if (!regrade)
+    return take("save_piece", { ...data, stops: !followsPile() }, { leaves: true }, { label: desk.title });
   const entry = typedAt(keyOf("answer"));
   const reply = { answer: entry?.words.trim() ?? "", messagesRead: regrade.messages.length };
   take("answer_regrade", { ...data, ...reply }, { leaves: true, typed: entry }, { label: desk.title });
@@ -289,15 +293,35 @@ function leave(name, data) {
 }
 
 /** @param {Pile} pile */
-export const goToPile = (pile) => leave("open_pile", pile);
+export function goToPile(pile) {
+  if (!isLeaving()) setBookmark({ check: null, origin: "" });
+  leave("open_pile", pile);
+}
+
+/** @param {string | undefined} at a submission */
+export function goToChecked(at) {
+  const { check } = entrance.state.bookmark;
+  if (!check || !at || isLeaving()) return;
+  setBookmark({ check: { ...check, at } });
+  leave("open_piece", { piece: { submissionId: at, part: check.part } });
+}
+
+/** The result is not known in advance, so Save has to wait until the grader can see it. */
+export function takeOver() {
+  const work = expectedWork();
+  if (work?.canTakeOver && isReady() && sendFields())
+    take("take_over", { piece: work.piece }, { leaves: true });
+}
 
 export function goBack() {
+  if (!followsPile()) return goToChecked(neighbour(-1));
   const piece = shownDesk()?.previousPiece;
   if (piece) leave("open_piece", { piece });
 }
 
 /** @param {"skip" | "stop"} then */
 export function giveBack(then) {
+  if (then === "skip" && !followsPile()) return goToChecked(neighbour(1));
   const piece = expectedWork()?.piece;
   if (piece) leave("leave_piece", { piece, skips: then === "skip" });
 }

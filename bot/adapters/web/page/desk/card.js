@@ -18,16 +18,20 @@ import {
   resumeComment,
   save,
   sendField,
+  takeOver,
   toggle,
   typeInField,
   unfinishedComments,
 } from "./actions.js";
+import { neighbour } from "./checked_work.js";
+import { currentQuestion, digits, sharingQuestions } from "./digits.js";
+import { entrance } from "./entrance.js";
 import { shownChange, shownPoints, shownScore } from "./points.js";
-import { isLeaving, isSaving, steps } from "./steps.js";
+import { followsPile, isLeaving, isSaving, steps } from "./steps.js";
 import { dropTyped, typedAt } from "./typed.js";
 
 /** @import { FieldName } from "./actions.js" */
-/** @import { Desk, DeskRegrade, DeskWork } from "../action_types.js" */
+/** @import { Desk, DeskPart, DeskRegrade, DeskWork } from "../action_types.js" */
 /** @import { Numbered } from "./digits.js" */
 /** @typedef {(mark: {id: string, at: number}) => void} OnShow */
 
@@ -40,12 +44,24 @@ export function Card({ desk, work, comments, onShow }) {
   const unfinished = unfinishedComments().filter(({ key }) => key !== editing.state.key);
   return html`
     ${work.regrade && html`<${Request} key=${work.submission} regrade=${work.regrade} />`}
+    ${
+      work.earlier.length > 0 &&
+      html`<div class="desk-request desk-earlier">
+        <${Spans} key=${work.canTakeOver} spans=${work.earlier} />
+        ${work.canTakeOver && html`<button type="button" class="button" aria-keyshortcuts="T" onClick=${takeOver}>${_("Take it over")}${keyCap("T")}</button>`}
+      </div>`
+    }
     <div>
-      <h2 id="desk-comments">${_("Comments")}</h2>
+      <h2>${_("Comments")}</h2>
       ${comments.length === 0 && html`<p class="desk-hint">${_("Click on the work to write a comment there. It gets a digit, for the next submissions.")}</p>`}
-      <ul class="desk-comments" aria-labelledby="desk-comments">
-        ${comments.map((each, at) => html`<${CommentRow} key=${each.id || at} comment=${each} isDisputed=${each.id && disputed.includes(each.id)} onShow=${onShow} />`)}
-      </ul>
+      ${groupsOf(desk, work, comments).map(
+        ({ title, part, rows }) => html`<div key=${title}>
+          ${title && html`<${GroupTitle} desk=${desk} title=${title} part=${part} />`}
+          <ul class="desk-comments" aria-label=${[_("Comments"), title].filter(Boolean).join(": ")}>
+            ${rows.map((each, at) => html`<${CommentRow} key=${each.id || at} comment=${part ? { ...each, price: shownChange(each.points) } : each} isDisputed=${each.id && disputed.includes(each.id)} onShow=${onShow} />`)}
+          </ul>
+        </div>`,
+      )}
       ${unfinished.map(
         (each) => html`<div class="desk-unfinished" key=${each.key}>
           <p>${_("Not added yet: {words}", { words: `${each.points ?? ""} ${each.words}`.trim() })}</p>
@@ -67,6 +83,42 @@ export function Card({ desk, work, comments, onShow }) {
     ${work.parts.length > 1 && html`<${Parts} desk=${desk} work=${work} />`}`;
 }
 
+/**
+ * @param {Desk} desk
+ * @param {DeskWork} work
+ * @param {Numbered[]} comments
+ * @returns {{title: string, part?: DeskPart, rows: Numbered[]}[]}
+ */
+function groupsOf(desk, { parts }, comments) {
+  if (desk.part || parts.length < 2) return [{ title: "", rows: comments }];
+  const groups = parts.map((part) => ({
+    title: part.name,
+    part,
+    rows: comments.filter(({ criterion }) => criterion === part.name),
+  }));
+  const rest = comments.filter(({ criterion }) => !parts.some(({ name }) => name === criterion));
+  return [...groups, { title: _("Other comments"), rows: rest }].filter(({ rows }) => rows.length > 0);
+}
+
+/** @param {{desk: Desk, title: string, part?: DeskPart}} props */
+function GroupTitle({ desk, title, part }) {
+  const heading = useRef(/** @type {HTMLElement | null} */ (null));
+  const isCurrent = Boolean(part) && currentQuestion(desk) === title;
+  const was = useRef(isCurrent);
+  useLayoutEffect(() => {
+    if (isCurrent && !was.current) heading.current?.parentElement?.scrollIntoView({ block: "nearest" });
+    was.current = isCurrent;
+  }, [isCurrent]);
+  return html`<h3 class="desk-group" ref=${heading}>
+    ${
+      part && sharingQuestions(desk).includes(title)
+        ? html`<button type="button" aria-pressed=${isCurrent} aria-keyshortcuts="Q" onClick=${() => digits.set({ question: title })}><bdi>${title}</bdi>${" "}${!isCurrent && keyCap("Q")}</button>`
+        : html`<bdi>${title}</bdi>`
+    }
+    ${part && html`<small>${shownScore(part)}</small>`}
+  </h3>`;
+}
+
 /** @param {{regrade: DeskRegrade}} props */
 function Request({ regrade }) {
   return html`
@@ -83,14 +135,15 @@ function Request({ regrade }) {
 
 /** @param {{desk: Desk, work: DeskWork}} props */
 function Parts({ desk, work }) {
+  const isChoice = !work.regrade && followsPile();
   /** @type {(name: string, canBeChosen: boolean, content: unknown) => unknown} */
   const choice = (name, canBeChosen, content) =>
-    canBeChosen && !work.regrade
+    canBeChosen && isChoice
       ? html`<button type="button" aria-pressed=${desk.part === name} onClick=${() => desk.part === name || goToPile({ assignment: desk.assignment, part: name })}>${content}</button>`
       : name && html`<div>${content}</div>`;
   return html`
     <div role="group" aria-labelledby="desk-parts">
-      <h2 id="desk-parts">${work.regrade ? _("Points") : _("What you grade, for the whole class")}</h2>
+      <h2 id="desk-parts">${isChoice ? _("What you grade, for the whole class") : _("Points")}</h2>
       <div class="desk-parts">
         ${choice("", true, _("All parts"))}
         ${work.parts.map((part) => {
@@ -193,17 +246,18 @@ const once = (action) => (/** @type {MouseEvent} */ event) => event.detail > 1 |
 
 /** @param {{desk: Desk, work: DeskWork}} props */
 export function Footer({ desk, work }) {
+  const { check, origin } = entrance.state.bookmark;
   return html`
     ${work.regrade && html`<${Field} name="answer" label=${_("Your answer")} stored="" />`}
     ${work.regrade?.outcome && html`<p class="desk-outcome ${arePointsKnown() ? "" : "outdated"}" key=${work.regrade.outcome}>${work.regrade.outcome}</p>`}
     <div class="desk-buttons">
       ${
-        !work.regrade &&
+        (check || !(work.regrade || origin)) &&
         html`
-          <button type="button" class="button" aria-keyshortcuts="B" aria-disabled=${!desk.previousPiece} onClick=${once(goBack)}>
+          <button type="button" class="button" aria-keyshortcuts="B" aria-disabled=${!(check ? neighbour(-1) : desk.previousPiece)} onClick=${once(goBack)}>
             ${_("Back")}${keyCap("B")}
           </button>
-          <button type="button" class="button" aria-keyshortcuts="S" onClick=${once(() => giveBack("skip"))}>${_("Skip")}${keyCap("S")}</button>`
+          <button type="button" class="button" aria-keyshortcuts="S" aria-disabled=${Boolean(check) && !neighbour(1)} onClick=${once(() => giveBack("skip"))}>${check ? _("Next") : _("Skip")}${keyCap("S")}</button>`
       }
       <button type="button" class="button primary desk-save" aria-keyshortcuts=${work.regrade ? "Control+Enter" : "Enter"}
         aria-disabled=${!isReady() || isSaving()} aria-busy=${steps().length > 0 && !isLeaving()} onClick=${once(save)}>

@@ -1,42 +1,123 @@
-// The numbers of the comments. Within a tab, a number never passes to another comment.
+// The numbers of the comments. In this browser a comment keeps its number, whether one question is open or all.
+// So two questions can have the same digit, which then means the comment of the current question.
 
-import { entrance, setBookmark } from "./entrance.js";
+import { Store } from "../store.js";
 
 /** @import { Desk, DeskComment } from "../action_types.js" */
 /** @typedef {DeskComment & {label: string, hasKey: boolean}} Numbered */
+/** @typedef {{id: string, criterion: string, at: number}} Slot */
 
 const DIGITS = "1234567890";
+const KEY = `homeroom-digits:${location.pathname}`;
+const ASSIGNMENTS_MAX = 30;
 
-/** @param {Desk} desk */
-const pileOf = ({ assignment, part }) => `${assignment}/${part}`;
+export const digits = new Store({ question: "" });
+
+/** @type {Record<string, Slot[]>} by assignment */
+let slots = {};
+/** A deleted comment frees its number only if this tab has never shown it. */
+const shownHere = new Set();
 
 /**
  * Numbers the new comments. If the digits do not suffice, the most used comments get them.
  * @param {Desk} desk
  */
-export function giveDigits(desk) {
-  const { digits } = entrance.state.bookmark;
-  const known = digits[pileOf(desk)] ?? [];
-  const added = (desk.work?.comments ?? []).filter(({ id, onlyHere }) => !onlyHere && !known.includes(id));
-  if (known.length + added.length > DIGITS.length) added.sort((a, b) => b.uses - a.uses);
-  setBookmark({ digits: { ...digits, [pileOf(desk)]: [...known, ...added.map(({ id }) => id)] } });
+export function giveDigits({ assignment, part, work }) {
+  if (!work) return;
+  const comments = work.comments.filter(({ onlyHere }) => !onlyHere);
+  for (const { id } of comments) shownHere.add(id);
+  const { [assignment]: stored = [], ...others } = { ...slots, ...storedSlots() };
+  /** @param {Slot} slot */
+  const hasMoved = (slot) =>
+    comments.some(({ id, criterion }) => id === slot.id && criterion !== slot.criterion);
+  /** @param {Slot} slot */
+  const isDeleted = ({ id, criterion }) => !shownHere.has(id) && (!part || part === criterion);
+  const known = stored.filter((each) => !hasMoved(each) && !isDeleted(each));
+  const added = comments.filter(({ id }) => !known.some((each) => each.id === id));
+  const fitAll = known.length + added.length <= DIGITS.length;
+  if (!fitAll) added.sort((a, b) => b.uses - a.uses);
+  for (const { id, criterion } of added) {
+    const rivals = known.filter((each) => !criterion || !each.criterion || each.criterion === criterion);
+    const taken = (fitAll && !part ? known : rivals).map(({ at }) => at);
+    let at = stored.find((each) => each.id === id && !taken.includes(each.at))?.at ?? 0;
+    while (taken.includes(at) || (at >= DIGITS.length && known.some((each) => each.at === at))) at += 1;
+    known.push({ id, criterion, at });
+  }
+  slots = { ...Object.fromEntries(Object.entries(others).slice(1 - ASSIGNMENTS_MAX)), [assignment]: known };
+  try {
+    localStorage.setItem(KEY, JSON.stringify(slots));
+  } catch {
+    // The numbers last until the next reload.
+  }
+}
+
+/** @returns {typeof slots} */
+function storedSlots() {
+  try {
+    return JSON.parse(localStorage.getItem(KEY) ?? "{}");
+  } catch {
+    return {};
+  }
 }
 
 /**
- * The comments in the order of their numbers. Those that are only for this work follow, with letters.
+ * The comments by question, and then by number. Those that are only for this work have letters.
  * @param {Desk} desk
  * @param {DeskComment[]} comments
  * @returns {Numbered[]}
  */
 export function numbered(desk, comments) {
-  const ids = entrance.state.bookmark.digits[pileOf(desk)] ?? [];
-  const shared = ids.flatMap((id, at) =>
-    comments
-      .filter((each) => each.id === id && !each.onlyHere)
-      .map((each) => ({ ...each, label: DIGITS[at] ?? `${at + 1}`, hasKey: at < DIGITS.length })),
-  );
+  const [shown, question] = [slotsOf(desk), currentQuestion(desk)];
+  const shared = shown.flatMap(({ id, criterion, at }) => {
+    const isClear = criterion === question || !shown.some((each) => each.at === at && each.id !== id);
+    const number = { label: DIGITS[at] ?? `${at + 1}`, hasKey: at < DIGITS.length && isClear };
+    return comments.filter((each) => each.id === id).map((each) => ({ ...each, ...number }));
+  });
   const others = comments
-    .filter(({ id, onlyHere }) => onlyHere || !ids.includes(id))
+    .filter(({ id }) => !shown.some((each) => each.id === id))
     .map((each, at) => ({ ...each, label: each.id ? (at + 10).toString(36) : "…", hasKey: false }));
-  return [...shared, ...others];
+  const names = desk.part ? [] : (desk.work?.parts ?? []).map(({ name }) => name);
+  /** @param {DeskComment} comment */
+  const order = ({ criterion }) => (names.includes(criterion) ? names.indexOf(criterion) : names.length);
+  return [...shared, ...others].sort((a, b) => order(a) - order(b));
+}
+
+/** @param {Desk} desk */
+function slotsOf({ assignment, work }) {
+  const shown = (slots[assignment] ?? []).filter(({ id }) => work?.comments.some((each) => each.id === id));
+  return shown.sort((a, b) => a.at - b.at);
+}
+
+/**
+ * The questions that have a digit in common with another one.
+ * @param {Desk} desk
+ */
+export function sharingQuestions(desk) {
+  const shown = slotsOf(desk);
+  const sharing = shown.filter(({ id, at }) => shown.some((each) => each.at === at && each.id !== id));
+  return (desk.work?.parts ?? [])
+    .map(({ name }) => name)
+    .filter((name) => sharing.some(({ criterion }) => criterion === name));
+}
+
+/** @param {Desk} desk */
+export function currentQuestion(desk) {
+  const names = sharingQuestions(desk);
+  return names.find((name) => name === digits.state.question) ?? names[0];
+}
+
+/** @param {Desk | null} desk */
+export function toNextQuestion(desk) {
+  if (!desk) return;
+  const names = sharingQuestions(desk);
+  digits.set({ question: names[names.indexOf(currentQuestion(desk)) + 1] ?? "" });
+}
+
+/**
+ * @param {Numbered[]} comments
+ * @param {string} number
+ */
+export function commentNumbered(comments, number) {
+  const found = comments.filter(({ id, label }) => id && label === number);
+  return found.length === 1 ? found[0] : found.find(({ hasKey }) => hasKey);
 }

@@ -7,6 +7,7 @@ import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { placeWords } from "../viewer/places.js";
 import { chooseInEditor, closeEditor, editing, writeComment } from "./actions.js";
 import { CommentText } from "./card.js";
+import { commentNumbered } from "./digits.js";
 import { readPoints, shownChange, shownPoints, textOf } from "./points.js";
 import { take } from "./steps.js";
 import { keepTyped, typedAt } from "./typed.js";
@@ -77,8 +78,7 @@ export function Editor({ desk, piece, comments }) {
   const entry = current();
   const criteria = desk.part ? [desk.part] : (desk.work?.parts ?? []).map(({ name }) => name);
   const shared = comment && !comment.onlyHere ? comment : null;
-  const named =
-    !comment && !entry.points && comments.find(({ id, label }) => id && label === entry.words.trim());
+  const named = !comment && !entry.points && commentNumbered(comments, entry.words.trim());
   const call = `deductions:${desk.assignment}:comment=${comment?.id}`;
   const focus = (/** @type {string} */ name) =>
     /** @type {HTMLElement | null} */ (form.current?.elements.namedItem(name))?.focus();

@@ -11,14 +11,17 @@ import { dropTyped } from "./typed.js";
 /** @import { Desk, PieceKeyData, Pile } from "../action_types.js" */
 
 /**
- * What this tab needs to show the same desk after a reload. It has only ids, and names of parts.
+ * What this tab needs to show the same desk after a reload. It has only ids, and names of parts and graders.
  * @typedef {object} Bookmark
  * @property {string} owner
  * @property {number} message whose block has opened the desk
  * @property {boolean} isOpen false after Stop and at the end of the pile
  * @property {PieceKeyData | null} piece without it, the nodes choose one from the pile
  * @property {Pile} pile
- * @property {Record<string, string[]>} digits by assignment and part, the ids of the numbered comments
+ * @property {Check | null} check while the grader goes through graded work
+ * @property {string} origin the address to return to after this one submission
+ *
+ * @typedef {{part: string, grader: string, comment: string, at: string}} Check `at` is a submission
  */
 
 const KEY = `homeroom-desk:${location.pathname}`;
@@ -31,7 +34,15 @@ export const entrance = new Store({
 
 /** @returns {Bookmark} */
 function storedBookmark() {
-  const none = { owner: "", message: 0, isOpen: false, piece: null, pile: { assignment: "" }, digits: {} };
+  const none = {
+    owner: "",
+    message: 0,
+    isOpen: false,
+    piece: null,
+    pile: { assignment: "" },
+    check: null,
+    origin: "",
+  };
   try {
     return { ...none, ...JSON.parse(sessionStorage.getItem(KEY) ?? "{}") };
   } catch {
@@ -57,16 +68,31 @@ export function setBookmark(changes) {
 export function openDesk(message, block, isFresh = false) {
   const { assignment, part, work } = block;
   const piece = work && (isFresh || work.isGraded) ? { submissionId: work.submission, part } : null;
-  enter({ message, isOpen: Boolean(work), piece, pile: { assignment, part } }, isFresh ? { block } : {});
+  const check = block.beginsCheck ? { part, grader: "", comment: "", at: work?.submission ?? "" } : null;
+  enter(
+    { message, isOpen: Boolean(work), piece, pile: { assignment, part }, check, origin: "" },
+    isFresh ? { block } : {},
+  );
 }
 
 /**
- * Opens one submission, graded or not.
+ * Opens one submission, graded or not. Save and Stop lead back.
  * @param {string} assignment
  * @param {string} submissionId
  */
 export function openWork(assignment, submissionId) {
-  enter({ message: 0, isOpen: true, piece: { submissionId, part: "" }, pile: { assignment } }, {});
+  const origin = navigation.state.address;
+  enter(
+    {
+      message: 0,
+      check: null,
+      origin,
+      isOpen: true,
+      piece: { submissionId, part: "" },
+      pile: { assignment },
+    },
+    {},
+  );
 }
 
 /**
@@ -89,7 +115,7 @@ export function showsDesk() {
 /** Opens the desk for a reply that this tab has asked for, and after Back, Forward and a reload. */
 export function followDesk() {
   for (const name of ["save_piece", "answer_regrade"])
-    reopeners.set(name, ({ data }) => enter({ isOpen: true, piece: data.piece }, {}));
+    reopeners.set(name, ({ data }) => enter({ isOpen: true, piece: data.piece, check: null }, {}));
   // A step can end after a reload that does not show the desk.
   actions.subscribe((before) => {
     const { done } = actions.state;

@@ -12,10 +12,11 @@ import {
   isReady,
   missedDigits,
   save,
+  takeOver,
   toggle,
 } from "./actions.js";
-import { numbered } from "./digits.js";
-import { expectedWork, shownDesk } from "./steps.js";
+import { commentNumbered, numbered, toNextQuestion } from "./digits.js";
+import { expectedWork, followsPile, shownDesk } from "./steps.js";
 
 /**
  * @typedef {object} Surroundings
@@ -46,7 +47,7 @@ function pressDigit(digit, time) {
   if (!desk || !work) return;
   if (!isReady(time)) return void missedDigits.add(digit);
   missedDigits.delete(digit);
-  const comment = numbered(desk, work.comments).find(({ label }) => label === digit);
+  const comment = commentNumbered(numbered(desk, work.comments), digit);
   if (!comment) return;
   (!editing.state.comment && document.activeElement?.closest(".desk-known") ? chooseInEditor : toggle)(
     comment,
@@ -80,7 +81,8 @@ export function onKey(event, { viewer, focusWork, focusField, explain }) {
   const forPiece = {
     // The key that saves a draft must not release a grade.
     enter: expectedWork()?.regrade ? () => focusField("answer") : save,
-    s: () => giveBack("skip"),
+    s: followsPile() ? () => giveBack("skip") : undefined,
+    t: takeOver,
     c: () => beginComment(null),
     m: () => viewer?.point(),
     a: () => focusField("adjustment"),
@@ -91,6 +93,8 @@ export function onKey(event, { viewer, focusWork, focusField, explain }) {
   const atAnyTime = {
     "?": explain,
     b: goBack,
+    s: () => giveBack("skip"),
+    q: () => toNextQuestion(shownDesk()),
     j: () => viewer?.turnPage(1),
     k: () => viewer?.turnPage(-1),
     i: () => viewer?.zoom(1),
@@ -121,6 +125,8 @@ export function KeyTable() {
     ["Enter", _("Save, and go to the next submission")],
     ["B", _("Go back to the submission before")],
     ["S", _("Skip this submission")],
+    ["Q", _("Give the digits to the next question, if several have the same")],
+    ["T", _("Take over the grading of the earlier attempt")],
     ["C", _("Write a comment, or search for one")],
     ["M", _("Mark a place with the arrow keys and Enter. Shift makes a box")],
     ["A P F", _("Type an adjustment, the points, or feedback")],

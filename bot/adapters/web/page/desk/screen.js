@@ -13,6 +13,7 @@ import { _ } from "../texts.js";
 import { html, useEffect, useLayoutEffect, useState } from "../ui.js";
 import { StorageWarning } from "../unsent.js";
 import { Scroller } from "../viewer/parts.js";
+import { WHOLE } from "../viewer/places.js";
 import { TOP } from "../viewer/position.js";
 import { loadStyles } from "../viewer/styles.js";
 import { loadAhead, Work } from "../viewer/work.js";
@@ -30,14 +31,18 @@ import {
   sendFields,
 } from "./actions.js";
 import { Card, Footer, keyCap } from "./card.js";
+import { beginCheck, CheckBar } from "./check_bar.js";
+import { checked } from "./checked_work.js";
 import { Dialog, Interruption } from "./dialogs.js";
-import { numbered } from "./digits.js";
+import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
 import { entrance } from "./entrance.js";
 import { ignoreHeldEnter, KeyTable, onKey } from "./keys.js";
 import { shownScore, textOf } from "./points.js";
+import { Regions } from "./regions.js";
 import {
   bringBack,
+  followsPile,
   followVisits,
   isSaving,
   pieceOf,
@@ -51,13 +56,16 @@ import {
 import { dropTyped, typed, typedAt } from "./typed.js";
 
 /** @import { Button } from "../protocol.js" */
-/** @import { Desk, DeskWork } from "../action_types.js" */
+/** @import { Desk, DeskAnswer, DeskWork } from "../action_types.js" */
 
 await Promise.all(["../fields.css", "desk.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
 followVisits();
 
 /** The controls of the component that shows the work. */
 const viewer = { current: /** @type {import("../viewer/view.js").WorkControls | null} */ (null) };
+
+/** Each arrow key in a list of the check opens another piece, which must not take the focus. */
+let isChoosingByKeys = false;
 
 /** It outlives a visit to the chat. */
 let lastReading = { key: "", current: TOP };
@@ -71,6 +79,12 @@ function readingOf(desk) {
   if (key !== lastReading.key) lastReading = { key, current: TOP };
   return lastReading;
 }
+
+/** The bar with the file's name hides about this share of a page. */
+const MARGIN = 0.05;
+
+/** @param {DeskAnswer} answer */
+const positionOf = ({ file, page, top }) => ({ file, page, share: top && top / WHOLE - MARGIN });
 
 /** @param {string} selector */
 function focus(selector) {
@@ -87,6 +101,7 @@ function focusWork() {
  * @param {MouseEvent & {target: Element}} event
  */
 function onClick({ detail, target }) {
+  if (detail > 0) isChoosingByKeys = false;
   if (detail > 0 && target.closest("button") === document.activeElement && !target.closest("dialog, form"))
     focusWork();
 }
@@ -97,6 +112,9 @@ export function Screen() {
   const { failure, secret } = useStore(chat);
   useStore(typed);
   useStore(editing);
+  useStore(digits);
+  useStore(checked);
+  const { check } = useStore(entrance).bookmark;
   const [explains, setExplains] = useState(false);
   const [isFolded, setFolded] = useState(false);
   const desk = steps().some(({ note }) => note.opens) ? null : shownDesk();
@@ -110,8 +128,11 @@ export function Screen() {
       queueMicrotask(() => focus(`#desk-${name}`));
     }
     /** @param {KeyboardEvent} event */
-    const listener = (event) =>
+    function listener(event) {
+      isChoosingByKeys =
+        event.key !== "Escape" && Boolean(document.activeElement?.matches(".desk-check-bar select"));
       onKey(event, { viewer: viewer.current, focusWork, focusField, explain: () => setExplains(true) });
+    }
     const listening = new AbortController();
     addEventListener("keydown", ignoreHeldEnter, { capture: true, signal: listening.signal });
     addEventListener("keydown", listener, { signal: listening.signal });
@@ -124,7 +145,8 @@ export function Screen() {
   useLayoutEffect(() => {
     closeEditor();
     formerPlaces.clear();
-    placeFocus();
+    digits.set({ question: "" });
+    if (!isChoosingByKeys) placeFocus();
     if (!work) missedDigits.clear();
   }, [pieceOf(desk)]);
   useLayoutEffect(bringBack);
@@ -134,6 +156,7 @@ export function Screen() {
   return html`
     <div class="desk" onClick=${onClick}>
       <${Header} desk=${desk} onExplain=${() => setExplains(true)} />
+      ${check && html`<div onChange=${() => isChoosingByKeys || focusWork()}><${CheckBar} check=${check} hidesNames=${Boolean(sitting.state.desk?.hidesNames)} /></div>`}
       <div class="desk-banners" role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}<${StorageWarning} /></div>
       ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
       ${!secret && html`<footer class="desk-box"><${Composer} label=${_("Message to Homeroom")} /></footer>`}
@@ -146,6 +169,7 @@ export function Screen() {
 function Header({ desk, onExplain }) {
   const title = desk?.work ? desk.title : _("Grading desk");
   const names = desk?.hidesNames ? _("Show names") : _("Hide names");
+  const { check, origin } = entrance.state.bookmark;
   const toggleNames = () =>
     desk?.work &&
     take("open_piece", { piece: desk.work.piece, hidesNames: !desk.hidesNames }, { leaves: true });
@@ -159,13 +183,14 @@ function Header({ desk, onExplain }) {
       ${
         desk?.work &&
         html`
+          ${!check && html`<button type="button" class="button quiet" title=${_("Check graded work")} onClick=${beginCheck}>${icon("tasks")}<span class="label">${_("Check graded work")}</span></button>`}
           <button type="button" class="button quiet" title=${names} onClick=${toggleNames}>
             ${icon(desk.hidesNames ? "people" : "hidden")}<span class="label">${names}</span>
           </button>
           <button type="button" class="button quiet desk-explain" aria-keyshortcuts="?" onClick=${onExplain}>
             ${icon("help")}<span class="label">${_("Keys")}</span>
           </button>
-          <button type="button" class="button" onClick=${() => giveBack("stop")}>${_("Stop")}</button>`
+          <button type="button" class="button" onClick=${() => giveBack("stop")}>${origin === "gradebook" ? _("Back to the gradebook") : _("Stop")}</button>`
       }
     </header>`;
 }
@@ -193,7 +218,14 @@ function Piece({ desk, work, isFolded, onFold }) {
   const hasViewer = work.hasContent && essays.length === 0;
   const reading = readingOf(desk);
   const answers = work.answers.filter(({ criterion }) => !desk.part || criterion === desk.part);
-  const start = desk.part && answers[0] ? { ...answers[0], share: 0 } : undefined;
+  const start = desk.part && answers[0] ? positionOf(answers[0]) : undefined;
+  const [marksRegions, setMarksRegions] = useState(false);
+  function closeRegions() {
+    setMarksRegions(false);
+    take("open_piece", { piece: work.piece }, { leaves: true });
+  }
+  const cover = desk.hidesNames && work.nameField ? { ...work.nameField, sha256: work.paper } : undefined;
+  useLayoutEffect(() => start && viewer.current?.toPage(start), [JSON.stringify(start)]);
   const isVisible = visibleAt() < Infinity;
   function onVisible() {
     if (piece === pieceOf(shownDesk()) && visibleAt() === Infinity)
@@ -211,8 +243,8 @@ function Piece({ desk, work, isFolded, onFold }) {
   useLayoutEffect(resumeChoices);
   useEffect(() => void (hasViewer || onVisible()), [piece]);
   useEffect(() => {
-    if (isVisible && hasViewer && work.nextSubmission)
-      loadAhead(work.nextSubmission, desk.part ? reading.current : TOP);
+    if (isVisible && hasViewer && work.nextSubmission && followsPile())
+      loadAhead(work.nextSubmission, start ?? (desk.part ? reading.current : TOP));
   }, [isVisible, work.nextSubmission]);
   useEffect(() => {
     const wanted = new AbortController();
@@ -227,7 +259,7 @@ function Piece({ desk, work, isFolded, onFold }) {
         ${
           hasViewer
             ? html`<${Work} key="part ${desk.part}" item=${work.submission} marks=${marks} pending=${typedAt(editing.state.key)?.place ?? null}
-                shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
+                shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} cover=${cover} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
                 onMark=${(/** @type {string} */ id) => focus(`[data-comment="${CSS.escape(id)}"] input`)} />`
             : html`<${Essays} key=${piece} quiz=${desk.assignment} essays=${essays} />`
         }
@@ -243,12 +275,13 @@ function Piece({ desk, work, isFolded, onFold }) {
           <//>
           ${
             answers.length > 0 &&
-            html`<div class="desk-links" role="group" aria-label=${_("Pages that the student has marked")}>
-              ${answers.map(({ criterion: name, file, page }) => html`<button type="button" class="action" onClick=${() => viewer.current?.toPage(file, page)}>${_("{name}, page {page}", { name, page })}</button>`)}
+            html`<div class="desk-links" role="group" aria-label=${_("Pages of the answers")}>
+              ${answers.map((each) => html`<button type="button" class="action" onClick=${() => viewer.current?.toPage(positionOf(each))}>${_("{name}, page {page}", { name: each.criterion, page: each.page })}</button>`)}
             </div>`
           }
           <${Card} desk=${desk} work=${work} comments=${comments} onShow=${show} />
           <div class="desk-links">
+            ${work.paper && html`<button type="button" class="action" onClick=${() => setMarksRegions(true)}>${_("Mark the questions and the name")}</button>`}
             ${desk.buttons.map((each) => chatButton(each, "action"))}
           </div>
         </div>
@@ -259,6 +292,7 @@ function Piece({ desk, work, isFolded, onFold }) {
         </div>
         <p class="visually-hidden" role="status">${[shownScore(work), ...chosen.map(textOf)].join(". ")}</p>
       </section>
+      ${marksRegions && html`<${Dialog} title=${_("Mark the questions and the name")} onClose=${closeRegions}><${Regions} desk=${desk} work=${work} onDone=${closeRegions} /><//>`}
     </main>`;
 }
 
@@ -339,7 +373,8 @@ function End({ desk }) {
       <${UnsavedWords} />
       <div class="buttons">
         ${desk?.buttons.map((each) => chatButton(each, `button ${each.weight ?? ""}`))}
-        ${desk?.previousPiece && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${goBack}>${_("Previous submission")}${keyCap("B")}</button>`}
+        ${desk && !entrance.state.bookmark.check && html`<button type="button" class="button" onClick=${beginCheck}>${_("Check graded work")}</button>`}
+        ${desk?.previousPiece && followsPile() && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${goBack}>${_("Previous submission")}${keyCap("B")}</button>`}
         <button type="button" class="button" onClick=${() => go(CHAT)}>${_("Back to the chat")}</button>
       </div>
     </main>`;

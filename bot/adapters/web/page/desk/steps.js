@@ -3,8 +3,10 @@
 import { act, actions, dismiss, query } from "../actions.js";
 import { RequestError } from "../api.js";
 import { chat } from "../chat.js";
+import { go } from "../navigation.js";
 import { Store } from "../store.js";
 import { _ } from "../texts.js";
+import { checked, neighbour } from "./checked_work.js";
 import { giveDigits } from "./digits.js";
 import { entrance, setBookmark, showsDesk } from "./entrance.js";
 import { deskAfter, workAfter } from "./expected.js";
@@ -20,6 +22,7 @@ import { dropTyped, typed } from "./typed.js";
  * @property {import("./typed.js").Typed} [typed] what the grader has entered for it
  * @property {boolean} [leaves] its result is not known, so no step may follow
  * @property {boolean} [opens] it does not depend on the steps before
+ * @property {string} [receipt] that of the save which has led to it
  * @property {string} [asks] the headline of its question about effects
  *
  * @typedef {Omit<Item, "note"> & {note: Note}} Step
@@ -42,6 +45,8 @@ const CLOSED = {
   interruption: /** @type {{step: Step, outcome: Outcome<DeskResult>} | null} */ (null),
 };
 
+const CHANGE_ALL_WORK = ["reword_comment", "delete_comment"];
+
 export const sitting = new Store(CLOSED);
 
 /** @returns {Step[]} */
@@ -54,6 +59,9 @@ export const steps = () => allSteps().filter(({ failure }) => !failure);
 export const failedSave = () => allSteps().find(({ failure, label }) => failure && label);
 
 export const isSaving = () => steps().some(({ name }) => name === "save_piece");
+
+/** Otherwise the grader checks graded work, or has come for one submission. */
+export const followsPile = () => !entrance.state.bookmark.check && !entrance.state.bookmark.origin;
 
 export function isLeaving() {
   return steps().some(
@@ -103,9 +111,12 @@ export function take(name, data, note = {}, options = {}) {
     const { ahead } = sitting.state;
     const fits =
       ahead?.work?.submission === seen.work?.nextSubmission && ahead?.hidesNames === seen.hidesNames;
-    sitting.set({ saving: { seen, next: fits && name === "save_piece" ? ahead : null }, note: "" });
+    sitting.set({
+      saving: { seen, next: fits && name === "save_piece" && followsPile() ? ahead : null },
+      note: "",
+    });
   }
-  if (name === "save_piece") setBookmark({ piece: null });
+  if (name === "save_piece" && followsPile()) setBookmark({ piece: null });
   sitting.set({ problem: "", isRefused: false });
   const isTransient = ["open_pile", "open_piece", "leave_piece"].includes(name);
   void act(name, data, {
@@ -119,7 +130,7 @@ export function take(name, data, note = {}, options = {}) {
 /** @param {AbortSignal} signal */
 export async function readAhead(signal) {
   const { work, part } = sitting.state.desk ?? {};
-  if (!work?.nextSubmission || work.regrade) return;
+  if (!work?.nextSubmission || work.regrade || !followsPile()) return;
   const data = { piece: { submissionId: work.nextSubmission, part }, followsUngraded: !work.isGraded };
   try {
     const { desk } = await query("piece_ahead", data, { signal });
@@ -137,7 +148,7 @@ function show(desk) {
   // After a reload, only the nodes know whether a save has led to the next piece.
   setBookmark({
     isOpen: Boolean(work),
-    piece: work && !isSaving() ? work.piece : null,
+    piece: work && !(isSaving() && followsPile()) ? work.piece : null,
     pile: { assignment, part },
   });
   // The last receipt names a student.
@@ -177,10 +188,13 @@ function settle(step, outcome) {
   const asks = Boolean(question || result?.question);
   const isDecided = saving && !steps().some(({ label }) => label);
   if (isDecided) sitting.set({ saving: null });
+  if (step.label || CHANGE_ALL_WORK.includes(step.name)) checked.set({ changes: checked.state.changes + 1 });
+  if (result && !refusal && !asks && showsDesk() && goesOn(step, result)) return;
   if (isDecided && refusal && result?.desk && !result.desk.work) showLostPiece(saving.seen);
   else if (result?.desk) show(result.desk);
   else if (step.note.opens) sitting.set({ desk: null });
-  if (result?.note) sitting.set({ note: result.note });
+  const note = result?.note || step.note.receipt;
+  if (note) sitting.set({ note });
   if (asks) sitting.set({ interruption: { step, outcome } });
   else if (refusal) sitting.set({ problem: refusal, isRefused: true });
   else if (isDecided && saving.next && pieceOf(saving.next) !== pieceOf(result?.desk)) {
@@ -191,6 +205,23 @@ function settle(step, outcome) {
     sitting.set({ interruption: { step, outcome: { refusal: why } } });
   }
   if (showsDesk()) for (const each of allSteps()) if (each.failure && !each.label) dismiss(each);
+}
+
+/**
+ * Outside the pile, the page decides what follows a save and Stop. Returns whether it opens another piece.
+ * @param {Step} step
+ * @param {DeskResult} result
+ */
+function goesOn({ name, label }, { desk, note }) {
+  const { check, origin } = entrance.state.bookmark;
+  if (desk?.work || !(label || name === "leave_piece")) return false;
+  if (origin) go(origin);
+  if (!label) setBookmark({ check: null });
+  const at = label && neighbour(1);
+  if (!check || !at) return false;
+  setBookmark({ check: { ...check, at } });
+  take("open_piece", { piece: { submissionId: at, part: check.part } }, { leaves: true, receipt: note });
+  return true;
 }
 
 /**

@@ -117,7 +117,8 @@ export class Editing extends Store {
     focusOn(names.find((name) => !name.includes("-")) ?? names[0]);
   }
 
-  async preview() {
+  /** @param {QuizEdits["rescoring"]} [rescoring] */
+  async preview(rescoring) {
     if (this.state.isBusy) return;
     this.set({ isBusy: true, failure: "", problems: {} });
     try {
@@ -126,7 +127,7 @@ export class Editing extends Store {
         this.content.questions.some((each) => each.key === key),
       );
       if (failed) this.showProblems({ [`question-${failed.key}`]: failed.upload.state.error });
-      else await this.#readPreview();
+      else await this.#readPreview(rescoring);
     } catch (error) {
       this.set({ failure: /** @type {Error} */ (error).message });
     }
@@ -134,14 +135,15 @@ export class Editing extends Store {
     if (this.state.preview || this.outdated) focusOn("heading");
   }
 
-  async #readPreview() {
+  /** @param {QuizEdits["rescoring"]} [rescoring] */
+  async #readPreview(rescoring) {
     const assignment = this.id || null;
     if (assignment) this.stored = await query("quiz_to_edit", { assignment });
     if (this.outdated) return;
     if (assignment && !draftOf(assignment)) return this.set({ failure: _("You have changed nothing.") });
     const { content, stored } = this;
     const setsSettings = !isSame({ ...content.settings, title: "" }, { ...stored.quiz.settings, title: "" });
-    const request = { assignment, version: stored.version, quiz: quizOf(content), setsSettings };
+    const request = { assignment, version: stored.version, quiz: quizOf(content), setsSettings, rescoring };
     const preview = await query("preview_quiz", request);
     if (preview.problems.length === 0) return this.set({ preview: { ...preview, request } });
     const named = preview.problems.map(({ field, text }) => {
@@ -161,7 +163,7 @@ export class Editing extends Store {
     const { question, refusal } = await act("save_quiz", preview.request, { effects: preview.effects });
     this.set({ isBusy: false, preview: null });
     if (!question && !refusal) return;
-    await this.preview();
+    await this.preview(preview.request.rescoring);
     if (this.state.preview)
       this.set({
         failure:

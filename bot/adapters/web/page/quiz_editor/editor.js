@@ -93,6 +93,12 @@ function Screen({ editing }) {
     <div class="editor-card">
       <h3>${preview.request.quiz.settings.title}</h3>
       <div class="text"><${Spans} spans=${preview.text} /></div>
+      ${
+        preview.rescorings.length > 0 &&
+        html`<div class="buttons">
+          ${preview.rescorings.map(({ label, method }) => html`<button type="button" class="button" onClick=${() => editing.preview(method)}>${label}</button>`)}
+        </div>`
+      }
     </div>
     ${preview.questions.map(({ place, text }) => shown(editing.id, /** @type {EditedQuiz} */ (preview.request.quiz), place, text))}
     <div class="editor-bar">

@@ -7,9 +7,10 @@ import { pictureSource } from "./elements.js";
 import { RANKS, useKept } from "./kept.js";
 import { Status } from "./loading.js";
 import { pinNotes, pinOnPage } from "./pins.js";
+import { boxStyle, rotated } from "./places.js";
 import { useNear } from "./position.js";
 
-/** @import { Element, Pin, WorkSource } from "./view.js" */
+/** @import { Box, Cover, Element, Pin, WorkSource } from "./view.js" */
 
 /** The longer side of a page, at first and after zooming in. */
 const PIXELS = 1600;
@@ -33,6 +34,7 @@ export function contentOf(source, page = 1, pixels = PIXELS) {
  * @property {number} turns
  * @property {number} zoom
  * @property {number} startPage it is loaded before it is near
+ * @property {Cover} [cover]
  */
 
 /** @param {Props} props */
@@ -44,7 +46,7 @@ export function Leaves(props) {
 }
 
 /** @param {Props & {number: number, shape: number}} props `shape` is the width divided by the height, or 0 */
-function Leaf({ first, source, name, pins, turns, zoom, startPage, number, shape }) {
+function Leaf({ first, source, name, pins, turns, zoom, startPage, cover, number, shape }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const isPage = first.kind === "page";
   const isWanted = useNear(frame);
@@ -64,6 +66,7 @@ function Leaf({ first, source, name, pins, turns, zoom, startPage, number, shape
   const text = useRef(/** @type {unknown} */ (null));
   if (root?.kind === "page") text.current = pageText(root);
   const label = isPage ? _("Page {page} of {pages}", { page: number, pages: first.pages }) : name;
+  const covered = cover?.page === number && rotated(cover, turns);
   const isDrawn = root?.data && !isBroken;
   return html`
     <div class="leaf ${turns % 2 ? "sideways" : ""}" ref=${frame} data-spot="page" data-at=${number}
@@ -74,9 +77,14 @@ function Leaf({ first, source, name, pins, turns, zoom, startPage, number, shape
               onError=${() => setBroken(true)} />`
           : html`<p class="panel-status">${label}${root && html`<br />${_("It cannot be shown here.")}`}</p>`
       }
+      ${covered && nameCover(covered)}
       ${isPage && isDrawn && html`<span class="leaf-number" aria-hidden="true">${label}</span>`}
       ${plain.error && html`<${Status} response=${plain} />`}
       ${pins.map((pin) => pinOnPage(pin, turns))}
     </div>
-    <div class="below-leaf">${pinNotes(pins)}${text.current}</div>`;
+    <div class="below-leaf">${pinNotes(pins)}${!covered && text.current}</div>`;
 }
+
+/** @param {Box} box */
+export const nameCover = (box) =>
+  html`<div class="name-cover" style=${boxStyle(box)}>${_("Name hidden")}</div>`;

@@ -23,10 +23,11 @@ const MOVES = { ArrowLeft: [-STEP, 0], ArrowRight: [STEP, 0], ArrowUp: [0, -STEP
  * @property {Box | null} box
  * @property {(box: Box) => void} onBox at the end of a drag, and after Enter
  * @property {{label: string, box: Box}[]} [others] they are only shown
+ * @property {unknown} [children] they lie on the picture
  */
 
 /** @param {Props} props */
-export function RegionPicker({ src, label, box, onBox, others = [] }) {
+export function RegionPicker({ src, label, box, onBox, others = [], children }) {
   const [draft, setDraft] = useState(/** @type {Box | null} */ (null));
   const from = useRef(/** @type {{x: number, y: number} | null} */ (null));
   const frame = /** @type {{current: HTMLElement}} */ (useRef(/** @type {unknown} */ (null)));
@@ -71,6 +72,7 @@ export function RegionPicker({ src, label, box, onBox, others = [] }) {
     <p id="region-help">${_("Drag a rectangle. Or move it with the arrow keys, resize it with Shift, and press Enter.")}</p>
     <div class="region-page" ref=${frame} tabindex="0" role="application" aria-label=${label} aria-describedby="region-help" ...${handlers}>
       <img src=${src} alt="" draggable=${false} />
+      ${children}
       ${others.map((each) => html`<div class="region-box" style=${boxStyle(each.box)}><span>${each.label}</span></div>`)}
       ${shown && html`<div class="region-box chosen" style=${boxStyle(shown)}><span>${label}</span></div>`}
     </div>

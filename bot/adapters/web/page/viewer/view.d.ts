@@ -127,8 +127,8 @@ export interface Pin {
 
 export interface WorkControls {
   zoom(step: number): void;
+  toPage(position: { file: number; page: number; share: number }): void;
   /** Rotates the file in view. */
-  toPage: (file: number, page: number) => void;
   rotate(): void;
   turnPage(step: number): void;
   /** Puts a cursor on the page, line or cell in view. */
@@ -143,4 +143,10 @@ export interface Comments {
   sum: [string, string][];
   feedback: Span[];
   note: string;
+}
+
+/** The name field, while names are hidden. */
+export interface Cover extends Box {
+  sha256: string;
+  page: number;
 }

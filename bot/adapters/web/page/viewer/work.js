@@ -15,7 +15,7 @@ import { follow, inView, positionIn, readingHeight, TOP } from "./position.js";
 import { loadStyles } from "./styles.js";
 import { FileView, hiddenName, toggle } from "./work_file.js";
 
-/** @import { ItemPart, Pin, Place, ShownMark, WorkControls } from "./view.js" */
+/** @import { Cover, ItemPart, Pin, Place, ShownMark, WorkControls } from "./view.js" */
 
 await Promise.all(["panel.css", "work.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
 
@@ -30,6 +30,7 @@ await Promise.all(["panel.css", "work.css"].map((name) => loadStyles(new URL(nam
  * @property {{current: typeof TOP}} [reading] it opens at this position, and notes where the reader goes
  * @property {typeof TOP} [start] it opens here, whatever `reading` says
  * @property {boolean} [hidesNames]
+ * @property {Cover} [cover]
  * @property {(place: Place) => void} [onPlace] without it, no place can be chosen
  * @property {(id: string) => void} [onMark]
  * @property {() => void} [onVisible] the first page, text or error of this submission is on the screen
@@ -186,7 +187,7 @@ function OneWork(props) {
           ) => html`<${FileView} key="${at} ${part.sha256}" source=${sourceOf(item, part)} name=${nameOf(part)}
             file=${{ sha256: part.sha256, member: "", name: part.sha256 && part.name }}
             pins=${pins.filter(({ place }) => !part.report && place.sha256 === part.sha256)}
-            settings=${{ zoom, turns, hidesNames, scrollTo: view.toElement }} isFirst=${at === firstFile} opening=${at === firstFile ? opening : undefined} />`,
+            settings=${{ zoom, turns, hidesNames, cover: props.cover, scrollTo: view.toElement }} isFirst=${at === firstFile} opening=${at === firstFile ? opening : undefined} />`,
         )}
       </div>
     </div>
@@ -248,12 +249,16 @@ function useScrolling(body) {
   return {
     toTarget: () => scrollTo(() => all(".target")[0] ?? all(".has-target").at(-1), 0.25),
     toFile: (/** @type {number} */ at) => scrollTo(() => all(".work-files > .work-file")[at], 0),
-    /** @type {(file: number, page: number) => void} */
-    toPage: (file, page) =>
-      scrollTo(() => {
-        const frame = all(".work-files > .work-file")[file];
-        return frame?.querySelector(`.leaf[data-at="${page}"]`) ?? frame;
-      }, 0),
+    /** @param {typeof TOP} position */
+    toPage: ({ file, page, share }) =>
+      scrollTo(
+        () => {
+          const frame = all(".work-files > .work-file")[file];
+          return frame?.querySelector(`.leaf[data-at="${page}"]`) ?? frame;
+        },
+        0,
+        share,
+      ),
     toElement: (/** @type {Element | undefined} */ element, passed = 0) => scrollTo(() => element, 0, passed),
     /** @param {number} step */
     turnPage(step) {

@@ -14,7 +14,7 @@ import { pinNotes, pinnedRows } from "./pins.js";
 import { isIn } from "./places.js";
 import { useNear } from "./position.js";
 
-/** @import { Content, Element, Pin, Place, WorkFile, WorkSource } from "./view.js" */
+/** @import { Content, Cover, Element, Pin, Place, WorkFile, WorkSource } from "./view.js" */
 
 /** The members of a larger archive begin closed, so that they are a list. */
 const OPEN_MEMBERS_MAX = 20;
@@ -34,7 +34,7 @@ export function hiddenName(name, number) {
  * @property {WorkFile} file
  * @property {string} name as the reader sees it
  * @property {Pin[]} pins those of the file and its members
- * @property {{zoom: number, turns: Record<string, number>, hidesNames: boolean, scrollTo: (to?: globalThis.Element) => void}} settings
+ * @property {{zoom: number, turns: Record<string, number>, hidesNames: boolean, cover?: Cover, scrollTo: (to?: globalThis.Element) => void}} settings
  * @property {boolean} [isFirst]
  * @property {boolean} [beginsClosed]
  * @property {{page: number, onLoad: (leaf: HTMLElement) => void, onVisible?: () => void}} [opening] if the
@@ -87,6 +87,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
   const cells = useMemo(() => (content ? cellsOf(content) : []), [content]);
   const plain = useMemo(() => content && cells.length === 0 && converted(content, () => {}), [content]);
   const placed = pins.filter(({ place }) => root && hasPlace(root, file, place));
+  const cover = settings.cover?.sha256 === file.sha256 ? settings.cover : undefined;
   const key = JSON.stringify(file);
   const paths = root?.kind === "archive" ? root.children.map(textOf) : [];
   const members = paths.map((path, at) => (settings.hidesNames ? hiddenName(path, at + 1) : path));
@@ -101,7 +102,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
       case "page":
       case "picture":
         return html`<${Leaves} first=${root} source=${source} name=${name} pins=${placed}
-          turns=${settings.turns[key] ?? 0} zoom=${settings.zoom} startPage=${startPage} />`;
+          turns=${settings.turns[key] ?? 0} zoom=${settings.zoom} startPage=${startPage} cover=${cover} />`;
       case "code":
         return html`<${Lines} code=${root} pins=${placed} />`;
       case "table":
@@ -145,7 +146,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
       ${sheets.length > 1 && sheets.map((title, at) => toggle(title, at === sheet, () => setSheet(at)))}
       ${hasSource && toggle(_("Line numbers"), wantsSource, () => setSource(!wantsSource))}
       ${usual.data?.view.hasText && toggle(_("As text"), asText, () => setAsText(!asText))}
-      ${file.sha256 && !file.member && !source.item.startsWith("draft-") && download(source, name, settings.hidesNames)}
+      ${file.sha256 && !file.member && !source.item.startsWith("draft-") && download(source, name, settings.hidesNames, Boolean(cover))}
     </div>
     ${isOpen && inside()}
   </div>`;
@@ -178,9 +179,11 @@ export function toggle(label, isOn, onClick) {
  * @param {WorkSource} source
  * @param {string} name
  * @param {boolean} hidesName
+ * @param {boolean} isCovered
  */
-function download({ item, sha256 }, name, hidesName) {
+function download({ item, sha256 }, name, hidesName, isCovered) {
   const query = new URLSearchParams({ item, sha256, ...(hidesName && { unnamed: "yes" }) });
+  if (isCovered) query.set("covered", "yes");
   const label = _("Download {name}", { name });
   return html`<a class="icon-button" href="api/view/download?${query}" download=${name} title=${label}
     aria-label=${label}>${icon("download")}</a>`;

@@ -1,0 +1,104 @@
+// Marks on one paper where all papers have the name and each question.
+
+import { act, query } from "../actions.js";
+import { RequestError } from "../api.js";
+import { IconButton } from "../icons.js";
+import { _ } from "../texts.js";
+import { html, useEffect, useState } from "../ui.js";
+import { pictureSource } from "../viewer/elements.js";
+import { RANKS, useKept } from "../viewer/kept.js";
+import { contentOf, nameCover } from "../viewer/leaves.js";
+import { Status } from "../viewer/loading.js";
+import { RegionPicker } from "../viewer/region_picker.js";
+
+/** @import { Desk, DeskWork, MarkedRegions, Region } from "../action_types.js" */
+/** @import { Box } from "../viewer/view.js" */
+
+/** @param {MarkedRegions} marked */
+const rowsOf = ({ nameField, questions }) => [{ criterion: "", region: nameField }, ...questions];
+
+/** @param {string} criterion */
+const labelOf = (criterion) => criterion || _("Name field");
+
+/** @param {{desk: Desk, work: DeskWork, onDone: () => void}} props */
+export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
+  const [rows, setRows] = useState(/** @type {ReturnType<typeof rowsOf>} */ ([]));
+  const [chosen, setChosen] = useState("");
+  const [wantedPage, setPage] = useState(1);
+  const [problem, setProblem] = useState("");
+  const source = { item: work.submission, sha256: work.paper };
+  const pages = useKept(contentOf(source), RANKS.file).data?.view.root.pages ?? 1;
+  const page = Math.min(wantedPage, pages);
+  const response = useKept(contentOf(source, page), RANKS.file);
+
+  /** @param {(typeof rows)[number]} row */
+  function choose({ criterion, region }) {
+    setChosen(criterion);
+    if (region) setPage(region.page);
+  }
+
+  async function read() {
+    try {
+      const stored = rowsOf(await query("regions", { assignment }));
+      setRows(stored);
+      choose(stored.find(({ region }) => !region) ?? stored[0]);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      setProblem(error.message);
+    }
+  }
+  useEffect(() => void read(), []);
+
+  /** @param {Region | null} region */
+  async function save(region) {
+    const at = rows.findIndex(({ criterion }) => criterion === chosen);
+    setRows(rows.map((row, index) => (index === at ? { ...row, region } : row)));
+    const next = region && rows.slice(at + 1).find((row) => !row.region);
+    if (next) choose(next);
+    const { refusal } = await act("set_region", { assignment, criterion: chosen, region });
+    setProblem(refusal ?? "");
+    if (refusal) await read();
+  }
+
+  const onPage = rows.flatMap(({ criterion, region }) =>
+    region?.page === page ? [{ criterion, label: labelOf(criterion), box: region }] : [],
+  );
+  const picture = pictureSource(response.data?.view.root.data);
+  const nameField = onPage.find(({ criterion }) => !criterion);
+  return html`<div class="desk-regions">
+    <div>
+      <p class="desk-hint">${_("Mark each once, with some room to spare. It counts for all papers.")}</p>
+      <div class="desk-parts">
+        ${rows.map(
+          (
+            row,
+          ) => html`<button type="button" aria-pressed=${row.criterion === chosen} onClick=${() => choose(row)}>
+            <bdi>${labelOf(row.criterion)}</bdi>${" "}<small>${row.region ? _("page {number}", { number: row.region.page }) : _("not marked")}</small>
+          </button>`,
+        )}
+      </div>
+      ${rows.length === 1 && html`<p class="desk-hint">${_("To mark questions, add them to the assignment's rubric.")}</p>`}
+      <p class="visually-hidden" role="status">${labelOf(chosen)}</p>
+      <div role="alert">${problem && html`<p class="desk-problem">${problem}</p>`}</div>
+      <div class="buttons">
+        <button type="button" class="button primary" onClick=${onDone}>${_("Done")}</button>
+        ${rows.some((row) => row.criterion === chosen && row.region) && html`<button type="button" class="button" onClick=${() => save(null)}>${_("Remove")}</button>`}
+      </div>
+    </div>
+    <div>
+      <div class="desk-pager">
+        <${IconButton} name="previous" label=${_("Previous page")} onClick=${() => setPage(Math.max(1, page - 1))} />
+        <span role="status">${_("Page {page} of {pages}", { page, pages })}</span>
+        <${IconButton} name="next" label=${_("Next page")} onClick=${() => setPage(page + 1)} />
+      </div>
+      ${
+        picture && rows.length > 0
+          ? html`<${RegionPicker} key=${page} src=${picture} label=${labelOf(chosen)} box=${onPage.find(({ criterion }) => criterion === chosen)?.box ?? null}
+              others=${onPage.filter(({ criterion }) => criterion !== chosen)} onBox=${(/** @type {Box} */ box) => save({ ...box, page })}>
+              ${hidesNames && nameField && nameCover(nameField.box)}
+            <//>`
+          : html`<${Status} response=${response} />`
+      }
+    </div>
+  </div>`;
+}

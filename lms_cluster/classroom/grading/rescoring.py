@@ -1,0 +1,268 @@
+"""Graded work follows a changed maximum: it keeps its deductions, or is scaled. Points are hundredths."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.autograding.settings import autograder_of
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.grading.comments import essay_maximums
+from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
+from lms_cluster.classroom.grading.working_copies import load_copies, store_copies
+from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
+from lms_cluster.classroom.standing.mark_points import Start
+from lms_cluster.classroom.standing.markings import Marking, markings, maximums, starts
+from lms_cluster.classroom.standing.partly_graded import saved_part_names
+from lms_cluster.classroom.standing.penalties import Penalties
+from lms_cluster.classroom.standing.recalculation import with_penalty
+from lms_cluster.classroom.standing.stored_grades import (
+    NewVersion,
+    counting_grades,
+    parts_by_version,
+    stored_grades,
+    write_versions,
+)
+from protos import lms_pb2 as lms
+from protos.command_pb2 import SheetEntry
+from protos.limits import POINTS_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import RubricScore
+from storage.state.models.grading_queue import Comment, Deduction
+from storage.state.models.submissions import Submission
+from storage.state.models.working_copies import GradedPart, WorkingCopy
+from storage.state.sets import grouped, records, tuples, update_rows, values
+from storage.state.touched import note_rescored
+
+
+class Scale(NamedTuple):
+    """The maximum of the whole and of each part, before and after."""
+
+    old: Mapping[str, int]
+    new: Mapping[str, int]
+
+    @property
+    def changes(self) -> bool:
+        return any(self.new.get(name, most) != most for name, most in self.old.items())
+
+    def of(self, amount: int, part: str) -> int:
+        """No amount becomes 0, so a deduction remains one."""
+        name = part if part in self.old and part in self.new else WHOLE
+        old, new = self.old[name], self.new[name]
+        if not (amount and old):
+            return amount
+        size = min(max(1, (2 * abs(amount) * new + old) // (2 * old)), 100 * POINTS_MAX)
+        return size if amount > 0 else -size
+
+    def change(self, entries: Iterable[SheetEntry]) -> None:
+        for entry in entries:
+            if entry.adjustment:
+                entry.adjustment = self.of(entry.adjustment, entry.part)
+            for each in (*entry.mark.comment.deductions, *entry.mark.comment.bonuses):
+                each.amount = self.of(each.amount, each.criterion)
+
+
+def _maximums(assignment: Assignment) -> dict[str, int]:
+    """In a quiz, graders decide only about the essays."""
+    if essays := essay_maximums(assignment):
+        return {WHOLE: sum(essays.values()), **essays}
+    return {WHOLE: assignment.maximum, **maximums(assignment)}
+
+
+class Rescoring:
+    """It reads the graded work before the assignment changes. `follow` writes it afterwards."""
+
+    def __init__(self, assignment: Assignment, wanted: lms.Rescoring.ValueType, *, is_quiz: bool) -> None:
+        self._before, self._maximums = Assignment(**assignment.__data__), _maximums(assignment)
+        self._of_work, self._is_quiz = Submission.assignment == assignment.number, is_quiz
+        has_graders = not is_quiz or len(self._maximums) > 1
+        grades = (
+            stored_grades(self._of_work & (is_newest() | is_newest(released=True))) if has_graders else []
+        )
+        marked = markings((each.submission, each.version) for each in grades)
+        start_of = starts({each.submission: assignment.number for each in grades})
+        self._work = grouped(
+            (
+                each.submission,
+                marked.get((each.submission, each.version)) or Marking(each, [], start_of[each.submission]),
+            )
+            for each in grades
+        )
+        """By submission, it has the released version and then a newer draft."""
+        self._scores = parts_by_version(self._work, RubricScore.place, LINE_SCORE)
+        parts = (
+            GradedPart.select()
+            .join(Submission)
+            .where(self._of_work)
+            .order_by(GradedPart.submission, GradedPart.part)
+        )
+        self._parts = grouped((row.submission_id, row) for row in records(parts))
+        is_marked = bool(marked or saved_part_names(assignment))
+        self._has_work = is_marked or any(each.earned for each in grades)
+        self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
+        self.submissions: set[int] = set()
+        """Those whose grades `follow` has brought up to date."""
+
+    @property
+    def moves_points(self) -> bool:
+        return self.method in (lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE)
+
+    def follow(self, assignment: Assignment, context: ApplyContext) -> lms.AssignmentEffects:
+        """Returns the method and its alternatives, if there was anything to decide."""
+        scale = Scale(self._maximums, _maximums(assignment))
+        if not (scale.changes and self._has_work):
+            return lms.AssignmentEffects()
+        if self.moves_points:
+            adjustments = self._write_grades(assignment, scale, context)
+            self._write_parts(scale, adjustments)
+            if self.method == lms.RESCORING_SCALE:
+                self._scale_comments_and_copies(scale, adjustments)
+        others = [lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE]
+        others += [lms.RESCORING_KEEP_POINTS] if self._points_fit(scale.new) else []
+        return lms.AssignmentEffects(
+            rescoring=self.method, other_rescorings=[each for each in others if each != self.method]
+        )
+
+    def _points_fit(self, new: Mapping[str, int]) -> bool:
+        """Returns whether no grade or score would exceed its new maximum, unless it has a bonus already."""
+        given = []
+        for grade, _, start, _ in (each for versions in self._work.values() for each in versions):
+            scores = dict(self._scores[grade.submission, grade.version])
+            given += [(name, scores.get(place, 0)) for place, name in enumerate(start.parts)]
+            if start.parts or not self._is_quiz:
+                given.append((WHOLE, grade.earned - (start.automatic or 0)))
+        return not any(
+            new.get(name, points) < points <= self._maximums.get(name, 0) for name, points in given
+        )
+
+    def _write_grades(
+        self, assignment: Assignment, scale: Scale, context: ApplyContext
+    ) -> dict[tuple[int, int], int]:
+        """Returns the new adjustment of each grade, by its submission and its old adjustment."""
+        start_of, penalties = (
+            starts(dict.fromkeys(self._work, assignment.number)),
+            Penalties([assignment.number]),
+        )
+        tested = tests.settings.criterion if (tests := autograder_of(assignment)) else WHOLE
+        written, adjustments, released = [], {}, {}
+        for number, versions in self._work.items():
+            if self._is_quiz and not _has_repriced_essay(versions[-1], start_of[number]):
+                continue
+            self.submissions.add(number)
+            version = newest = versions[-1].grade.version
+            for old in versions:
+                new, scores = self._rescored(old, start_of[number], scale, tested)
+                adjustments[number, old.grade.earned - old.tally().earned] = (
+                    new.grade.earned - new.tally().earned
+                )
+                is_same = (new.grade, new.marks, scores) == (
+                    old.grade,
+                    old.marks,
+                    self._scores[number, old.grade.version],
+                )
+                grade = with_penalty(new.grade, penalties.of_grade(assignment, new.grade))
+                if grade.released_ms is not None:
+                    released[number] = grade
+                # A draft stays the newest version, so it is written again after the released one.
+                if is_same and new.start.missed == old.start.missed and version == newest:
+                    continue
+                version, released_ms = version + 1, None if grade.released_ms is None else context.now_ms
+                row = NewVersion(
+                    number, version, grade.scoring, grade.feedback, scores, released_ms=released_ms
+                )
+                missed = None if self._is_quiz else new.start.missed
+                written.append(row._replace(files_from=grade.version, marks=new.marks, missed=missed))
+        write_versions(written)
+        # The guard compares points and marks. Each released version here is made from the released one alone.
+        context.releases_drafts = bool(written)
+        drafts = [(row.submission, row.version) for row in written if row.released_ms is None]
+        note_rescored(self._before, drafts, (each[0].grade.student for each in self._work.values()))
+        changed = {row.submission for row in written if row.released_ms is not None}
+        told = [
+            each
+            for each in counting_grades(released, best=assignment.best_attempt)
+            if each.submission in changed
+        ]
+        context.notify_each(
+            lms.EVENT_KIND_GRADE_RELEASED,
+            [(ids.SUBMISSION.id(each.submission), each.student) for each in told],
+        )
+        return adjustments
+
+    def _rescored(
+        self, old: Marking, start: Start, scale: Scale, tested: str
+    ) -> tuple[Marking, list[tuple[int, int]]]:
+        """Returns the version for the new maximums, and its scores of the rubric."""
+        grade, scores = old.grade, self._scores[old.grade.submission, old.grade.version]
+        entries = self._sheet(old, start).entries()
+        if self._is_quiz:  # A student may have drawn or answered only some of the essays.
+            scale = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old.start, start)))
+        else:
+            start = start._replace(missed=old.start.missed._replace(amount=scale.of(*old.start.missed)))
+        if self.method == lms.RESCORING_SCALE:
+            scale.change(entries)
+        elif grade.by_tests:
+            scale.change(each for each in entries if each.adjustment and each.part in (tested, WHOLE))
+        new = Marking(grade, [each.mark for each in entries if each.HasField("mark")], start)
+        if grade.excused or (not grade.earned and (old.tally().earned or not old.marks)):
+            return new, scores
+        points = Sheet.of(entries).points(start)
+        # An adjustment creates no extra credit: it may have made up for the wrong maximum.
+        most = (
+            100 * POINTS_MAX if grade.earned > old.start.maximum else max(start.maximum, new.tally().earned)
+        )
+        earned = max(start.automatic or 0, min(points.earned, most))
+        return new._replace(grade=grade._replace(earned=earned)), list(
+            enumerate(points.parts.values())
+        ) if scores else []
+
+    def _sheet(self, old: Marking, new: Start) -> Sheet:
+        grade, sheet = old.grade, Sheet({(WHOLE, mark.id): mark for mark in old.marks})
+        adjustment = grade.earned - old.tally().earned
+        for row in self._parts[grade.submission]:
+            if row.in_grade and row.whole_adjustment == adjustment and row.part in new.parts:
+                sheet.adjust(row.part, row.adjustment)
+        scores = dict(self._scores[grade.submission, grade.version])
+        by_name = {name: scores[place] for place, name in enumerate(old.start.parts) if place in scores}
+        sheet.fit(old.start, by_name, grade.earned)
+        return sheet
+
+    def _write_parts(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
+        """A saved part stays saved."""
+        rows = [
+            (
+                scale.new[row.part],
+                scale.of(row.adjustment, row.part) if self.method == lms.RESCORING_SCALE else row.adjustment,
+                adjustments.get((number, row.whole_adjustment), row.whole_adjustment),
+                number,
+                row.part,
+            )
+            for number, parts in self._parts.items()
+            for row in parts
+            if row.part in scale.new and (row.in_grade or row.maximum == scale.old.get(row.part))
+        ]
+        columns = [GradedPart.maximum, GradedPart.adjustment, GradedPart.whole_adjustment]
+        update_rows(columns, [GradedPart.submission, GradedPart.part], rows)
+
+    def _scale_comments_and_copies(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
+        prices = Deduction.select(Deduction.amount, Deduction.criterion, Deduction.comment, Deduction.place)
+        prices = prices.join(Comment).where(Comment.assignment == self._before.number)
+        rows = [(scale.of(amount, part), *key) for amount, part, *key in sorted(tuples(prices))]
+        update_rows([Deduction.amount], [Deduction.comment, Deduction.place], rows)
+        copies = load_copies(
+            values(WorkingCopy.select(WorkingCopy.submission).join(Submission).where(self._of_work))
+        )
+        for number, copy in copies.items():
+            scale.change([*copy.saved, *copy.current])
+            if copy.HasField("grade_adjustment"):
+                copy.grade_adjustment = adjustments.get(
+                    (number, copy.grade_adjustment), copy.grade_adjustment
+                )
+        store_copies(copies)
+
+
+def _has_repriced_essay(old: Marking, new: Start) -> bool:
+    """Any other attempt at a quiz is left to `regrade_quiz`, and so is a grade below the automatic points."""
+    is_repriced = old.start.parts.keys() == new.parts.keys() and old.start.parts != new.parts
+    return is_repriced and old.grade.earned >= (old.start.automatic or 0)

@@ -1,0 +1,129 @@
+"""Graded work follows a changed maximum."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.grading.graders import edit, save
+from tests.lms_cluster.classroom.grading.marking import DAY_MS, comment, mark, seen, summary, task
+from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
+from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.course import Course
+
+KEEP, SCALE, STAY = lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE, lms.RESCORING_KEEP_POINTS
+GAP = comment("Gap.", -300, "proof")
+
+
+@pytest.fixture
+def handed_in(course: Course) -> Course:
+    """Ann's S1 is in time, and Bob's S2 costs 10 %."""
+    course.accepted("grace", create_assignment=task())
+    course.submission("ann", "A1")
+    course.now_ms += 3 * DAY_MS // 2
+    course.submission("bob", "A1")
+    return course
+
+
+def change(course: Course, method: int, clarity: int, proof: int, **fields: Any) -> lms.PostResponse:
+    new = task({"clarity": clarity, "proof": proof})
+    return course.accepted(
+        "grace", change_assignment={"assignment_id": "A1", "assignment": new, "rescoring": method}, **fields
+    )
+
+
+@pytest.mark.parametrize(
+    ("method", "rubric", "expected"),
+    [
+        (0, (13, 12), (22, [13, 9], "Gap. (proof −3)")),
+        (KEEP, (8, 6), (11, [8, 3], "Gap. (proof −3)")),
+        (KEEP, (8, 2), (8, [8, 0], "Gap. (proof −3)\nDeductions stop at 0 points (+1)")),
+        (SCALE, (8, 24), (26, [8, 18], "Gap. (proof −6)")),
+        (SCALE, (16, 4), (19, [16, 3], "Gap. (proof −1)")),
+        (STAY, (13, 12), (17, [8, 9], "Gap. (proof −3)\nAdjustment (−5)")),
+    ],
+)
+def test_a_released_grade_follows_at_once(
+    handed_in: Course, method: int, rubric: tuple[int, int], expected: Any
+) -> None:
+    mark(handed_in, "S1", GAP)
+    handed_in.release("A1")
+    (listed,) = change(handed_in, method, *rubric).score_changes.changes
+    assert summary(seen(handed_in, "ann")) == expected
+    assert (listed.score_before, listed.score, listed.released) == (1700, 100 * expected[0], True)
+    assert not edit(handed_in, "alan").unsaved
+
+
+def test_a_draft_stays_secret_and_a_late_penalty_follows(handed_in: Course) -> None:
+    mark(handed_in, "S2", GAP)
+    handed_in.release("A1")
+    mark(handed_in, "S2", comment("Secret.", -200, "clarity"), {"adjustment": -100})
+    listed = change(handed_in, SCALE, 16, 24).score_changes.changes
+    assert [(each.score_before, each.score) for each in listed] == [(1500, 3000), (1200, 2400)]
+    assert summary(seen(handed_in, "bob", "S2")) == (34, [16, 18], "Gap. (proof −6)")
+    draft = seen(handed_in, "grace", "S2")
+    assert (draft.points, draft.adjustment, draft.deducted_hundredths, draft.released) == (
+        28,
+        -200,
+        400,
+        False,
+    )
+
+
+@pytest.mark.parametrize(
+    ("given", "points"), [({"points": 20}, 25), ({"points": 0}, 0), ({"excused": True}, 0)]
+)
+def test_work_without_comments_follows_too_but_a_zero_stays(
+    handed_in: Course, given: Any, points: int
+) -> None:
+    mark(handed_in, "S2", GAP)
+    handed_in.accepted("grace", grade={"submission_id": "S1", **given})
+    change(handed_in, 0, 13, 12)
+    assert seen(handed_in).points == points
+
+
+def test_typed_points_stay_by_default(handed_in: Course) -> None:
+    handed_in.grade("S1", 15)
+    effects = change(handed_in, 0, 13, 12).effects
+    assert (seen(handed_in).points, effects.rescoring, list(effects.other_rescorings)) == (
+        15,
+        STAY,
+        [KEEP, SCALE],
+    )
+
+
+@pytest.mark.parametrize(("method", "points"), [(KEEP, 26), (SCALE, 20)])
+def test_a_saved_part_stays_saved(handed_in: Course, method: int, points: int) -> None:
+    for each in (
+        {"new_comment": GAP},
+        {"mark": {"comment": comment("Odd.", -200), "only_here": True}},
+        {"adjustment": -100},
+    ):
+        piece = edit(handed_in, "alan", part="proof", **each)
+    save(handed_in, "alan", piece)
+    change(handed_in, method, 8, 24)
+    assert save(handed_in, "grace", edit(handed_in, "grace", part="clarity")).item.grade.points == points
+
+
+@pytest.mark.parametrize(("method", "most", "lost"), [(0, 20, 2), (0, 5, 2), (SCALE, 20, 4)])
+def test_an_essay_follows_its_maximum(course: Course, method: int, most: int, lost: int) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER, like(ESSAY, points=10)))
+    take(course, [0], "Overlap.")
+    before = save(
+        course, "alan", edit(course, "alan", part="2", new_comment=comment("Why?", -200))
+    ).item.grade
+    course.release("A1")
+    new = quiz(LEADER, like(ESSAY, points=most))
+    course.accepted(
+        "grace", change_assignment={"assignment_id": "A1", "assignment": new, "rescoring": method}
+    )
+    grade = seen(course, "ann")
+    assert (grade.points, grade.adjustment) == (before.points - 8 + most - lost, 0)
+
+
+def test_an_entry_of_earlier_rules_keeps_the_points(handed_in: Course) -> None:
+    mark(handed_in, "S1", GAP)
+    change(handed_in, 0, 13, 12, version=12)
+    assert seen(handed_in).points == 17
