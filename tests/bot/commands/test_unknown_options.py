@@ -28,7 +28,7 @@ DOUBTFUL = {
     "/newassignment Essay 10 +7d Write. atempts=2 Good luck!": ["atempts=2"],
     "/newassignment Essay 10 +7d Write. attempts=2 Good luck!": ["attempts=2"],
     "/newassignment teams=2 10 +7d": ["teams=2"],
-    "/newquiz Q +2d shuffle=yes\nWhy?\n* a\n- b": ["shuffle=yes"],
+    "/newquiz Q +2d proctor=yes\nWhy?\n* a\n- b": ["proctor=yes"],
     '/announce Lab moves. When="next monday" thanks': ['When="next monday"'],
     "/announce Set timeout=5.": ["timeout=5."],
     "/upload topc=Raft": ["topc=Raft"],

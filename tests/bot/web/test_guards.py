@@ -144,7 +144,7 @@ async def test_malformed_requests_are_refused_and_change_nothing(room: Room) -> 
     wrong = [
         *({"id": value} for value in ("", "short", 5, "e" * 65, "f" * 16 + "\n")),
         *({"text": value} for value in ("", 5, ["a"], "a" * 20_001, "a" * 300_000, "a \ud800 b")),
-        *({"files": value} for value in ("a", [5], ["../bot.db"], ["0" * 32] * 11, [["a"]])),
+        *({"files": value} for value in ("a", [5], ["../bot.db"], ["0" * 32] * 51, [["a"]])),
         *({"replyTo": value} for value in ("x", -1, 10**30, [1], "²")),
         *({"press": value} for value in (5, "p" * 201)),
     ]
