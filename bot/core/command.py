@@ -337,8 +337,8 @@ class Command:
     amend: Amend | None = None
     """Reads a line that is typed below the card, which is then shown again. Returns the new AMENDMENTS, or
     None if the line means something else. Raises BadValue."""
-    confirm_first: bool = False
-    """The card's own buttons come after Confirm and Cancel, which scripts press by their number."""
+    amends_by_buttons: bool = False
+    """Only the card's buttons amend it. They follow Confirm and Cancel, which scripts press by number."""
     confirms: LazyText = _ALWAYS_CONFIRMS
     """A sentence for the help that says when the command asks for confirmation."""
     confirm_label: LazyText | None = None
@@ -391,6 +391,11 @@ class Command:
     @property
     def fields(self) -> list[Arg]:
         return [arg for arg in self.args if arg.label and not arg.secret]
+
+    @property
+    def takes_amendments(self) -> bool:
+        """Whether messages below its card can change that."""
+        return self.amend is not None and not self.amends_by_buttons
 
     @property
     def has_form(self) -> bool:

@@ -540,7 +540,7 @@ class DialogRunner:
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
-        rows = (answers, *card.buttons) if command.confirm_first else (*card.buttons, answers)
+        rows = (answers, *card.buttons) if command.amends_by_buttons else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
         card = _with_unused(card, dialog)

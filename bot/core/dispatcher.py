@@ -256,7 +256,7 @@ class Dispatcher:
 
     def _sends_corrected_file(self, dialog: Dialog) -> bool:
         """A card's amendments are about its file, so another file starts the command again."""
-        return bool(self._incoming.files and dialog.files and self._commands[dialog.command].amend)
+        return bool(self._incoming.files and dialog.files and self._commands[dialog.command].takes_amendments)
 
     def _would_answer(self) -> bool:
         """Whether a text would be taken as an answer. Work that a draft collects is confirmed on its card."""

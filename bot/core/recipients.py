@@ -52,7 +52,7 @@ def _takes_text(command: Command, dialog: Dialog) -> bool:
     """Other cards take only a decision or a correction."""
     if asked := command.arg(dialog.asking):
         return not asked.secret
-    return command.collects or bool(command.amend) or any(arg.grows_on_card for arg in command.args)
+    return command.collects or command.takes_amendments or any(arg.grows_on_card for arg in command.args)
 
 
 def _press(command: Command, dialog: Dialog) -> str:

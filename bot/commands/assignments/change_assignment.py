@@ -287,7 +287,7 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
     present=_present,
     confirm=preview_change,
     amend=choose_rescoring,
-    confirm_first=True,
+    amends_by_buttons=True,
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")

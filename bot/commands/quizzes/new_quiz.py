@@ -348,7 +348,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     present=_present,
     confirm=preview_change,
     amend=choose_rescoring,
-    confirm_first=True,
+    amends_by_buttons=True,
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "questions")

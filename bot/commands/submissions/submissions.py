@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
@@ -223,17 +225,17 @@ async def _own_by_title(chat: Chat, words: str, page: int | None) -> Reply:
 
 async def submission_list(chat: Chat, submissions: Sequence[Submission], *, of_assignment: bool) -> Listing:
     """In the list `of_assignment`, the rows do not repeat that."""
-    graded = [each for each in submissions if each.graded]
-    assignments = {each.assignment_id for each in graded}
-    students = {each.student for each in graded}
-    if chat.role is Role.INSTRUCTOR:
-        students |= {member.username for each in graded for member in each.team}
-    found = (
-        await chat.lms.grades_of(assignments.pop() if len(assignments) == 1 else "", sorted(students))
-        if graded
-        else []
-    )
-    grades = {each.id: each for each in found}
+    students = defaultdict[str, set[str]](set)
+    is_of_one = len({each.student for each in submissions}) == 1 and not of_assignment
+    for each in submissions:
+        if each.graded:
+            team = () if is_of_one or chat.role is not Role.INSTRUCTOR else each.team
+            students["" if is_of_one else each.assignment_id] |= {
+                each.student,
+                *(member.username for member in team),
+            }
+    found = await asyncio.gather(*(chat.lms.grades_of(*each) for each in students.items()))
+    grades = {grade.id: grade for each in found for grade in each}
     return Listing([_row(chat, each, grades, of_assignment=of_assignment) for each in submissions])
 
 
@@ -244,7 +246,8 @@ def _score_badge(submission: Submission, grades: Mapping[str, Grade]) -> Badge |
         return None
     points = "; ".join(
         dict.fromkeys(
-            grade_points(each) if each.excused else out_of(each.score, each.maximum) for each in own
+            grade_points(each) if each.excused else out_of(each.score_hundredths, each.maximum)
+            for each in own
         )
     )
     return (
