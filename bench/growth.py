@@ -129,6 +129,9 @@ question."""
 LAST_WRITES = (
     ("grace/class", "/linkgroup"),
     ("grace/class", f"/groupquiz {QUIZ}"),
+    ("grace", "/poll Is it clear? yes / no"),
+    ("student-1", "/vote a"),
+    ("grace", "/gradeattendance 10"),
     ("student-1", "/team A8 student-2"),
     ("student-1", f"/password | {PASSWORD} | another long password"),
     ("student-1", "/logout"),

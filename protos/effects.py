@@ -29,6 +29,8 @@ LISTED: Mapping[str, str] = {
         "{student} has a delayed answer to this quiz in a message to the instructors. "
         "Check that this grade includes it."
     ),
+    "KEEPS_ATTENDANCE_GRADES": "These grades were entered by hand, and stay as they are: {students}.",
+    "GRADES_ATTENDANCE": "Students who get a new draft grade: {count}.",
     "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
     "CHANGES_UNIT": (
         "Question {number} gets another unit. The answers so far are not converted, so a converted number "

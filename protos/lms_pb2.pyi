@@ -162,6 +162,9 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     KIND_TEST_ENVIRONMENT: _Kind.ValueType  # 763
     KIND_TIMED_ATTEMPT: _Kind.ValueType  # 1400
     """The open attempts at quizzes with a time limit, for staff who may grant extensions. Students see their own."""
+    KIND_LIVE_POLL: _Kind.ValueType  # 1540
+    """Lists leave out the polls of groups. In Filter.sections, "" is the whole class."""
+    KIND_LECTURE: _Kind.ValueType  # 1541
     KIND_EXTRA_TIME: _Kind.ValueType  # 1401
     """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 
@@ -243,6 +246,9 @@ KIND_TRIAL: Kind.ValueType  # 762
 KIND_TEST_ENVIRONMENT: Kind.ValueType  # 763
 KIND_TIMED_ATTEMPT: Kind.ValueType  # 1400
 """The open attempts at quizzes with a time limit, for staff who may grant extensions. Students see their own."""
+KIND_LIVE_POLL: Kind.ValueType  # 1540
+"""Lists leave out the polls of groups. In Filter.sections, "" is the whole class."""
+KIND_LECTURE: Kind.ValueType  # 1541
 KIND_EXTRA_TIME: Kind.ValueType  # 1401
 """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
@@ -474,6 +480,25 @@ DUTY_OPEN: Duty.ValueType  # 2
 DUTY_MISSING: Duty.ValueType  # 3
 """The student's due date has passed. Work with a grade of 0 stays missing."""
 Global___Duty: _TypeAlias = Duty  # noqa: Y015
+
+class _Presence:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _PresenceEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Presence.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    PRESENCE_UNSPECIFIED: _Presence.ValueType  # 0
+    PRESENCE_PRESENT: _Presence.ValueType  # 1
+    PRESENCE_ABSENT: _Presence.ValueType  # 2
+    PRESENCE_EXCUSED: _Presence.ValueType  # 3
+
+class Presence(_Presence, metaclass=_PresenceEnumTypeWrapper): ...
+
+PRESENCE_UNSPECIFIED: Presence.ValueType  # 0
+PRESENCE_PRESENT: Presence.ValueType  # 1
+PRESENCE_ABSENT: Presence.ValueType  # 2
+PRESENCE_EXCUSED: Presence.ValueType  # 3
+Global___Presence: _TypeAlias = Presence  # noqa: Y015
 
 class _Outdated:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -1002,6 +1027,9 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
     EVENT_KIND_TIME_ADDED: _EventKind.ValueType  # 1400
     """For a student: their attempt ends later. The item is the TimedAttempt."""
+    EVENT_KIND_POLL_OPENED: _EventKind.ValueType  # 1540
+    """To the students who are asked. The item is the same for all of them, so it lacks LivePoll.own."""
+    EVENT_KIND_POLL_CHANGED: _EventKind.ValueType  # 1541
     EVENT_KIND_TIME_LOST: _EventKind.ValueType  # 1401
     """For staff: the cluster was down during attempts at this assignment. See TimedAttempt.lost_seconds."""
 
@@ -1119,6 +1147,9 @@ EVENT_KIND_TESTS_BLOCKED: EventKind.ValueType  # 764
 """For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
 EVENT_KIND_TIME_ADDED: EventKind.ValueType  # 1400
 """For a student: their attempt ends later. The item is the TimedAttempt."""
+EVENT_KIND_POLL_OPENED: EventKind.ValueType  # 1540
+"""To the students who are asked. The item is the same for all of them, so it lacks LivePoll.own."""
+EVENT_KIND_POLL_CHANGED: EventKind.ValueType  # 1541
 EVENT_KIND_TIME_LOST: EventKind.ValueType  # 1401
 """For staff: the cluster was down during attempts at this assignment. See TimedAttempt.lost_seconds."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
@@ -3070,6 +3101,438 @@ class ExtraTime(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ExtraTime: _TypeAlias = ExtraTime  # noqa: Y015
+
+@_typing.final
+class LivePoll(_message.Message):
+    """A question that the class answers at the same time. Nobody can read who chose what."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_FIELD_NUMBER: _builtins.int
+    LECTURE_ID_FIELD_NUMBER: _builtins.int
+    SECTION_FIELD_NUMBER: _builtins.int
+    CLOSES_AT_FIELD_NUMBER: _builtins.int
+    OPEN_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    VOTES_FIELD_NUMBER: _builtins.int
+    BARS_FIELD_NUMBER: _builtins.int
+    EARLIER_VOTES_FIELD_NUMBER: _builtins.int
+    HAS_CODE_FIELD_NUMBER: _builtins.int
+    OWN_FIELD_NUMBER: _builtins.int
+    CODE_FIELD_NUMBER: _builtins.int
+    HIDES_ANSWER_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    NEXT_QUESTION_FIELD_NUMBER: _builtins.int
+    lecture_id: _builtins.str
+    """Empty for the poll of a group."""
+    section: _builtins.str
+    """Empty for the whole class."""
+    open: _builtins.bool
+    revision: _builtins.int
+    """The log entry of its last change by staff."""
+    votes: _builtins.int
+    earlier_votes: _builtins.int
+    """With `bars`: the votes of the poll that this one repeats."""
+    has_code: _builtins.bool
+    """Attendance needs the code of the room."""
+    code: _builtins.str
+    """The following are only for staff."""
+    hides_answer: _builtins.bool
+    assignment_id: _builtins.str
+    next_question: _builtins.int
+    """The number of the quiz's next question that can be a poll, or 0."""
+    @_builtins.property
+    def question(self) -> Global___QuizQuestion:
+        """Without its right answer until staff show that."""
+
+    @_builtins.property
+    def closes_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def bars(self) -> _containers.RepeatedCompositeFieldContainer[Global___PollBar]:
+        """After the close, or in a group: each choice, or the most frequent answers."""
+
+    @_builtins.property
+    def own(self) -> Global___OwnVote:
+        """Only for a student."""
+
+    def __init__(
+        self,
+        *,
+        question: Global___QuizQuestion | None = ...,
+        lecture_id: _builtins.str = ...,
+        section: _builtins.str = ...,
+        closes_at: _timestamp_pb2.Timestamp | None = ...,
+        open: _builtins.bool = ...,
+        revision: _builtins.int = ...,
+        votes: _builtins.int = ...,
+        bars: _abc.Iterable[Global___PollBar] | None = ...,
+        earlier_votes: _builtins.int = ...,
+        has_code: _builtins.bool = ...,
+        own: Global___OwnVote | None = ...,
+        code: _builtins.str = ...,
+        hides_answer: _builtins.bool = ...,
+        assignment_id: _builtins.str = ...,
+        next_question: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["closes_at", b"closes_at", "own", b"own", "question", b"question"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "bars", b"bars", "closes_at", b"closes_at", "code", b"code", "earlier_votes", b"earlier_votes", "has_code", b"has_code", "hides_answer", b"hides_answer", "lecture_id", b"lecture_id", "next_question", b"next_question", "open", b"open", "own", b"own", "question", b"question", "revision", b"revision", "section", b"section", "votes", b"votes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LivePoll: _TypeAlias = LivePoll  # noqa: Y015
+
+@_typing.final
+class PollBar(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ANSWER_FIELD_NUMBER: _builtins.int
+    VOTES_FIELD_NUMBER: _builtins.int
+    EARLIER_VOTES_FIELD_NUMBER: _builtins.int
+    RIGHT_FIELD_NUMBER: _builtins.int
+    answer: _builtins.str
+    votes: _builtins.int
+    earlier_votes: _builtins.int
+    right: _builtins.bool
+    def __init__(
+        self,
+        *,
+        answer: _builtins.str = ...,
+        votes: _builtins.int = ...,
+        earlier_votes: _builtins.int = ...,
+        right: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "earlier_votes", b"earlier_votes", "right", b"right", "votes", b"votes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PollBar: _TypeAlias = PollBar  # noqa: Y015
+
+@_typing.final
+class OwnVote(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ANSWER_FIELD_NUMBER: _builtins.int
+    PRESENT_FIELD_NUMBER: _builtins.int
+    NEEDS_CODE_FIELD_NUMBER: _builtins.int
+    present: _builtins.bool
+    needs_code: _builtins.bool
+    """The code of the room would make the student present."""
+    @_builtins.property
+    def answer(self) -> Global___QuizAnswer: ...
+    def __init__(
+        self,
+        *,
+        answer: Global___QuizAnswer | None = ...,
+        present: _builtins.bool = ...,
+        needs_code: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "needs_code", b"needs_code", "present", b"present"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___OwnVote: _TypeAlias = OwnVote  # noqa: Y015
+
+@_typing.final
+class NewPoll(_message.Message):
+    """Closes the open poll of the same students."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TEXT_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    POLL_ID_FIELD_NUMBER: _builtins.int
+    CHOICES_FIELD_NUMBER: _builtins.int
+    QUESTION_NUMBER_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    HAS_CODE_FIELD_NUMBER: _builtins.int
+    IN_GROUP_FIELD_NUMBER: _builtins.int
+    text: _builtins.str
+    """A question with `choices`, and without a right answer."""
+    assignment_id: _builtins.str
+    """The quiz that has the question with `question_number`, from 1."""
+    poll_id: _builtins.str
+    """The poll to ask again, in its section."""
+    question_number: _builtins.int
+    has_code: _builtins.bool
+    """Absent: as in the last lecture."""
+    in_group: _builtins.bool
+    """For a group chat: it notifies nobody, closes no other poll, gives no attendance, and stays open for the term."""
+    @_builtins.property
+    def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most one. None: the whole class."""
+
+    def __init__(
+        self,
+        *,
+        text: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        poll_id: _builtins.str = ...,
+        choices: _abc.Iterable[_builtins.str] | None = ...,
+        question_number: _builtins.int = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+        has_code: _builtins.bool | None = ...,
+        in_group: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "assignment_id", b"assignment_id", "has_code", b"has_code", "poll_id", b"poll_id", "source", b"source", "text", b"text"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "assignment_id", b"assignment_id", "choices", b"choices", "has_code", b"has_code", "in_group", b"in_group", "poll_id", b"poll_id", "question_number", b"question_number", "sections", b"sections", "source", b"source", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__has_code: _TypeAlias = _typing.Literal["has_code"]  # noqa: Y015
+    _WhichOneofArgType__has_code: _TypeAlias = _typing.Literal["_has_code", b"_has_code"]  # noqa: Y015
+    _WhichOneofReturnType_source: _TypeAlias = _typing.Literal["text", "assignment_id", "poll_id"]  # noqa: Y015
+    _WhichOneofArgType_source: _TypeAlias = _typing.Literal["source", b"source"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__has_code) -> _WhichOneofReturnType__has_code | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_source) -> _WhichOneofReturnType_source | None: ...
+
+Global___NewPoll: _TypeAlias = NewPoll  # noqa: Y015
+
+@_typing.final
+class NewPollChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    POLL_ID_FIELD_NUMBER: _builtins.int
+    CLOSE_FIELD_NUMBER: _builtins.int
+    SHOW_ANSWER_FIELD_NUMBER: _builtins.int
+    HAS_CODE_FIELD_NUMBER: _builtins.int
+    poll_id: _builtins.str
+    close: _builtins.bool
+    show_answer: _builtins.bool
+    """Also closes it."""
+    has_code: _builtins.bool
+    """For its whole lecture."""
+    def __init__(
+        self,
+        *,
+        poll_id: _builtins.str = ...,
+        close: _builtins.bool = ...,
+        show_answer: _builtins.bool = ...,
+        has_code: _builtins.bool | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "has_code", b"has_code"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "close", b"close", "has_code", b"has_code", "poll_id", b"poll_id", "show_answer", b"show_answer"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__has_code: _TypeAlias = _typing.Literal["has_code"]  # noqa: Y015
+    _WhichOneofArgType__has_code: _TypeAlias = _typing.Literal["_has_code", b"_has_code"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__has_code) -> _WhichOneofReturnType__has_code | None: ...
+
+Global___NewPollChange: _TypeAlias = NewPollChange  # noqa: Y015
+
+@_typing.final
+class NewVote(_message.Message):
+    """Replaces the student's earlier vote. It has an answer as in NewQuizAnswer, the code of the room, or both."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    POLL_ID_FIELD_NUMBER: _builtins.int
+    CHOICES_FIELD_NUMBER: _builtins.int
+    NUMBER_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    TOGGLE_FIELD_NUMBER: _builtins.int
+    CODE_FIELD_NUMBER: _builtins.int
+    poll_id: _builtins.str
+    number: _builtins.str
+    text: _builtins.str
+    toggle: _builtins.bool
+    """If several choices are allowed: adds these to the earlier vote, or removes those that it has."""
+    code: _builtins.str
+    """A wrong one is no error: OwnVote.needs_code stays set."""
+    @_builtins.property
+    def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
+    def __init__(
+        self,
+        *,
+        poll_id: _builtins.str = ...,
+        choices: _abc.Iterable[_builtins.int] | None = ...,
+        number: _builtins.str = ...,
+        text: _builtins.str = ...,
+        toggle: _builtins.bool = ...,
+        code: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "code", b"code", "number", b"number", "poll_id", b"poll_id", "text", b"text", "toggle", b"toggle"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewVote: _TypeAlias = NewVote  # noqa: Y015
+
+@_typing.final
+class Lecture(_message.Message):
+    """The polls that the same students got within ten hours."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STARTED_AT_FIELD_NUMBER: _builtins.int
+    SECTION_FIELD_NUMBER: _builtins.int
+    COUNTS_FIELD_NUMBER: _builtins.int
+    ATTENDEES_FIELD_NUMBER: _builtins.int
+    PRESENT_FIELD_NUMBER: _builtins.int
+    EXPECTED_FIELD_NUMBER: _builtins.int
+    COLUMN_FIELD_NUMBER: _builtins.int
+    section: _builtins.str
+    counts: _builtins.bool
+    """Somebody was present, and staff have not left it out."""
+    present: _builtins.int
+    """The following are only for staff."""
+    expected: _builtins.int
+    @_builtins.property
+    def started_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def attendees(self) -> _containers.RepeatedCompositeFieldContainer[Global___Attendee]:
+        """The reader, or Filter.student. Staff who read it by its id get all who were expected."""
+
+    @_builtins.property
+    def column(self) -> Global___AttendanceColumn: ...
+    def __init__(
+        self,
+        *,
+        started_at: _timestamp_pb2.Timestamp | None = ...,
+        section: _builtins.str = ...,
+        counts: _builtins.bool = ...,
+        attendees: _abc.Iterable[Global___Attendee] | None = ...,
+        present: _builtins.int = ...,
+        expected: _builtins.int = ...,
+        column: Global___AttendanceColumn | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["column", b"column", "started_at", b"started_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attendees", b"attendees", "column", b"column", "counts", b"counts", "expected", b"expected", "present", b"present", "section", b"section", "started_at", b"started_at"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Lecture: _TypeAlias = Lecture  # noqa: Y015
+
+@_typing.final
+class Attendee(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    PRESENCE_FIELD_NUMBER: _builtins.int
+    CORRECTED_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    presence: Global___Presence.ValueType
+    corrected: _builtins.bool
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        presence: Global___Presence.ValueType = ...,
+        corrected: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["corrected", b"corrected", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Attendee: _TypeAlias = Attendee  # noqa: Y015
+
+@_typing.final
+class AttendanceColumn(_message.Message):
+    """The assignment that has the term's attendance as grades."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    POINTS_FIELD_NUMBER: _builtins.int
+    FREE_ABSENCES_FIELD_NUMBER: _builtins.int
+    GRADED_AT_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    points: _builtins.int
+    free_absences: _builtins.int
+    @_builtins.property
+    def graded_at(self) -> _timestamp_pb2.Timestamp: ...
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        points: _builtins.int = ...,
+        free_absences: _builtins.int = ...,
+        graded_at: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["graded_at", b"graded_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "free_absences", b"free_absences", "graded_at", b"graded_at", "points", b"points"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AttendanceColumn: _TypeAlias = AttendanceColumn  # noqa: Y015
+
+@_typing.final
+class NewAttendance(_message.Message):
+    """Corrects a student's attendance, or says whether the lecture counts."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LECTURE_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    PRESENCE_FIELD_NUMBER: _builtins.int
+    COUNTS_FIELD_NUMBER: _builtins.int
+    lecture_id: _builtins.str
+    student: _builtins.str
+    presence: Global___Presence.ValueType
+    counts: _builtins.bool
+    def __init__(
+        self,
+        *,
+        lecture_id: _builtins.str = ...,
+        student: _builtins.str = ...,
+        presence: Global___Presence.ValueType = ...,
+        counts: _builtins.bool | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_counts", b"_counts", "counts", b"counts"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_counts", b"_counts", "counts", b"counts", "lecture_id", b"lecture_id", "presence", b"presence", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__counts: _TypeAlias = _typing.Literal["counts"]  # noqa: Y015
+    _WhichOneofArgType__counts: _TypeAlias = _typing.Literal["_counts", b"_counts"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__counts) -> _WhichOneofReturnType__counts | None: ...
+
+Global___NewAttendance: _TypeAlias = NewAttendance  # noqa: Y015
+
+@_typing.final
+class NewAttendanceGrades(_message.Message):
+    """Writes the attendance so far as draft grades. Those that staff have entered themselves stay."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    POINTS_FIELD_NUMBER: _builtins.int
+    FREE_ABSENCES_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    """Of the assignment on paper that is used or created if the term has no AttendanceColumn."""
+    points: _builtins.int
+    free_absences: _builtins.int
+    """Absent: as before."""
+    def __init__(
+        self,
+        *,
+        title: _builtins.str = ...,
+        points: _builtins.int = ...,
+        free_absences: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "free_absences", b"free_absences"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "free_absences", b"free_absences", "points", b"points", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__free_absences: _TypeAlias = _typing.Literal["free_absences"]  # noqa: Y015
+    _WhichOneofArgType__free_absences: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__free_absences) -> _WhichOneofReturnType__free_absences | None: ...
+
+Global___NewAttendanceGrades: _TypeAlias = NewAttendanceGrades  # noqa: Y015
 
 @_typing.final
 class OpenQuestion(_message.Message):
@@ -6125,6 +6588,8 @@ class Item(_message.Message):
     TRIAL_FIELD_NUMBER: _builtins.int
     TEST_ENVIRONMENT_FIELD_NUMBER: _builtins.int
     TIMED_ATTEMPT_FIELD_NUMBER: _builtins.int
+    LIVE_POLL_FIELD_NUMBER: _builtins.int
+    LECTURE_FIELD_NUMBER: _builtins.int
     EXTRA_TIME_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
@@ -6224,6 +6689,10 @@ class Item(_message.Message):
     @_builtins.property
     def timed_attempt(self) -> Global___TimedAttempt: ...
     @_builtins.property
+    def live_poll(self) -> Global___LivePoll: ...
+    @_builtins.property
+    def lecture(self) -> Global___Lecture: ...
+    @_builtins.property
     def extra_time(self) -> Global___ExtraTime: ...
     def __init__(
         self,
@@ -6274,13 +6743,15 @@ class Item(_message.Message):
         trial: Global___Trial | None = ...,
         test_environment: Global___TestEnvironment | None = ...,
         timed_attempt: Global___TimedAttempt | None = ...,
+        live_poll: Global___LivePoll | None = ...,
+        lecture: Global___Lecture | None = ...,
         extra_time: Global___ExtraTime | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "extra_time"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -10354,6 +10825,11 @@ class PostRequest(_message.Message):
     QUIZ_ANSWER_FIELD_NUMBER: _builtins.int
     QUIZ_HAND_IN_FIELD_NUMBER: _builtins.int
     QUIZ_START_FIELD_NUMBER: _builtins.int
+    POLL_FIELD_NUMBER: _builtins.int
+    POLL_CHANGE_FIELD_NUMBER: _builtins.int
+    VOTE_FIELD_NUMBER: _builtins.int
+    ATTENDANCE_FIELD_NUMBER: _builtins.int
+    ATTENDANCE_GRADES_FIELD_NUMBER: _builtins.int
     ADDED_TIME_FIELD_NUMBER: _builtins.int
     EXTRA_TIME_FIELD_NUMBER: _builtins.int
     TEAM_SUBMISSION_FIELD_NUMBER: _builtins.int
@@ -10543,6 +11019,16 @@ class PostRequest(_message.Message):
     @_builtins.property
     def quiz_start(self) -> Global___NewQuizStart: ...
     @_builtins.property
+    def poll(self) -> Global___NewPoll: ...
+    @_builtins.property
+    def poll_change(self) -> Global___NewPollChange: ...
+    @_builtins.property
+    def vote(self) -> Global___NewVote: ...
+    @_builtins.property
+    def attendance(self) -> Global___NewAttendance: ...
+    @_builtins.property
+    def attendance_grades(self) -> Global___NewAttendanceGrades: ...
+    @_builtins.property
     def added_time(self) -> Global___NewAddedTime: ...
     @_builtins.property
     def extra_time(self) -> Global___NewExtraTime: ...
@@ -10712,6 +11198,11 @@ class PostRequest(_message.Message):
         quiz_answer: Global___NewQuizAnswer | None = ...,
         quiz_hand_in: Global___NewQuizHandIn | None = ...,
         quiz_start: Global___NewQuizStart | None = ...,
+        poll: Global___NewPoll | None = ...,
+        poll_change: Global___NewPollChange | None = ...,
+        vote: Global___NewVote | None = ...,
+        attendance: Global___NewAttendance | None = ...,
+        attendance_grades: Global___NewAttendanceGrades | None = ...,
         added_time: Global___NewAddedTime | None = ...,
         extra_time: Global___NewExtraTime | None = ...,
         team_submission: Global___NewSubmission | None = ...,
@@ -10771,13 +11262,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "poll", "poll_change", "vote", "attendance", "attendance_grades", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

@@ -43,6 +43,21 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
         part(course, size)
     _time_limits(course, size)
     _threads(course, size)
+    _polls(course, size)
+
+
+def _polls(course: LocalCourse, size: Size) -> None:
+    poll = course.send(INSTRUCTOR, open_poll=lms.NewPoll(text="Is it clear?", choices=["Yes", "No"])).item
+    *others, last = size.usernames[4:]
+    for student in others:
+        course.send(student, None, vote=lms.NewVote(poll_id=poll.id, choices=[0]))
+    course.send(last, vote=lms.NewVote(poll_id=poll.id, choices=[1]))
+    course.send(INSTRUCTOR, change_poll=lms.NewPollChange(poll_id=poll.id, close=True))
+    absent = lms.NewAttendance(
+        lecture_id=poll.live_poll.lecture_id, student=last, presence=lms.PRESENCE_ABSENT
+    )
+    course.send(INSTRUCTOR, correct_attendance=absent)
+    course.send(INSTRUCTOR, grade_attendance=lms.NewAttendanceGrades(title="Attendance", points=10))
 
 
 def _time_limits(course: LocalCourse, size: Size) -> None:

@@ -25,7 +25,7 @@ STUDENTS_MAX = JOIN_REQUESTS_MAX - LONE_STUDENTS
 
 async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]:
     """Raises NoReply."""
-    possible = [name for name in SCENES if arguments.web or name != "timed"]
+    possible = [name for name in SCENES if arguments.web or name not in {"timed", "poll"}]
     names = [name for name in possible if getattr(arguments, name)] or possible
     print(f"Starting a course with {arguments.students} students …", flush=True)
     results = {}
@@ -66,8 +66,8 @@ def main() -> None:
     arguments = parser.parse_args()
     if not 1 <= arguments.students <= STUDENTS_MAX:
         parser.error(f"--students must be from 1 to {STUDENTS_MAX}")
-    if arguments.timed and not arguments.web:
-        parser.error("--timed needs --web")
+    if (arguments.timed or arguments.poll) and not arguments.web:
+        parser.error("--timed and --poll need --web")
     with tempfile.TemporaryDirectory() as folder:
         try:
             results = asyncio.run(play(Path(folder), arguments))

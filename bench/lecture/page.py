@@ -74,6 +74,7 @@ class _Unsent:
 class Page:
     def __init__(self, traffic: Traffic, random: Random) -> None:
         self.on_shown: Callable[[PageMessage], None] = lambda message: None
+        self.poll_shown = asyncio.Event()
         self._traffic = traffic
         self._outbox: asyncio.Queue[_Unsent] = asyncio.Queue(OUTBOX_MAX)
         self._albums: dict[str, list[_Upload]] = {}
@@ -129,6 +130,16 @@ class Page:
         outcome = await self._request("POST", "api/actions/save_answer", changed_at, json=body)
         return str(outcome.get("refusal", SAVED_MARK))
 
+    async def vote_in_poll(self, poll: str, choice: int) -> Json:
+        """Returns the outcome. Raises Refused."""
+        self._traffic.changes += 1
+        body = {
+            "id": str(uuid.uuid4()),
+            "owner": self._snapshot["owner"],
+            "data": {"poll": poll, "choice": choice},
+        }
+        return await self._request("POST", "api/actions/vote", json=body)
+
     async def read_attempt(self, quiz: Json) -> None:
         body = {"owner": self._snapshot["owner"], "data": _shown(quiz)}
         await self._request("POST", "api/actions/quiz_attempt", json=body)
@@ -159,6 +170,9 @@ class Page:
         self._show(self._snapshot["messages"])
         self._overview.note(self._snapshot)
         self._is_current.set()
+        if self._snapshot["user"] and "poll" in self._snapshot:
+            body = {"owner": self._snapshot["owner"], "data": {}}
+            await self._request("POST", "api/actions/current_poll", json=body)
 
     async def _read_overview(self, path: str) -> Json | None:
         self._traffic.requests["overview"] += 1
@@ -183,6 +197,8 @@ class Page:
                     }
                     self._overview.note(self._snapshot)
                     self._show(events["messages"])
+                    if events.get("poll"):
+                        self.poll_shown.set()
             except Refused as refused:
                 self.on_shown(PageMessage(0, str(refused)))
                 return

@@ -11,6 +11,7 @@ from functools import partial
 
 from bench.lecture.deadlines import deadline, rush
 from bench.lecture.hall import Hall, request_id
+from bench.lecture.live_poll import poll
 from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
@@ -225,5 +226,5 @@ async def _notified_alone(hall: Hall) -> Waits:
 
 
 SCENES: dict[str, Callable[[Hall], Awaitable[Result]]] = {
-    scene.__name__: scene for scene in (invitation, quiz, timed, deadline, rush, tutor, announcement)
+    scene.__name__: scene for scene in (invitation, quiz, timed, poll, deadline, rush, tutor, announcement)
 }

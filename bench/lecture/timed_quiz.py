@@ -104,16 +104,16 @@ async def timed(hall: Hall) -> Result:
     hall.cluster.node(killed).start()
     await asyncio.to_thread(hall.cluster.wait_caught_up, killed)
     alone = [wait for each in lone for wait in each.waits]
-    starts = _row("start", [each.start_wait for each in writers], [each.start_wait for each in lone])
-    saves = _row("save an answer", [wait for each in writers for wait in each.waits], alone)
-    last = _row("of these, the last one", [each.waits[-1] for each in writers], alone)
+    starts = row_of("start", [each.start_wait for each in writers], [each.start_wait for each in lone])
+    saves = row_of("save an answer", [wait for each in writers for wait in each.waits], alone)
+    last = row_of("of these, the last one", [each.waits[-1] for each in writers], alone)
     result = Result(len(writers), 2 * len(writers), cost, [starts, saves, last])
     result.aim("median save, in times a save alone", saves.median / saves.alone, TIMES_ALONE_MAX)
     await _check(hall, result, quiz, writers)
     return result
 
 
-def _row(step: str, waits: list[float], alone: list[float]) -> Row:
+def row_of(step: str, waits: list[float], alone: list[float]) -> Row:
     return Row(step, len(waits), median(waits), percentile(waits, 95), max(waits), 0, 0, median(alone))
 
 

@@ -17,6 +17,7 @@ from bot.client.invitations import Decisions, InvitationCalls
 from bot.client.mail import MailCalls, MailedInvitations
 from bot.client.personal_data import OwnData, PersonalDataCalls
 from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
+from bot.client.polls import PollCalls
 from bot.client.provider import ProviderCalls
 from bot.client.questions import KnownAnswer, QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
@@ -48,6 +49,7 @@ class LmsClient(
     SyncRecordCalls,
     QuizCalls,
     TimeLimitCalls,
+    PollCalls,
     GradingCalls,
     GradingQueueCalls,
     CourseTotalCalls,

@@ -35,6 +35,8 @@ __all__ = [
     "AssignmentEffects",
     "AssignmentRules",
     "AssumedScore",
+    "AttendanceColumn",
+    "Attendee",
     "Audit",
     "Autograder",
     "AutograderSettings",
@@ -90,9 +92,11 @@ __all__ = [
     "LateDayBudget",
     "LateDays",
     "Lateness",
+    "Lecture",
     "Letter",
     "LetterScale",
     "LinkCode",
+    "LivePoll",
     "Mark",
     "MarkPlace",
     "Material",
@@ -106,10 +110,13 @@ __all__ = [
     "Origin",
     "Outdated",
     "OwnDrafts",
+    "OwnVote",
     "Piece",
     "PiecePart",
     "Placement",
+    "PollBar",
     "PostState",
+    "Presence",
     "QueryState",
     "QuestionGroup",
     "QuestionResults",
@@ -335,6 +342,22 @@ class AssumedScore:
     assignment_id: str = ""
     score: int = 0
     maximum: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AttendanceColumn:
+    assignment_id: str = ""
+    points: int = 0
+    free_absences: int = 0
+    graded_at: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Attendee:
+    student: str = ""
+    student_name: str = ""
+    presence: Presence
+    corrected: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -940,6 +963,18 @@ class Lateness:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Lecture:
+    id: str = ""
+    started_at: datetime
+    section: str = ""
+    counts: bool = False
+    attendees: tuple[Attendee, ...] = ()
+    present: int = 0
+    expected: int = 0
+    column: AttendanceColumn | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Letter:
     name: str = ""
     from_hundredths: int = 0
@@ -957,6 +992,26 @@ class LinkCode:
     code: str = ""
     expires: datetime
     is_bot_known: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LivePoll:
+    id: str = ""
+    question: QuizQuestion
+    lecture_id: str = ""
+    section: str = ""
+    closes_at: datetime
+    open: bool = False
+    revision: int = 0
+    votes: int = 0
+    bars: tuple[PollBar, ...] = ()
+    earlier_votes: int = 0
+    has_code: bool = False
+    own: OwnVote | None = None
+    code: str = ""
+    hides_answer: bool = False
+    assignment_id: str = ""
+    next_question: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1076,6 +1131,13 @@ class OwnDrafts:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class OwnVote:
+    answer: QuizAnswer | None = None
+    present: bool = False
+    needs_code: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Piece:
     assignment_id: str = ""
     submission_id: str = ""
@@ -1125,11 +1187,25 @@ class Placement:
     embedded: tuple[EmbeddedFile, ...] = ()
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PollBar:
+    answer: str = ""
+    votes: int = 0
+    earlier_votes: int = 0
+    right: bool = False
+
+
 class PostState(Enum):
     SHOWN = "shown"
     HELD = "held"
     HIDDEN = "hidden"
     PRIVATE = "private"
+
+
+class Presence(Enum):
+    PRESENT = "present"
+    ABSENT = "absent"
+    EXCUSED = "excused"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

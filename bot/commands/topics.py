@@ -31,7 +31,8 @@ ASSIGNMENTS = Topic(
     N_("Assignments"),
     (
         *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
-        *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz", "groupquiz"),
+        *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz"),
+        *("poll", "polls", "vote", "groupquiz"),
     ),
 )
 SUBMISSIONS = Topic(
@@ -49,7 +50,7 @@ GRADES = Topic(
     (
         *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
         *("gradebook", "importgrades", "importfeedback", "weights", "letters", "finalgrade", "stats"),
-        "correctgrades",
+        *("correctgrades", "attendance", "gradeattendance"),
     ),
 )
 QUESTIONS = Topic(

@@ -381,8 +381,6 @@ class Poll:
     """Shown with the right options. At most 200 characters and two line breaks."""
     buttons: tuple[tuple[Button, ...], ...] = ()
     """Those of the reply's buttons that the options do not replace."""
-    anonymous: bool = False
-    """Nobody sees who chose what, and the bot gets no votes. Groups have only such polls."""
 
 
 @dataclass(frozen=True, slots=True)

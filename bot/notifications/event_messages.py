@@ -44,7 +44,7 @@ def topic(event: Event) -> str:
 
 def is_urgent(event: Event, now: datetime) -> bool:
     """Whether something is due within a day, so that a digest may be too late."""
-    if event.kind == lms_pb2.EVENT_KIND_DUE_SOON:
+    if event.kind in {lms_pb2.EVENT_KIND_DUE_SOON, lms_pb2.EVENT_KIND_POLL_OPENED}:
         return True
     return isinstance(event.item, Assignment | Extension) and event.item.due - now <= DIGEST_INTERVAL
 

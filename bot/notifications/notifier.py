@@ -14,6 +14,7 @@ import math
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Coroutine, Sequence
+from contextlib import suppress
 from contextvars import Context
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
@@ -21,7 +22,7 @@ from random import uniform
 from typing import Any
 
 from bot.arguments.titles import with_titles
-from bot.client import Assignment, Event, LmsClient, LmsError, Material, Query, Submission, User
+from bot.client import Assignment, Event, LivePoll, LmsClient, LmsError, Material, Query, Submission, User
 from bot.commands.assignments import sent_earlier
 from bot.commands.materials.notifications import many_published
 from bot.commands.quizzes.writers import losses
@@ -154,6 +155,8 @@ class _Pending:
     """Somebody waits for an answer of the user."""
     submission: Submission | None
     new_material: Material | None
+    lecture: str
+    """The lecture of a poll."""
 
     @property
     def is_silent(self) -> bool:
@@ -181,6 +184,8 @@ class ChatStream:
         """The times of the latest notifications about submissions."""
         self._materials_came = deque([-math.inf] * 2, maxlen=2)
         """When the last two new materials have arrived."""
+        self._poll_message: tuple[str, str] | None = None
+        """The lecture and the message of the last notification, if that is a poll."""
 
     async def run(self) -> None:
         pause = BACKOFF_SECONDS_MIN
@@ -259,6 +264,10 @@ class ChatStream:
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
             if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
                 reply = await self._with_losses(reply, event.item)
+        if isinstance(event.item, LivePoll) and (
+            due > now or self._notifier.adapter.capabilities.draws_forms
+        ):
+            reply = None  # it would come too late, or the page shows it outside the chat
         if reply and state.session and isinstance(event.item, Submission):
             reply = sent_earlier.offered_to(state.session.roles, reply)
         if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
@@ -281,6 +290,7 @@ class ChatStream:
             is_question=topic(event) == "questions",
             submission=event.item if is_received and isinstance(event.item, Submission) else None,
             new_material=event.item if is_new and isinstance(event.item, Material) else None,
+            lecture=event.item.lecture_id if isinstance(event.item, LivePoll) else "",
         )
         if pending.is_silent and self._pending and self._pending[-1].is_silent:
             # Only the last cursor of several silent events is needed.
@@ -379,7 +389,9 @@ class ChatStream:
             with using_locale(self._store.load(self._chat)):
                 message = replies[0] if len(replies) == 1 else digest(replies)
                 message = await with_titles(message, self._lms, self._session.role)
-            ids = await self._send(message)
+            lecture = due[0].lecture if len(due) == 1 else ""
+            ids = await self._replace_poll(lecture, message) or await self._send(message)
+            self._poll_message = (lecture, ids[0]) if lecture and len(ids) == 1 else None
             for message_id in ids if message.on_reply else ():
                 self._store.keep_on_reply(self._chat, message_id, message.on_reply)
             if ids:
@@ -389,6 +401,14 @@ class ChatStream:
         for pending in due:
             pending.reply, pending.is_sent = None, True
         self._save()
+
+    async def _replace_poll(self, lecture: str, message: Reply) -> tuple[str, ...]:
+        """The polls of a lecture share one message, so a phone rings once."""
+        adapter = self._notifier.adapter
+        if adapter.capabilities.edits and self._poll_message and self._poll_message[0] == lecture:
+            with suppress(Refused):
+                return await adapter.edit(self._chat, self._poll_message[1], message)
+        return ()
 
     def _replies(self, due: Sequence[_Pending]) -> list[Reply]:
         materials = [pending.new_material for pending in due if pending.new_material is not None]

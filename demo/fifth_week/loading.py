@@ -43,6 +43,7 @@ from bot.client import (
 )
 from bot.core.command import BadValue
 from bot.core.errors import ignoring
+from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
 
 STORY: Final = Path(__file__).with_name("story.toml")
 WORK: Final = STORY.with_name("work")
@@ -87,6 +88,7 @@ class _Loader:
             self._add_coursework(story),
             self._ask(story["questions"]),
             self._announce(story["announcements"]),
+            self._poll(story["poll"]),
         )
 
     async def _together(self, *parts: Awaitable[object]) -> None:
@@ -258,6 +260,16 @@ class _Loader:
             asked = await student.ask(request_id, question["text"], Recipient.INSTRUCTOR)
             if "answer" in question:
                 await self.instructor.answer(request_id, asked.item.id, question["answer"])
+
+    async def _poll(self, poll: Table) -> None:
+        new = NewPoll(text=poll["text"], choices=poll["choices"])
+        for number, votes in enumerate(poll["rounds"]):
+            request_id = _request_id("poll", str(number))
+            id_ = (await self.instructor.post_poll(request_id, new)).item.id
+            cast = {name: NewVote(poll_id=id_, choices=[choice]) for name, choice in votes.items()}
+            await self._together(*(self.people[name].post_poll(request_id, cast[name]) for name in cast))
+            await self.instructor.post_poll(f"{request_id}-close", NewPollChange(poll_id=id_, close=True))
+            new = NewPoll(poll_id=id_)
 
     async def _announce(self, texts: list[str]) -> None:
         for number, text in enumerate(texts):

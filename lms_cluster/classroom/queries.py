@@ -228,6 +228,8 @@ def _parsed_cursor(cursor: str) -> Cursor:
 
 def _is_for_class(event: Event) -> bool:
     """Whether the event's item is the same for all readers with the same rights."""
+    if event.kind in {lms.EVENT_KIND_POLL_OPENED, lms.EVENT_KIND_POLL_CHANGED}:
+        return event.audience == Audience.STUDENTS
     return event.kind in _SAME_FOR_ALL and event.audience == Audience.COURSE
 
 

@@ -56,6 +56,7 @@ _EVENTS: Final = {
         lms.EVENT_KIND_MATERIAL_WITHDRAWN,
         lms.EVENT_KIND_MATERIAL_UPDATED,
     ),
+    "polls": (lms.EVENT_KIND_POLL_OPENED,),
     "questions": (
         lms.EVENT_KIND_QUERY_ASKED,
         lms.EVENT_KIND_THREAD_STARTED,

@@ -16,6 +16,7 @@ CONFIRM_NOTHING = {
     *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes", "take_over"),
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback", "set_region"),
     *("save_answer", "hand_in_quiz"),
+    *("vote", "open_poll", "poll_step"),
     *("remove_file", "move_file", "rotate_file", "mark_pages"),
 }
 """They change no grade: at most the grader's unsaved marks, which `save_piece` confirms. Those of a quiz

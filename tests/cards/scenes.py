@@ -70,6 +70,10 @@ SCENES = {
         "grace: /questions Q4", "alan: /setteams A2 edsger dora | [Confirm]", "Dora", "Grant"
     ),
     "allowattempt": Scene("grace: /allowattempt A6 ada", "alan: /setteams A6 ada dora | [Confirm]", "Dora"),
+    "gradeattendance": Scene(
+        "grace: /poll Clear? yes / no | /attendance ada present | /gradeattendance 10",
+        "alan: /attendance linus present",
+    ),
     "newquiz": Scene('grace: quiz.txt /newquiz Terms "2026-11-20 12:00"'),
     "changequiz": Scene("grace: quiz2.txt /changequiz A4", "linus: /quiz A4 | a", "Linus"),
     "submit": Scene("ada: rough.txt /submit A3", TEAM_WORK, "Linus has handed in attempt 1"),

@@ -20,6 +20,7 @@ from bot.arguments.total_rules import Names, parse_rules
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
+from bot.commands.polls.sentences import split_sentence
 from bot.content.course_folder.contents import read_contents
 from bot.content.course_folder.folder import read_archive
 from bot.content.files.archives import NamesInFolder, portable_name
@@ -364,6 +365,7 @@ PARSERS = (
         lambda words: Reply.of("DATA", 554, words).cause("class@example.org"),
         ["5.7.1 <ann@example.org>: Email address is not verified.\n5.7.1 See mail.example.org"],
     ),
+    Parser("poll", split_sentence, ["Who? one, two or three", "Who?\na) one\nb) two", "So? yes/no"], str),
     Parser("formula", formula_as_text, [r"\sqrt[n]{\frac{a}{b}}^{(x_1)} + \sin\bar x \text{ if } y"], str),
     _material(Format.MARKDOWN, samples.MARKDOWN),
     _material(Format.TEXT, samples.MARKDOWN),

@@ -19,6 +19,7 @@ from tests.secrecy import (  # noqa: F401
     autograder_moves,
     course_moves,
     coursework_moves,
+    poll_moves,
     question_moves,
     reads,
     thread_moves,

@@ -65,11 +65,7 @@ class ReplySender:
         """Returns the ids of the messages with the text, or that of the last file if there is no text. For a
         poll also its `poll_key`."""
         # Groups have negative ids.
-        if (
-            reply.poll is not None
-            and fits(reply.poll.description)
-            and (reply.poll.anonymous or int(chat) > 0)
-        ):
+        if reply.poll is not None and fits(reply.poll.description) and int(chat) > 0:
             try:
                 return await self._send_poll(chat, reply.poll)
             except BadRequest as refusal:
@@ -87,7 +83,7 @@ class ReplySender:
                 to,
                 sendable(poll.question),
                 [sendable(option) for option in poll.options],
-                is_anonymous=poll.anonymous,
+                is_anonymous=False,
                 type=PollType.QUIZ if poll.right else PollType.REGULAR,
                 allows_multiple_answers=poll.several,
                 allows_revoting=False,

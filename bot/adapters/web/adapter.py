@@ -19,12 +19,13 @@ from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.idle_time import IdleTime
 from bot.adapters.web.kept_archives import encoded_members
+from bot.adapters.web.live_polls import LivePolls
 from bot.adapters.web.overviews import Overviews
 from bot.adapters.web.recipients import Recipients
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
-from bot.client import Event, LmsClient
+from bot.client import Event, LivePoll, LmsClient
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core import access, dispatcher, draft_versions, prompts
 from bot.core.action_runner import ActionCall, ActionOutcome
@@ -121,6 +122,7 @@ class WebAdapter:
         self.timelines = Timelines(self.store, self.clock)
         self.browsers = Browsers(self.store, self.timelines, self.clock)
         self.overviews = Overviews(self.registry, self.timelines, self.clock)
+        self.polls = LivePolls(self.timelines, self.clock)
         self.recipients = Recipients(self.registry, self.store, self.clock)
         self.records = Records(self.client, self.store, self.browsers, self.timelines, self.clock)
         self.attempts = self.records.attempts = NodeAttempts(
@@ -141,7 +143,10 @@ class WebAdapter:
 
     def _note_event(self, chat: str, event: Event) -> None:
         self.idle_time.note_event()
-        self.overviews.note_event(chat, event)
+        if isinstance(event.item, LivePoll):
+            self.polls.show(chat, event.item)
+        else:
+            self.overviews.note_event(chat, event)
 
     def _note_handled(self, conversation: ChatConversation, before: ChatState) -> None:
         self._syncing.add(conversation.incoming.chat)
@@ -150,6 +155,7 @@ class WebAdapter:
     def _follow(self, chat: str, session: Session | None) -> None:
         turn = _turn.get()
         self.overviews.forget(chat)
+        self.polls.forget(chat)
         self.browsers.follow(chat, session, turn.first_id if turn else NEWEST)
         if session is not None:
             self.records.note_approval(chat, session.since)

@@ -178,6 +178,7 @@ class ChatRoutes:
             "writing": self._timelines.writing.get(chat),
             "asks": bool(state.open_question) or self._has_open_dialog(state),
             "overview": self._adapter.overviews.version(chat),
+            "poll": self._adapter.polls.shown_in(chat),
         }
 
     def _has_open_dialog(self, state: ChatState) -> bool:

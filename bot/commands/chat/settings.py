@@ -56,6 +56,7 @@ _TOPICS = {
     "answers": N_("answers to my questions"),
     "announcements": N_("announcements to everyone"),
     "reminders": N_("due date reminders"),
+    "polls": N_("polls in lectures"),
     "submissions": N_("submissions and regrade requests"),
     "questions": N_("questions to instructors"),
 }
@@ -66,6 +67,7 @@ TOPIC_NAMES = {
     "answers": N_("answers"),
     "announcements": N_("announcements"),
     "reminders": N_("reminders"),
+    "polls": N_("polls"),
     "submissions": N_("submissions"),
     "questions": N_("questions"),
 }

@@ -110,6 +110,7 @@ def _course(chat: Chat) -> Listing:
         (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
         (menu_button("materials"), menu_button("upload"), menu_button("sync")),
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
+        (menu_button("polls"), menu_button("poll"), menu_button("attendance")),
         (people, menu_button("invite"), menu_button("teams")),
         (
             button(_("Course total"), "weights"),

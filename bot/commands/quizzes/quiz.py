@@ -277,7 +277,7 @@ def _would_make_late(
     if is_delayed or quiz.finished or not (assignment.past_due and assignment.can_hand_in):
         return False
     for question in quiz.questions[asked[0] : asked[0] + 1]:
-        _parsed(question, words)
+        parse_answer(question, words)
     return text_answers.is_in_time(quiz)
 
 
@@ -538,7 +538,7 @@ async def _answer_in_place(
         if place >= len(quiz.questions):
             closed = assignment_rules.refusal(assignment, chat.calendar)
             raise BadValue(closed or _("{assignment} has no such question.", assignment=assignment.label))
-        choices, number, text = _parsed(quiz.questions[place], words)
+        choices, number, text = parse_answer(quiz.questions[place], words)
     except BadValue:
         if is_current:
             raise
@@ -662,7 +662,7 @@ async def _after_answer(
     return as_saved(await result_card(chat, assignment, quiz, [], proof), receipt)
 
 
-def _parsed(question: QuizQuestion, words: str) -> tuple[tuple[int, ...], str, str]:
+def parse_answer(question: QuizQuestion, words: str) -> tuple[tuple[int, ...], str, str]:
     """Returns the choices, the number or the text. Raises BadValue."""
     if question.choices:
         return (parse_matches if question.items else parse_choices)(question, words), "", ""
@@ -850,7 +850,7 @@ def _ask(
     choices = () if question.choose_all or question.items else choice_buttons(question, answer)
     ways, poll = (
         review.ways_from(assignment, quiz, place, is_chosen=is_chosen),
-        poll_of(introduction, question),
+        _poll_of(introduction, question),
     )
     return Reply(
         lines(introduction, to_answer(question, quiz.questions)),
@@ -870,7 +870,7 @@ def _drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping
     return replace(reply, buttons=(*reply.buttons, *ways), free_text=True)
 
 
-def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
+def _poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
     """Returns None if the question is too long for a poll, or has code or pictures."""
     if has_code(join([heading(question), *lettered_choices(question), *explanation_lines(question)])):
         return None

@@ -49,6 +49,7 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
             ),
             *to_delayed,
             *([button(_("Read the essays"), "submissions", assignment.id).primary] if has_essay else []),
+            *([button(_("Ask in the lecture"), "poll", f"quiz={assignment.id}")] if quiz.practice else []),
             button(_("Statistics"), "stats", assignment.id),
             button(_("Correct the questions"), "changequiz", assignment.id),
         ],

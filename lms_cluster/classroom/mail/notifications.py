@@ -34,7 +34,12 @@ from storage.state.sets import among, tuples, update_rows, values
 
 EVENTS_AT_ONCE: Final = 200
 _PASSING: Final = frozenset(
-    {lms.EVENT_KIND_TUTOR_DELAYED, lms.EVENT_KIND_TUTOR_OFF, lms.EVENT_KIND_TEST_RUN_DELAYED}
+    {
+        lms.EVENT_KIND_TUTOR_DELAYED,
+        lms.EVENT_KIND_TUTOR_OFF,
+        lms.EVENT_KIND_TEST_RUN_DELAYED,
+        lms.EVENT_KIND_POLL_OPENED,
+    }
 )
 """They matter only to somebody who is waiting in the chat."""
 _WITHDRAWALS: Final = frozenset({lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, lms.EVENT_KIND_MATERIAL_WITHDRAWN})

@@ -56,7 +56,7 @@ def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
         fields.wrong("quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=most, sent=len(questions))
         return
     for place, question in enumerate(questions):
-        _check_question(f"quiz.questions[{place}]", question, fields, version)
+        check_question(f"quiz.questions[{place}]", question, fields, version)
     if (essays := sum(question.essay for question in questions)) > QUIZ_ESSAYS_MAX:
         fields.wrong("quiz.questions", "QUIZ_ESSAYS", max=QUIZ_ESSAYS_MAX, sent=essays)
     check_groups(data.quiz, fields)
@@ -69,7 +69,7 @@ def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
         fields.wrong("cutoff", "QUIZ_WITHOUT_CUTOFF")
 
 
-def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
+def check_question(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
     fields.text(f"{field}.text", question.text, QUIZ_QUESTION_CHARACTERS_MAX)
     fields.text(f"{field}.explanation", question.explanation, QUIZ_EXPLANATION_CHARACTERS_MAX, optional=True)
     fields.points(f"{field}.points", question.points, POINTS_MAX)

@@ -119,7 +119,11 @@ def test_the_topics_of_the_help_name_only_commands_that_exist(registry: Registry
 
 def test_every_kind_of_event_has_a_notification() -> None:
     edits_a_message = lms_pb2.EVENT_KIND_ANSWER_COMPLETED
-    assert notifications().keys() == set(lms_pb2.EventKind.values()) - {0, edits_a_message}
+    assert notifications().keys() == set(lms_pb2.EventKind.values()) - {
+        0,
+        edits_a_message,
+        lms_pb2.EVENT_KIND_POLL_CHANGED,
+    }
     assert TOPIC_OF_EVENT.keys() == notifications().keys()
     assert set(TOPIC_OF_EVENT.values()) == {"", *TOPIC_NAMES}
 

@@ -113,16 +113,46 @@ async def test_a_poll_that_telegram_rejects_becomes_buttons(
     await server.until(lambda: question.rows_left == [])
 
 
-async def test_in_a_group_a_practice_quiz_is_asked_anonymously(server: BotApiServer, grace: Person) -> None:
+async def toast(server: BotApiServer, text: str) -> None:
+    await server.until(lambda: text in dict(server.notices).values())
+
+
+async def test_the_polls_of_a_lecture_share_one_message_and_a_tap_adds_none(
+    server: BotApiServer, ada: Person, grace: Person
+) -> None:
+    await enter(ada, "ada")
+    await enter(grace, "grace")
+    grace.say("/poll Who leads? one / all")
+    message = await ada.hears("Who leads?")
+    ada.tap(message, "b")
+    await toast(server, "Your vote: b\nYou are marked present.")
+    grace.say("/poll Who follows? one / all code=yes")
+    code = (await grace.hears("Room code")).text[-4:]
+    await server.until(lambda: "Who follows?" in message.text)
+    assert ada.messages()[-1] is message
+    ada.tap(message, "a")
+    await ada.hears("type the room code")
+    ada.say("0000")
+    await ada.hears("That is not the room code.")
+    ada.say(code)
+    await ada.hears("You are marked present.")
+
+
+async def test_in_a_group_a_practice_quiz_is_asked_anonymously(
+    server: BotApiServer, ada: Person, grace: Person
+) -> None:
+    await enter(ada, "ada")
     await set_quiz(grace, "practice=yes")
     in_group = Person(server, 1002, group=-77)
     in_group.say("/linkgroup")
     await in_group.hears("now linked")
     in_group.say("/groupquiz A1")
     await in_group.hears("Nobody sees who chose what")
-    polls = [message.poll for message in in_group.messages() if message.poll]
-    assert [(poll["type"], poll["is_anonymous"]) for poll in polls] == [("quiz", True), ("quiz", True)]
-    assert [poll["correct_option_ids"] for poll in polls] == [[1], [0, 2]]
+    said = in_group.messages()
+    Person(server, ada.chat, group=-77).tap(next(each for each in said if "Who elects" in each.text), "a")
+    await toast(server, "Your vote: a\na 100% · b 0% ✓")
+    assert in_group.messages() == said
+    assert not any("Who elects" in each.text for each in ada.messages())
     (number,) = [message for message in in_group.messages() if "How many of 5" in message.text]
     assert Entity("spoiler", "2") in number.entities
 
@@ -146,17 +176,16 @@ async def test_a_group_gets_no_question_that_students_draw_or_start(
     ):
         in_group.say(message)
         await in_group.hears(reply)
-    polls = [message.poll for message in in_group.messages() if message.poll]
-    assert [poll["options"][poll["correct_option_ids"][0]]["text"] for poll in polls] == ["<a>0", "<b>0"]
-    assert any(poll["correct_option_ids"] != [0] for poll in polls)
+    asked = [each.text for each in in_group.messages() if "Answer:" in each.text]
+    assert [text[-4:] for text in asked] == ["<a>0", "<b>0"]
+    assert any(f"a) {text[-4:]}" not in text for text in asked)
 
 
-async def test_a_group_gets_the_answer_also_if_no_poll_shows_it(server: BotApiServer, grace: Person) -> None:
+async def test_a_group_gets_the_answer_as_a_spoiler(server: BotApiServer, grace: Person) -> None:
     await set_quiz(grace, "practice=yes\nName a role.\n* leader\n* follower\n- owner")
     in_group = Person(server, 1002, group=-77)
     in_group.say("/linkgroup")
     await in_group.hears("now linked")
-    server.fail("sendPoll", Refusal(400, "Bad Request: POLL_UNSUPPORTED"))
     in_group.say("/groupquiz A1")
     assert Entity("spoiler", "leader; follower") in (await in_group.hears("Name a role.")).entities
     assert Entity("spoiler", "a majority") in (await in_group.hears("Who elects")).entities

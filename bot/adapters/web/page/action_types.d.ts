@@ -19,6 +19,8 @@ export interface Actions {
   note_look: { data: Look; result: Record<string, never> };
   open_piece: { data: OpenPiece; result: DeskResult };
   open_pile: { data: Pile; result: DeskResult };
+  open_poll: { data: OpenPoll; result: Projection };
+  poll_step: { data: PollStep; result: Projection };
   remove_file: { data: FileOfDraft; result: SheetFiles };
   reword_comment: { data: RewordComment; result: DeskResult };
   rotate_file: { data: RotateFile; result: SheetFiles };
@@ -29,12 +31,15 @@ export interface Actions {
   set_region: { data: SetRegion; result: MarkedRegions };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   take_over: { data: PieceRequest; result: DeskResult };
+  vote: { data: CastVote; result: Ballot };
   write_comment: { data: WriteCommentData; result: DeskResult };
 }
 
 export interface Queries {
   assignments: { data: PlaceRequest; result: PlaceView };
+  attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };
+  current_poll: { data: Record<string, never>; result: Ballot };
   gradebook: { data: GridRequest; result: GridView };
   gradebook_menu: { data: WhichMenu; result: GridMenu };
   gradebook_rows: { data: WhichRows; result: GridRows };
@@ -45,6 +50,7 @@ export interface Queries {
   piece_ahead: { data: PieceAhead; result: DeskResult };
   preview_quiz: { data: QuizEdits; result: QuizPreview };
   progress: { data: PlaceRequest; result: PlaceView };
+  projection: { data: Room; result: Projection };
   quiz_attempt: { data: ShownAttempt; result: StoredAttempt };
   quiz_to_edit: { data: WhichQuizData; result: QuizToEdit };
   quiz_writers: { data: FindWritersData; result: Writers };
@@ -73,6 +79,18 @@ export interface AnswerRegrade {
 export interface Badge {
   words: string;
   tone: "neutral" | "new" | "good" | "warning" | "bad";
+}
+
+export interface Ballot {
+  poll: PollView | null;
+  own: OwnVote | null;
+}
+
+export interface CastVote {
+  poll: string;
+  choice?: number | null;
+  words?: string;
+  code?: string;
 }
 
 export interface CellEdit {
@@ -534,9 +552,26 @@ export interface OfferedPerson {
   label: string;
 }
 
+export interface OfferedStep {
+  step: "close" | "again" | "answer" | "next" | "code" | "nocode";
+  label: string;
+}
+
 export interface OpenPiece {
   piece: PieceKeyData;
   hidesNames?: boolean | null;
+}
+
+export interface OpenPoll {
+  room: Room;
+  question: string;
+  choices: string;
+}
+
+export interface OwnVote {
+  answer: QuizAnswer | null;
+  present: boolean;
+  needsCode: boolean;
 }
 
 export interface PeopleWanted {
@@ -598,9 +633,39 @@ export interface PlaceView {
   notesLook: boolean;
 }
 
+export interface PollStep {
+  poll: string;
+  step: "close" | "again" | "answer" | "next" | "code" | "nocode";
+}
+
+export interface PollView {
+  id: string;
+  revision: number;
+  question: Span[];
+  pictures: QuestionPicture[];
+  choices: Span[][];
+  takesSeveral: boolean;
+  unit: string;
+  isOpen: boolean;
+  shownUntil: Milliseconds;
+  hasCode: boolean;
+  votes: number;
+  bars: ShownBar[];
+  rightAnswer: Span[];
+  explanation: Span[];
+}
+
 export interface PreviewedQuestion {
   place: number;
   text: Span[];
+}
+
+export interface Projection {
+  poll: PollView | null;
+  steps: OfferedStep[];
+  code: string;
+  address: string;
+  qrCode: string;
 }
 
 export interface QuestionPicture {
@@ -611,6 +676,18 @@ export interface QuestionPicture {
 export interface QuestionRegion {
   criterion: string;
   region: Region | null;
+}
+
+export interface QuizAnswer {
+  question: number;
+  choices: number[];
+  number: string;
+  right: boolean | null;
+  text: string;
+  rightPairs: number;
+  late: boolean;
+  revision: number;
+  openItems: number[];
 }
 
 export interface QuizEdits {
@@ -667,6 +744,10 @@ export interface RewordComment {
   piece: PieceKeyData;
   id: string;
   wording: WordingData;
+}
+
+export interface Room {
+  poll?: string;
 }
 
 export interface RotateFile {
@@ -765,6 +846,14 @@ export interface ShownAttempt {
   quiz: string;
   attempt: number;
   version: number | null;
+}
+
+export interface ShownBar {
+  answer: Span[];
+  votes: number;
+  percent: number;
+  earlierPercent: number | null;
+  isRight: boolean;
 }
 
 export interface StoredAttempt {

@@ -5,11 +5,15 @@ export const CHAT = "chat";
 export const DESK = "desk";
 /** This place takes the room of the messages too. */
 export const GRADEBOOK = "gradebook";
+export const PROJECTOR = /^projector(?:\/(L\d{1,9}))?$/;
+/** The address in a poll's QR code, with the code of the room. */
+export const VOTE = /^vote\/(\d{4})$/;
 
 const USER = "[a-z0-9._-]{2,32}";
 /** Each place is the query of its name. The pattern is that of its items. */
 const PLACES = {
   assignments: "A\\d{1,9}",
+  attendance: `D\\d{1,9}|${USER}`,
   grades: "A\\d{1,9}",
   materials: "M\\d{1,9}",
   pending: "A\\d{1,9}",
@@ -50,8 +54,10 @@ export function isPlace(address) {
  * @param {string} data
  */
 export function linkOf(data) {
+  const [, poll] = data.match(/^polls:(L\d{1,9}):projector$/) ?? [];
+  if (poll) return { address: `projector/${poll}`, section: "", words: "" };
   const [, name, section = "", item] =
-    data.match(/^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|student=)?([^:]+))?$/) ?? [];
+    data.match(/^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|day=|student=)?([^:]+))?$/) ?? [];
   const address = [name, item].filter(Boolean).join("/");
   return isPlace(address) ? { address, section, words: "" } : undefined;
 }
@@ -67,5 +73,6 @@ export function pressAt(address) {
 /** @param {string} hash */
 export function addressIn(hash) {
   const address = hash.slice(1);
+  if (PROJECTOR.test(address) || VOTE.test(address)) return address;
   return [CHAT, DESK].includes(address) || isPlace(address) || pressAt(address) ? address : OVERVIEW;
 }

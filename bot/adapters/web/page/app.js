@@ -1,6 +1,6 @@
 // The page's layout, and its start.
 
-import { GRADEBOOK } from "./addresses.js";
+import { GRADEBOOK, PROJECTOR } from "./addresses.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
@@ -9,9 +9,10 @@ import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
 import { followAddress, go, navigation } from "./navigation.js";
-import { LoadedDesk, LoadedPlace } from "./on_demand.js";
+import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedProjector } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
+import { followPolls } from "./poll/current.js";
 import { followRecipient } from "./recipient.js";
 import { followDocuments, openFromChat, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
@@ -38,6 +39,7 @@ function App() {
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
   if (user && items.some(isSignOut) && items.some(({ status }) => status === "waiting"))
     return html`<${SigningOut} />`;
+  if (user && PROJECTOR.test(address)) return html`<${LoadedProjector} key=${address} />`;
   if (showsDesk()) return html`<${LoadedDesk} /><${DropZone} />`;
   const covered = subject !== null && !isWide;
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
@@ -64,6 +66,7 @@ function App() {
       ${user && html`<${Bar} />`}
     </div>
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
+    <${LoadedPoll} />
     <${DropZone} />
     <${Announcements} />`;
 }
@@ -174,6 +177,7 @@ followAddress();
 followRecipient();
 followDesk();
 followOverview();
+followPolls();
 noteFirstStep();
 begin();
 keepFocus();

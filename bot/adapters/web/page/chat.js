@@ -47,6 +47,7 @@ export const chat = new Store(
     asks: false,
     recipient: null,
     overview: 0,
+    poll: null,
     limits: { textCharacters: 0, files: 0, fileBytes: 0, syncs: false },
     accounts: [],
   }),

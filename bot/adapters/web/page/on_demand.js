@@ -5,6 +5,8 @@ import { GRADEBOOK, isEditor } from "./addresses.js";
 import { importInTurn } from "./api.js";
 import { MODULES } from "./blocks.js";
 import { focusChat } from "./focus.js";
+import { current } from "./poll/current.js";
+import { useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useState } from "./ui.js";
 
@@ -17,10 +19,25 @@ Object.assign(MODULES, {
   Writers: () => import("./writers.js"),
 });
 
-export function LoadedDesk() {
+export const LoadedDesk = () => html`<${LoadedScreen} load=${() => import("./desk/screen.js")} />`;
+export const LoadedProjector = () => html`<${LoadedScreen} load=${() => import("./poll/projector.js")} />`;
+
+export function LoadedPoll() {
+  const { poll } = useStore(current);
+  const [module, setModule] = useState(/** @type {{Ballot: Function} | "failed" | null} */ (null));
+  useEffect(() => {
+    if (poll) importInTurn(() => import("./poll/ballot.js")).then(setModule, () => setModule("failed"));
+  }, [poll]);
+  if (!poll || !module) return null;
+  if (module !== "failed") return html`<${module.Ballot} key=${poll.id} poll=${poll} />`;
+  return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
+}
+
+/** @param {{load: () => Promise<{Screen: Function}>}} props */
+function LoadedScreen({ load }) {
   const [module, setModule] = useState(/** @type {{Screen: Function} | "failed" | null} */ (null));
   useEffect(() => {
-    importInTurn(() => import("./desk/screen.js")).then(setModule, () => setModule("failed"));
+    importInTurn(load).then(setModule, () => setModule("failed"));
     return () => queueMicrotask(focusChat);
   }, []);
   if (module && module !== "failed") return html`<${module.Screen} />`;

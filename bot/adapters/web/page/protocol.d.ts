@@ -192,6 +192,7 @@ export interface Snapshot {
   asks: boolean;
   recipient: Recipient | null;
   overview: number;
+  poll: import("./action_types.js").PollView | null;
   limits: { textCharacters: number; files: number; fileBytes: number; syncs: boolean };
   accounts: Account[];
 }
@@ -199,7 +200,7 @@ export interface Snapshot {
 export interface Changes
   extends Pick<
     Snapshot,
-    "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "recipient" | "overview"
+    "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "recipient" | "overview" | "poll"
   > {
   deleted: number[];
 }

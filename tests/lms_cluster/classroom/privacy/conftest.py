@@ -127,6 +127,8 @@ def _work(course: Course) -> None:
     course.accepted(
         HER, answer_quiz={**essay, "text": "zqxdelayed", "replaces": 0, "typed_at": at(course.now_ms)}
     )
+    course.accepted("grace", open_poll={"text": "Is it clear?", "choices": ["Yes", "No"]})
+    course.accepted(HER, vote={"poll_id": "L1", "choices": [0]})
     course.accepted("grace", set_extra_time={"student": HER, "percent": 150})
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 2, "question": 1, "shown": True})
     course.upload(HER, b"zqxunattached")

@@ -15,6 +15,7 @@ from tests.lms_cluster.course import HASH, TUTOR, at, token
 WITHOUT_EXAMPLE = {
     "start_quiz": "The model has no time limits. quizzes/test_attempts_model.py covers them.",
     "add_time": "The same.",
+    "grade_attendance": "It is an import of grades, which the model has. test_polls.py checks its rows.",
     "add_first_administrator": "Only a classroom without users accepts it.",
     "set_final_grade": "It replaces a total. gradebook/test_total_rules.py covers it.",
     "review_totals": "It only notifies instructors of totals that an earlier release has calculated.",
@@ -48,6 +49,10 @@ def _grading(run: Run) -> Iterator[Example]:
     # These move only dates that are still to come. quizzes/test_attempts_model.py covers them.
     yield "grace", "set_extra_time", {"student": "ann", "percent": 150}
     yield "", "mark_uptime", {}
+    yield "grace", "open_poll", {"text": "Is it clear?", "choices": ["Yes", "No"]}
+    yield "ann", "vote", {"poll_id": "L1", "choices": [0]}
+    yield "grace", "change_poll", {"poll_id": "L1", "close": True}
+    yield "grace", "correct_attendance", {"lecture_id": "D1", "counts": False}
 
 
 def _autograding(run: Run) -> Iterator[Example]:

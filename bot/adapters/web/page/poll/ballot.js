@@ -1,0 +1,90 @@
+// The card with which a student votes. It lies above whatever the page shows, and takes no focus.
+
+import { act } from "../actions.js";
+import { serverNow } from "../chat.js";
+import { icon } from "../icons.js";
+import { useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { html, useEffect, useState } from "../ui.js";
+import { current, showPoll } from "./current.js";
+import { Choice, Question, Result } from "./result.js";
+
+/** @param {{poll: import("../action_types.js").PollView}} props */
+export function Ballot({ poll }) {
+  const { own, code } = useStore(current);
+  const [isFolded, setFolded] = useState(false);
+  const [isOver, setOver] = useState(false);
+  const [sending, setSending] = useState(0);
+  const [problem, setProblem] = useState("");
+  const needsCode = poll.hasCode && own?.needsCode;
+  useEffect(() => {
+    setOver(false);
+    const timer = setTimeout(() => setOver(true), poll.shownUntil - serverNow());
+    return () => clearTimeout(timer);
+  }, [poll.shownUntil]);
+
+  /** @param {{choice?: number, words?: string, code?: string}} vote */
+  async function send(vote) {
+    const data = { poll: poll.id, code, ...vote };
+    setSending((count) => count + 1);
+    const { result, refusal } = await act("vote", data);
+    setSending((count) => count - 1);
+    setProblem(refusal ?? (data.code && result?.own?.needsCode ? _("That is not the room code.") : ""));
+    if (!result) return;
+    if (data.code) current.set({ code: "" });
+    showPoll(result);
+  }
+
+  if (isOver || (isFolded && !poll.isOpen)) return null;
+  if (isFolded)
+    return html`<aside class="ballot-folded" aria-label=${_("Poll")}>
+      <button type="button" class="button primary" onClick=${() => setFolded(false)}>${_("Poll")}</button></aside>`;
+  const chosen = own?.answer?.choices ?? [];
+  const done = [own?.answer && _("Your vote is counted."), own?.present && _("You are marked present.")];
+  const status = sending > 0 ? _("Sending…") : done.filter(Boolean).join(" ");
+  return html`
+    <aside class="ballot" aria-label=${_("Poll")}>
+      <div class="ballot-head">
+        <span role="alert" key=${poll.isOpen}>${poll.isOpen ? _("Poll") : _("Result of the poll")}</span>
+        <button type="button" class="icon-button" aria-label=${_("Hide the poll")} onClick=${() => setFolded(true)}>${icon("close")}</button>
+      </div>
+      <${Question} poll=${poll} />
+      ${!poll.isOpen && html`<${Result} poll=${poll} chosen=${chosen} />`}
+      ${
+        poll.isOpen &&
+        poll.choices.map(
+          (_spans, at) => html`
+            <button type="button" class="poll-answer" aria-pressed=${chosen.includes(at)} onClick=${() => send({ choice: at })}>
+              <${Choice} poll=${poll} at=${at} />${chosen.includes(at) && icon("check")}
+            </button>`,
+        )
+      }
+      ${
+        poll.isOpen &&
+        poll.choices.length === 0 &&
+        html`<${Entry} label=${_("Your answer") + (poll.unit && ` (${poll.unit})`)} value=${own?.answer?.number || own?.answer?.text}
+          onSend=${(/** @type {string} */ words) => send({ words })} />`
+      }
+      <p class="poll-note" role="status"><span key=${status}>${status || _("Nobody sees what you choose.")}</span></p>
+      ${
+        needsCode &&
+        html`<${Entry} key="code ${code}" label=${_("To be marked present, type the room code.")} value=${code} inputmode="numeric"
+          onSend=${(/** @type {string} */ typed) => send({ code: typed })} />`
+      }
+      ${problem && html`<p class="poll-problem" role="alert" key=${problem}>${problem}</p>`}
+    </aside>`;
+}
+
+/** @param {{label: string, value?: string, inputmode?: string, onSend: (words: string) => void}} props */
+function Entry({ label, value, inputmode, onSend }) {
+  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+  function onSubmit(event) {
+    event.preventDefault();
+    onSend(String(new FormData(event.currentTarget).get("words")));
+  }
+  return html`
+    <form class="poll-form" onSubmit=${onSubmit}>
+      <label>${label}<input name="words" required autocomplete="off" inputmode=${inputmode} defaultValue=${value} /></label>
+      <button class="button primary">${_("Send")}</button>
+    </form>`;
+}

@@ -1,0 +1,57 @@
+// The poll that a student's page shows. Events bring it; only a page that has missed them asks for it.
+
+import { query } from "../actions.js";
+import { OVERVIEW, VOTE } from "../addresses.js";
+import { chat, serverNow } from "../chat.js";
+import { navigation, redirect } from "../navigation.js";
+import { Store } from "../store.js";
+
+/** @typedef {import("../action_types.js").Ballot} Ballot */
+
+const RETRY_MILLISECONDS = 10_000;
+
+/** `code` is that of the room, from the QR code. */
+export const current = new Store(
+  /** @type {Ballot & {code: string}} */ ({ poll: null, own: null, code: "" }),
+);
+
+/** @param {Partial<Ballot>} ballot which can be older than the one that is shown */
+export function showPoll({ poll, own }) {
+  const known = current.state.poll;
+  if (!poll) return;
+  if (poll.id === known?.id) {
+    if (poll.revision > known.revision) current.set({ poll });
+    if (own) current.set({ own });
+    // The code decides who is present.
+    else if (poll.revision > known.revision && poll.hasCode !== known.hasCode) read();
+  } else if (Number(poll.id.slice(1)) > Number(known?.id.slice(1) ?? 0) && serverNow() < poll.shownUntil) {
+    current.set({ poll, own: own ?? null });
+  }
+}
+
+let timer = 0;
+function read() {
+  clearTimeout(timer);
+  if (!chat.state.user) return;
+  query("current_poll", {}).then(showPoll, (error) => {
+    if (error.isOutage || error.retryAfter) timer = setTimeout(read, RETRY_MILLISECONDS);
+  });
+}
+
+export function followPolls() {
+  function takeCode() {
+    const [, code] = navigation.state.address.match(VOTE) ?? [];
+    if (!code) return;
+    current.set({ code });
+    if (chat.state.user) redirect(OVERVIEW);
+  }
+  navigation.subscribe(takeCode);
+  chat.subscribe((before) => {
+    const { generation, cursor, poll } = chat.state;
+    const isNew = generation !== before.generation;
+    if (isNew) current.set({ poll: null, own: null });
+    if (isNew || cursor.split("-")[0] !== before.cursor.split("-")[0]) read();
+    showPoll({ poll });
+    takeCode();
+  });
+}

@@ -1,0 +1,55 @@
+"""Live polls and attendance."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.types import Part, Receipt, Window
+from bot.client.values import Lecture, LivePoll, Presence
+from protos import lms_pb2
+
+
+class PollCalls(Calls):
+    async def poll(self, poll_id: str) -> LivePoll:
+        return await self._one(LivePoll, lms_pb2.KIND_LIVE_POLL, poll_id)
+
+    async def polls_part(self, part: Part) -> Window[LivePoll]:
+        return await self._window(LivePoll, lms_pb2.KIND_LIVE_POLL, lms_pb2.Filter(), part)
+
+    async def latest_poll(self, sections: Sequence[str] = ()) -> LivePoll | None:
+        """That of the current term, also in a chat that shows a past one."""
+        wanted, newest = lms_pb2.Filter(sections=sections), lms_pb2.Window(newest_first=True)
+        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_LIVE_POLL, filter=wanted, window=newest, page_size=1)
+        return next((item_of(LivePoll, each) for each in (await self._get(request)).items), None)
+
+    async def post_poll(
+        self, request_id: str, new: lms_pb2.NewPoll | lms_pb2.NewPollChange | lms_pb2.NewVote
+    ) -> Receipt[LivePoll]:
+        """Opens a poll, changes it, or votes in it."""
+        return await self._write(LivePoll, request_id, new)
+
+    async def lecture(self, lecture_id: str) -> Lecture:
+        return await self._one(Lecture, lms_pb2.KIND_LECTURE, lecture_id)
+
+    async def lectures(self, student: str = "") -> list[Lecture]:
+        return await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+
+    async def set_presence(
+        self, request_id: str, lecture_id: str, student: str, presence: Presence
+    ) -> Receipt[None]:
+        value = lms_pb2.Presence.Value(f"PRESENCE_{presence.name}")
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, student=student, presence=value)
+        return receipt(await self._post(post_request(request_id, new)), None)
+
+    async def count_lecture(self, request_id: str, lecture_id: str, *, counts: bool) -> Receipt[None]:
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, counts=counts)
+        return receipt(await self._post(post_request(request_id, new)), None)
+
+    async def grade_attendance(
+        self, request_id: str, title: str, points: int, free_absences: int | None
+    ) -> Receipt[int]:
+        """Returns the number of new drafts."""
+        new = lms_pb2.NewAttendanceGrades(title=title, points=points, free_absences=free_absences)
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, response.changed)

@@ -1,0 +1,31 @@
+"""The lectures, who was at one of them, and the attendance of one student."""
+
+from __future__ import annotations
+
+from bot.chat import Chat
+from bot.commands.places import router
+from bot.commands.places.views import PlaceRequest, PlaceView, details, has_more, name_term
+from bot.commands.polls.attendance import of_lecture, of_student, of_term
+from bot.commands.routing import menu_button
+from bot.core.blocks import Listing
+from bot.core.command import STAFF, STUDENTS
+from bot.core.i18n import _
+from bot.core.messages import Role
+
+
+@router.query("attendance", STUDENTS | STAFF, adapt=name_term)
+async def attendance(chat: Chat, request: PlaceRequest) -> PlaceView:
+    item, part = "" if chat.role is Role.STUDENT else request.item, request.rows()
+    if is_lecture := item.startswith("D"):  # user names have no capitals
+        found = await of_lecture(chat, item, request.words)
+    else:
+        found = await (of_student(chat, item) if item or chat.role is Role.STUDENT else of_term(chat))
+    return PlaceView(
+        found.title,
+        details(found.summary),
+        found.buttons,
+        menu_button("attendance") if item else None,
+        search=_("Search by name") if is_lecture else "",
+        groups=[Listing(found.rows[part.skip : part.skip + part.size])],
+        has_more=has_more(part, len(found.rows)),
+    )

@@ -1,0 +1,6 @@
+"""Live polls and attendance."""
+
+from bot.commands import topics
+from bot.commands.routing import Router
+
+router = Router(topics.ASSIGNMENTS)

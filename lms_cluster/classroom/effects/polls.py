@@ -1,0 +1,21 @@
+"""The effects of polls and attendance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.polls.attendance_grades import plan_grades
+from protos import lms_pb2 as lms
+
+without_effects("open_poll", "change_poll", "vote", "correct_attendance")
+
+
+@effects_of("grade_attendance")
+def _grading(data: lms.NewAttendanceGrades, context: ApplyContext) -> Iterator[Effect]:
+    plan = plan_grades(data)
+    yield Effect("GRADES_ATTENDANCE", plan.grades, plan.free_absences, count=len(plan.grades))
+    if plan.kept:
+        yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)

@@ -1,0 +1,129 @@
+"""Writes attendance as the draft grades of an ordinary assignment on paper."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.gradebook.grade_import import import_rows
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.polls.lectures import PRESENCE, counting_lectures, students_of
+from lms_cluster.classroom.standing.stored_grades import newest_grades
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.limits import FREE_ABSENCES_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.polls import Attendance, AttendanceGrading, Lecture
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, tuples, values
+
+
+class Plan(NamedTuple):
+    assignment: Assignment | None
+    free_absences: int
+    grades: list[lms.ImportedGrade]
+    """Those that change, without the assignment's id."""
+    kept: list[str]
+    """The students whose grade staff have entered."""
+
+
+def _last_grading() -> AttendanceGrading | None:
+    last: AttendanceGrading | None = (
+        AttendanceGrading.select().order_by(AttendanceGrading.number.desc()).first()
+    )
+    return last
+
+
+def _column(last: AttendanceGrading | None, title: str = "") -> Assignment | None:
+    """A new term has a copy of the last one's, with the same title."""
+    current = Assignment.select().order_by(Assignment.number)
+    rows = list(
+        current.where(Assignment.past_term == 0, Assignment.on_paper, Assignment.withdrawn_ms.is_null())
+    )
+    if last and last.assignment in rows:
+        return last.assignment
+    return next((row for row in rows if row.title in (title, last and last.assignment.title)), None)
+
+
+def column_message() -> lms.AttendanceColumn | None:
+    last = _last_grading()
+    if last is None or (assignment := _column(last)) is None:
+        return None
+    return lms.AttendanceColumn(
+        assignment_id=ids.ASSIGNMENT.id(assignment.number),
+        points=assignment.points,
+        free_absences=last.free_absences,
+        graded_at=timestamp(last.graded_ms) if last.assignment == assignment else None,
+    )
+
+
+def _earned(maximum: int, present: int, needed: int) -> int:
+    """In hundredths of a point, rounded half up."""
+    return maximum if present >= needed else (2 * maximum * present + needed) // (2 * needed)
+
+
+def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
+    """Only reads. Raises LmsError."""
+    fields, last = Fields(), _last_grading()
+    check_task(lms.NewAssignment(title=data.title, points=data.points), fields)
+    fields.points("free_absences", data.free_absences, FREE_ABSENCES_MAX)
+    fields.done()
+    if not (lectures := counting_lectures()):
+        raise lms_error("NO_ATTENDANCE")
+    assignment = _column(last, data.title)
+    number = assignment.number if assignment else 0
+    if assignment and assignment.points != data.points:
+        raise lms_error("ATTENDANCE_POINTS", assignment=ids.ASSIGNMENT.id(number), points=assignment.points)
+    free = last.free_absences if last and not data.HasField("free_absences") else data.free_absences
+    sums = Attendance.select(
+        Attendance.student, fn.SUM(PRESENCE == lms.PRESENCE_PRESENT), fn.SUM(PRESENCE != lms.PRESENCE_EXCUSED)
+    )
+    sums = sums.join(Lecture).where(among(Attendance.lecture, lectures)).group_by(Attendance.student)
+    counts = {row[0]: row[1:] for row in tuples(sums)}
+    stored = {each.student: each for each in newest_grades(Submission.assignment == number).values()}
+    own_times = set(values(AttendanceGrading.select(AttendanceGrading.graded_ms)))
+    plan = Plan(assignment, free, [], [])
+    for student in students_of(""):
+        (present, expected), old = counts.get(student, (0, 0)), stored.get(student)
+        earned = _earned(100 * data.points, present, expected - free) if expected else 0
+        if old and (old.earned, old.excused) == (earned, not expected):
+            continue
+        if old and old.graded_ms not in own_times:
+            plan.kept.append(student)
+            continue
+        grade = lms.ImportedGrade(student=student, excused=not expected, recorded=not old)
+        grade.points, grade.hundredths = divmod(earned, 100)
+        grade.version = old.version if old else 0
+        plan.grades.append(grade)
+    return plan
+
+
+@command(
+    "grade_attendance",
+    posted="attendance_grades",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
+    action="grade attendance",
+    label="attendance is graded",
+    since=13,
+)
+def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lms.PostResponse:
+    plan = plan_grades(data)
+    began_ms = Lecture.get_by_id(counting_lectures()[0]).started_ms
+    new = lms.NewAssignment(title=data.title, points=data.points, due=timestamp(began_ms), on_paper=True)
+    assignment = plan.assignment or add_assignment(new, (), context)
+    context.object = ids.ASSIGNMENT.id(assignment.number)
+    for grade in plan.grades:
+        grade.assignment_id = context.object
+    AttendanceGrading.create(
+        assignment=assignment, free_absences=plan.free_absences, graded_ms=context.now_ms
+    )
+    import_rows(plan.grades, lms.NewGradeImport(), context)
+    return context.accepted(changed=len(plan.grades))

@@ -1,0 +1,107 @@
+"""Lectures, their polls and votes, and attendance."""
+
+from __future__ import annotations
+
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BlobField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
+
+from protos.lms_pb2 import QuizQuestion
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal, written
+
+
+class Lecture(BaseModel):
+    number = AutoField()
+    past_term = IntegerField(default=0)
+    section = impersonal(TextField())
+    """Empty for the whole class."""
+    started_ms = PastTimeField()
+    code = impersonal(TextField())
+    has_code = BooleanField(default=False)
+    is_left_out = BooleanField(default=False)
+
+    class Meta:
+        since = 12
+
+
+class Poll(BaseModel):
+    number = AutoField()
+    past_term = IntegerField(default=0)
+    lecture = ForeignKeyField(Lecture, column_name="lecture", null=True)
+    """Null for the poll of a group."""
+    lecture_id: int | None
+    content = written(BlobField(), QuizQuestion)
+    quiz = ForeignKeyField(Assignment, column_name="quiz", null=True)
+    """Where the question is from. The quiz keeps its pictures."""
+    quiz_id: int | None
+    next_question = IntegerField(default=0)
+    repeats = IntegerField(default=0)
+    """The number of the poll that it asks again, or 0."""
+    closes_ms = BigIntegerField()
+    is_closed = BooleanField(default=False)
+    """Staff have closed it, so no node's clock matters."""
+    shows_answer = BooleanField(default=False)
+    revision = BigIntegerField()
+
+    class Meta:
+        since = 12
+
+    @property
+    def question(self) -> QuizQuestion:
+        return QuizQuestion.FromString(bytes(self.content))
+
+    def is_open(self, now_ms: int) -> bool:
+        return not (self.is_closed or self.past_term) and now_ms < self.closes_ms
+
+
+class Vote(BaseModel):
+    poll = ForeignKeyField(Poll, column_name="poll")
+    student = ForeignKeyField(User, column_name="student")
+    answer = impersonal(TextField())
+    """This and `text` are as in QuizAnswer."""
+    text = written(TextField())
+
+    class Meta:
+        since = 12
+        primary_key = CompositeKey("poll", "student")
+        personal = Owned("student", Fate.DELETED)
+
+
+class Attendance(BaseModel):
+    """A lecture begins with a row for each of its students, so one who joins later has not missed it."""
+
+    lecture = ForeignKeyField(Lecture, column_name="lecture")
+    student = ForeignKeyField(User, column_name="student")
+    has_voted = BooleanField(default=False)
+    knows_code = BooleanField(default=False)
+    wrong_codes = IntegerField(default=0)
+    correction = IntegerField(default=0)
+    """The lms.v1.Presence that staff have set, or 0."""
+
+    class Meta:
+        since = 12
+        primary_key = CompositeKey("lecture", "student")
+        personal = Owned("student", Fate.DELETED)
+
+
+class AttendanceGrading(BaseModel):
+    """Each time that attendance was written as grades. These grades have its time."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    free_absences = IntegerField()
+    graded_ms = PastTimeField()
+
+    class Meta:
+        since = 12

@@ -1,0 +1,62 @@
+"""A live poll on the projector and on the students' phones."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(site) -> None:
+    ada, grace = await site.open("ada", **PHONE), await site.open("grace")
+    await grace.say(
+        "/poll Who elects a leader among $2f + 1$ servers? the clients / a majority / `node-1`", "is open"
+    )
+    await grace.button("Projector view").click()
+    ballot, count = ada.page.locator(".ballot"), grace.page.locator(".projector-count")
+    await ballot.get_by_role("button", name="the clients").tap()
+    await expect(ballot).to_contain_text("Your vote is counted. You are marked present.")
+    await expect(count).to_have_text("1")
+
+    await grace.button("Require a room code").click()
+    code = await grace.page.get_by_text("Room code").locator("strong").inner_text()
+    await ballot.get_by_label("room code").fill(code)
+    await ada.check_screen("poll-phone")
+    await ballot.get_by_role("button", name="Send").tap()
+    await expect(ballot).to_contain_text("You are marked present.")
+    # He scans the QR code, and has to sign in first.
+    linus = await site.open("linus", fragment=f"#vote/{code}", **PHONE)
+    await linus.page.get_by_role("button", name="a majority").tap()
+    await expect(linus.page.locator(".ballot")).to_contain_text("You are marked present.")
+    await linus.say("/ask instructor Why so early?", "instructors")
+    await expect(count).to_have_text("2")
+    await grace.screenshot("poll-projector-open")
+    assert not [
+        each for each in ("race", "Ada", "inus", "early", "%") if each in await grace.page.inner_text("body")
+    ]
+
+    await grace.button("Close the poll").click()
+    await expect(ballot).to_contain_text("50% (1)")
+    await grace.button("Ask again").click()
+    await ballot.get_by_role("button", name="a majority").tap()
+    await expect(ballot).to_contain_text("Your vote is counted.")
+    await ada.page.reload()
+    await expect(ballot.get_by_role("button", pressed=True)).to_contain_text("a majority")
+    await grace.button("Close the poll").click()
+    await expect(grace.page.get_by_role("listitem").nth(1)).to_contain_text("100% (1)before: 50%")
+    await grace.check_screen("poll-projector-result")
+    await ada.screenshot("poll-phone-result")
+
+    await grace.button("New poll").click()
+    await grace.page.get_by_label("Question").fill("Is it clear?")
+    await grace.button("Open the poll").click()
+    await expect(ballot.get_by_role("button", name="Yes")).to_be_visible()
+    await expect(ada.history).not_to_contain_text("Who elects")
+
+    await grace.page.goto(f"{site.served.url}#attendance/D1")
+    await grace.page.get_by_role("button", name="Mark absent").first.click()
+    await expect(grace.page.locator("#place")).to_contain_text("entered by staff")
+    await grace.screenshot("attendance")

@@ -1,0 +1,167 @@
+"""Live polls, attendance, and its grades."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.chats.recipients import Recipient
+from lms_cluster.classroom.mail.notifications import unseen_events
+from lms_cluster.classroom.permissions import principal_of
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, quiz
+from tests.lms_cluster.classroom.quizzes.test_quizzes import HOUR, LEADER, TERM
+from tests.lms_cluster.course import Course, token
+
+CLEAR = {"text": "Is it clear?", "choices": ["Yes", "No"]}
+
+
+def ask(course: Course, **new) -> str:
+    return course.accepted("grace", open_poll=new or CLEAR).item.id
+
+
+def vote(course: Course, student: str, poll: str, *choices: int, **more):
+    outcome = course.outcome(student, vote={"poll_id": poll, "choices": choices, **more})
+    return outcome.details.reason or outcome.accepted.item.live_poll.own
+
+
+def seen(course: Course, reader: str, poll: str = "L1") -> lms.LivePoll:
+    return course.one(reader, lms.KIND_LIVE_POLL, poll).live_poll
+
+
+def close(course: Course, poll: str, **more):
+    return course.accepted("grace", change_poll={"poll_id": poll, "close": True, **more}).item.live_poll.bars
+
+
+def lecture(course: Course, *present: str) -> None:
+    course.now_ms += 24 * HOUR
+    poll = ask(course)
+    for student in present:
+        vote(course, student, poll, 0)
+
+
+def graded(course: Course, **more) -> dict[str, float | None]:
+    course.now_ms += 1
+    course.accepted("grace", grade_attendance={"title": "Attendance", "points": 10, **more})
+    course.now_ms += 1
+    grades = (each.grade for each in course.get("grace", lms.KIND_GRADE).items)
+    return {
+        each.student: None if each.excused else (100 * each.points + each.hundredths) / 100 for each in grades
+    }
+
+
+def practice(course: Course, *questions: lms.QuizQuestion) -> None:
+    new = quiz(*questions)
+    new.quiz.practice = True
+    course.accepted("grace", create_assignment=new)
+
+
+def test_the_last_vote_counts_once_and_nobody_sees_bars_before_the_close(course: Course) -> None:
+    poll = ask(course)
+    for student, choice in (("ann", 0), ("ann", 1), ("ann", 1), ("bob", 1)):
+        vote(course, student, poll, choice)
+    assert vote(course, "bob", poll, 2) == vote(course, "bob", poll) == "INVALID_FIELD"
+    assert [(seen(course, each).votes, len(seen(course, each).bars)) for each in ("ann", "grace")] == [
+        (2, 0)
+    ] * 2
+    again = ask(course, poll_id=poll)
+    assert vote(course, "ann", poll, 0) == "POLL_CLOSED"
+    vote(course, "ann", again, 0)
+    assert [(bar.votes, bar.earlier_votes) for bar in close(course, again)] == [(1, 0), (0, 2)]
+
+
+def test_polls_add_no_assignment_and_no_mail_and_their_events_have_nothing_personal(course: Course) -> None:
+    vote(course, "ann", ask(course, **CLEAR, has_code=True), 0)
+    close(course, "L1")
+    events = [each.item.live_poll for each in course.events("ann")]
+    assert [(each.votes, each.code, each.HasField("own")) for each in events] == [(1, "", False)] * 2
+    assert course.ids("grace", lms.KIND_ASSIGNMENT) == []
+    with course.classroom.reading():
+        assert list(unseen_events(principal_of(token("bob")), Recipient(), 0)) == []
+
+
+def test_a_prepared_question_hides_its_answer_until_staff_show_it(course: Course) -> None:
+    practice(course, TERM, ESSAY, lms.QuizQuestion(text="Who?", points=1, short_text=True, texts=["leader"]))
+    poll = ask(course, assignment_id="A1", question_number=1)
+    for request, choice in (("a", 0), ("b", 1), ("b", 1), ("c", 2), ("d", 0)):
+        course.accepted(
+            "ann", f"request-{request}", vote={"poll_id": poll, "choices": [choice], "toggle": True}
+        )
+    assert [(bar.votes, bar.right) for bar in close(course, poll)] == [(0, False), (1, False), (1, False)]
+    assert not seen(course, "ann").question.right
+    assert not seen(course, "ann").own.answer.HasField("right")
+    assert [bar.right for bar in close(course, poll, show_answer=True)] == [True, False, True]
+    typed = ask(course, assignment_id="A1", question_number=seen(course, "grace").next_question)
+    vote(course, "ann", typed, text="Leader")
+    assert "eader" not in f"{seen(course, 'bob', typed)} {seen(course, 'grace', typed)}"
+    vote(course, "bob", typed, text="leader")
+    assert [(bar.answer, bar.votes) for bar in close(course, typed)] == [("leader", 2)]
+
+
+def test_a_graded_quiz_is_asked_only_after_its_close(course: Course) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER))
+    new = {"assignment_id": "A1", "question_number": 1}
+    assert course.outcome("grace", open_poll=new).details.reason == "POLL_SHOWS_QUIZ"
+    course.now_ms += 2 * HOUR
+    assert ask(course, **new) == "L1"
+
+
+def test_the_code_is_needed_once_in_a_lecture_and_cannot_be_found_by_trial(course: Course) -> None:
+    poll = ask(course, **CLEAR, has_code=True)
+    code = seen(course, "grace").code
+    assert seen(course, "ann").code == ""
+    for _ in range(10):
+        assert not vote(course, "bob", poll, 0, code="0000").present
+    assert not vote(course, "bob", poll, 0, code=code).present
+    assert vote(course, "bob", poll, code=code) == "TOO_MANY_ROOM_CODES"
+    assert vote(course, "ann", poll, 0).needs_code
+    assert close(course, poll)[0].votes == 2
+    assert vote(course, "ann", poll, code=code).present
+    assert vote(course, "ann", ask(course), 0).present
+    course.now_ms += 24 * HOUR
+    assert vote(course, "ann", "L2", 0) == vote(course, "bob", "L2", code=code) == "POLL_CLOSED"
+    assert not vote(course, "ann", ask(course), 0, code=code).present
+
+
+def test_the_poll_of_a_section_concerns_only_its_students(course: Course) -> None:
+    course.add("tess", lms.ROLE_ASSISTANT)
+    course.accepted("grace", set_sections={"usernames": ["ann", "tess"], "sections": ["Lab"]})
+    assert course.outcome("tess", open_poll=CLEAR).details.reason == "NOT_OWN_SECTIONS"
+    course.accepted("tess", open_poll={**CLEAR, "sections": ["lab"]})
+    assert vote(course, "bob", "L1", 0) == "NO_SUCH_ITEM"
+    assert course.events("bob") == course.ids("bob", lms.KIND_LIVE_POLL) == []
+    ask(course)
+    assert vote(course, "ann", "L1", 0).present
+    assert graded(course) == {"ann": 10, "bob": None}
+
+
+def test_the_grade_is_the_share_of_the_lectures_that_count_for_the_student(course: Course) -> None:
+    lecture(course, "ann", "bob")
+    ask(course)
+    lecture(course)
+    lecture(course, "ann")
+    course.add("cem", lms.ROLE_STUDENT)
+    lecture(course, "cem")
+    assert graded(course) == {"ann": 6.67, "bob": 3.33, "cem": 10}
+    assert course.ids("ann", lms.KIND_GRADE) == []
+    assert [each.student for each in course.one("ann", lms.KIND_LECTURE, "D1").lecture.attendees] == ["ann"]
+    course.release("A1")
+    for student, presence in (("ann", lms.PRESENCE_EXCUSED), ("cem", lms.PRESENCE_ABSENT)):
+        course.accepted(
+            "grace", correct_attendance={"lecture_id": "D4", "student": student, "presence": presence}
+        )
+    vote(course, "bob", "L5", 0)
+    assert not vote(course, "cem", "L5", 1).present
+    assert graded(course) == {"ann": 10, "bob": 6.67, "cem": 0}
+    course.accepted("grace", correct_attendance={"lecture_id": "D1", "counts": False})
+    assert graded(course) == {"ann": 10, "bob": 5, "cem": 0}
+    assert graded(course, free_absences=1) == graded(course) == {"ann": 10, "bob": 10, "cem": 10}
+    assert course.ids("grace", lms.KIND_ASSIGNMENT) == ["A1"]
+
+
+def test_a_grade_that_staff_have_entered_stays(course: Course) -> None:
+    lecture(course, "ann")
+    assert graded(course) == {"ann": 10, "bob": 0}
+    course.accepted(
+        "grace",
+        import_grades={"grades": [{"assignment_id": "A1", "student": "ann", "points": 7, "version": 1}]},
+    )
+    lecture(course, "bob")
+    assert graded(course) == {"ann": 7, "bob": 5}
