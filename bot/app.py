@@ -391,5 +391,6 @@ async def sign_in(client: LmsClient, store: BotStore, chat: str, username: str, 
 
 
 def menus(registry: Registry) -> Callable[[frozenset[Role]], list[tuple[str, str]]]:
-    """The commands of these roles, with summaries in the language of the call."""
-    return lambda roles: [(command.name, str(command.summary)) for command in registry.for_roles(roles)]
+    """The commands of these roles, with summaries in the language of the call. Telegram's menu has room
+    for 100; the help has all."""
+    return lambda roles: [(each.name, str(each.summary)) for each in registry.for_roles(roles)][:100]

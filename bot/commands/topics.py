@@ -32,7 +32,6 @@ ASSIGNMENTS = Topic(
     (
         *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
         *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz"),
-        *("poll", "polls", "vote", "groupquiz"),
     ),
 )
 SUBMISSIONS = Topic(
@@ -50,7 +49,7 @@ GRADES = Topic(
     (
         *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
         *("gradebook", "importgrades", "importfeedback", "weights", "letters", "finalgrade", "stats"),
-        *("correctgrades", "attendance", "gradeattendance"),
+        "correctgrades",
     ),
 )
 QUESTIONS = Topic(
@@ -61,6 +60,7 @@ QUESTIONS = Topic(
         *("reveal", "faq", "publish", "rephrase", "source", "endorse", "correct", "tutor", "contact"),
     ),
 )
+POLLS = Topic("polls", N_("Polls"), ("poll", "polls", "vote", "groupquiz", "attendance", "gradeattendance"))
 PEOPLE = Topic(
     "people",
     N_("People"),
@@ -81,4 +81,4 @@ CHAT = Topic(
         *("status", "cluster", "backup"),
     ),
 )
-TOPICS = (MATERIALS, ASSIGNMENTS, SUBMISSIONS, GRADES, QUESTIONS, PEOPLE, SECTIONS, INVITATION, CHAT)
+TOPICS = (MATERIALS, ASSIGNMENTS, SUBMISSIONS, GRADES, QUESTIONS, POLLS, PEOPLE, SECTIONS, INVITATION, CHAT)

@@ -3,4 +3,4 @@
 from bot.commands import topics
 from bot.commands.routing import Router
 
-router = Router(topics.ASSIGNMENTS)
+router = Router(topics.POLLS)
