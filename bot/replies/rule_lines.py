@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from bot.arguments.letter_scales import exact_percent
 from bot.client import AppliedRule, CourseTotal, FinalGrade, Replaced, RuleKind, RuleWork, TotalRule
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.i18n import _
+from bot.core.i18n import _, ngettext
 from bot.core.phrases import format_points, item_label
 from bot.core.richtext import Content, plain
 
@@ -53,7 +53,7 @@ def _applied_row(applied: AppliedRule) -> Row:
     rule, after = applied.rule, exact_percent(applied.after)
     body = plain(_sentence(rule))
     if rule.kind in _MINIMUMS:
-        state = _("{count} with 0 points", count=applied.after) if rule.kind is RuleKind.MISSED else after
+        state = _("missed: {count}", count=applied.after) if rule.kind is RuleKind.MISSED else after
         badge = Badge(_("not met"), Tone.BAD) if applied.unmet else Badge(_("met"), Tone.GOOD)
         return Row(_label(rule.work), [state], badge=badge, body=body)
     title = item_label(applied.assignment_id) if applied.assignment_id else applied.group or _("Course total")
@@ -67,11 +67,7 @@ def _label(work: RuleWork, title: Callable[[str], str] = item_label) -> str:
 
 
 def _sentence(rule: TotalRule, title: Callable[[str], str] = item_label) -> str:
-    amount = (
-        _("{points} points", points=format_points(rule.amount))
-        if rule.in_points
-        else exact_percent(rule.amount)
-    )
+    amount = _amount(rule)
     weights = [*map(format_points, rule.weights)]
     match rule.kind:
         case RuleKind.CURVE:
@@ -95,10 +91,18 @@ def _sentence(rule: TotalRule, title: Callable[[str], str] = item_label) -> str:
                 weights=", ".join(map(" ".join, pairs)),
             )
         case RuleKind.MINIMUM:
-            text = f"{_('At least {percent} is needed.', percent=amount)} {_otherwise(rule)}"
+            text = _("At least {percent} is needed.", percent=amount)
         case RuleKind.MISSED:
-            text = f"{_('At most {count} may have 0 points.', count=rule.count)} {_otherwise(rule)}"
-    return text
+            text = _("Work with 0 points counts as missed; the limit is {count}.", count=rule.count)
+    return f"{text} {_otherwise(rule)}" if rule.kind in _MINIMUMS else text
+
+
+def _amount(rule: TotalRule) -> str:
+    if not rule.in_points:
+        return exact_percent(rule.amount)
+    if rule.amount % 100:
+        return _("{points} points", points=format_points(rule.amount))
+    return ngettext("{count} point", "{count} points", rule.amount // 100)
 
 
 def _replacement(replaces: Replaced | None, source: str) -> str:

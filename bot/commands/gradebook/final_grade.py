@@ -13,11 +13,12 @@ from bot.commands.gradebook import router
 from bot.commands.gradebook.statistics import progress_of
 from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
-from bot.core.command import INSTRUCTORS, Arg, BadValue, People, Present
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Present
 from bot.core.dates import Calendar
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from bot.core.naming import People
 from bot.core.richtext import lines
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import total_and_letter
@@ -69,9 +70,7 @@ async def _preview(chat: Chat, values: FinalGradeArgs) -> Reply | None:
     name, total = await _total(chat, values)
     grade, scale = await _new_grade(chat, values, total), (await chat.lms.course_rules()).letters
     if grade == _CALCULATED:
-        return card(
-            _("Calculate the final grade of {student} again?", student=name), *set_by_hand(total.final_grade)
-        )
+        return card(_("Calculate the final grade of {student} again?", student=name))
     is_foreign = grade.letter and all(each.name != grade.letter for each in scale.letters)
     foreign = _("“{letter}” is not in the scale. A total needs the sign, as in 85%.", letter=grade.letter)
     return card(

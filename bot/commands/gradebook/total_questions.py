@@ -119,9 +119,9 @@ def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> li
     if total.percent_hundredths is None:
         return [*lines, *set_by_hand(total.final_grade)]
     for group in total.groups:
-        rows = [_part_row(part, group) for part in answer.parts if part.group == group.name]
+        rows = [_part_row(part, group, total) for part in answer.parts if part.group == group.name]
         lines.append(Listing(rows, group_heading(group)) if rows else group_heading(group))
-    if rows := [_part_row(part, GroupTotal()) for part in answer.parts if not part.group]:
+    if rows := [_part_row(part, GroupTotal(), total) for part in answer.parts if not part.group]:
         lines.append(Listing(rows, _("Counts only through a rule")))
     lines += from_groups_to_total(total)
     if any(not group.maximum and not group.extra_credit for group in total.groups):
@@ -140,7 +140,7 @@ def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> li
     return [*lines, *([" ".join(borders)] if borders else [])]
 
 
-def _part_row(part: TotalPart, group: GroupTotal) -> Row:
+def _part_row(part: TotalPart, group: GroupTotal, total: CourseTotal) -> Row:
     is_dropped, details = part.assignment_id in group.dropped, []
     if part.earned is not None:
         badge = Badge(
@@ -155,6 +155,8 @@ def _part_row(part: TotalPart, group: GroupTotal) -> Row:
         badge = Badge(_("excused") if part.excused else _("no grade yet"))
     if is_dropped:
         details.append(_("dropped"))
+    elif changed := [each.after for each in total.applied if each.assignment_id == part.assignment_id]:
+        details.append(_("counts as {percent}", percent=exact_percent(changed[-1])))
     elif part.earned is None and group.extra_credit:
         details.append(_("adds nothing"))
     elif part.earned is None:

@@ -29,7 +29,7 @@ from lms_cluster.classroom.gradebook.group_shares import (
     with_full_credit,
 )
 from lms_cluster.classroom.gradebook.letters import letter_for
-from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, ONLY_ONE
+from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, ONLY_ONE, counted_by_rules
 from protos import lms_pb2 as lms
 
 _LOWER = (lms.REPLACED_LOWER, lms.REPLACED_LOWER_OR_EXCUSED)
@@ -142,7 +142,7 @@ class _Calculation:
             if rule.replaces in ONLY_ONE and (
                 rule.replaces == lms.REPLACED_LOWEST or self._took_all(rule.work)
             ):
-                lower = _below(source, scores, self._numbers(rule.work))
+                lower = self._candidates(_below(source, scores, self._numbers(rule.work)), scores)
                 return [scores.changed_by(rule, number, source) for number in lower] or [scores]
         return [scores]
 
@@ -177,6 +177,18 @@ class _Calculation:
             elif results := self._results(rule.work):
                 missed = sum(not (each.earned or each.excused) for _, each in results)
                 yield lms.AppliedRule(rule=rule, after=missed, unmet=missed > rule.count)
+
+    def _candidates(self, lowest_first: Sequence[int], scores: _Scores) -> list[int]:
+        """Of a group's assignments with the same maximum, replacing the lowest is best, unless another rule
+        reads one of them alone."""
+        places: dict[int, int | str] = {
+            number: group.name for group in self.groups for number in numbers_of(group.assignment_ids)
+        }
+        places |= {number: number for number in numbers_of(counted_by_rules(self.rules))}
+        first: dict[tuple[int | str | None, int], int] = {}
+        for number in lowest_first:
+            first.setdefault((places.get(number), scores.by_number[number].maximum), number)
+        return list(first.values())
 
     def _rules(self, *kinds: int) -> list[lms.TotalRule]:
         return [rule for rule in self.rules if rule.kind in kinds]

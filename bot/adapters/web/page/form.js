@@ -198,7 +198,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   }
 
   return html`
-    <form ref=${form} class="form ${stage}" aria-labelledby=${id} novalidate onSubmit=${submit}>
+    <form ref=${form} class="form ${stage} ${block.opens ? "opens" : ""}" aria-labelledby=${id} novalidate onSubmit=${submit}>
       <h3 id=${id}>${block.title}</h3>
       ${error && html`<p key=${error} class="form-error" tabindex="-1">${error}</p>`}
       ${block.note && html`<p class="quiet-text">${block.note}</p>`}
