@@ -31,6 +31,12 @@ LISTED: Mapping[str, str] = {
     ),
     "KEEPS_ATTENDANCE_GRADES": "These grades were entered by hand, and stay as they are: {students}.",
     "GRADES_ATTENDANCE": "Students who get a new draft grade: {count}.",
+    "REPLACES_PAPER": "{student} has a paper already. That one loses its student, and keeps its marks.",
+    "TAKES_PAPER_BACK": (
+        "{student} may have seen the paper and its grade, and loses both. Release the grade again for the "
+        "right student."
+    ),
+    "DELETES_MARKED_PAPER": "The paper that is deleted has marks, which are deleted too.",
     "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
     "CHANGES_UNIT": (
         "Question {number} gets another unit. The answers so far are not converted, so a converted number "

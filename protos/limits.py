@@ -87,6 +87,13 @@ COMMENTS_MAX: Final = 100
 """The reusable comments of one assignment. A new one replaces the least used one."""
 GRADERS_MAX: Final = 100
 
+# Scanned exams
+STACK_PAGES_MAX: Final = 5_000
+EXAM_PAGES_MAX: Final = 40
+PAPER_PAGES_MAX: Final = 100
+"""With its extra pages."""
+PAPERS_AT_ONCE: Final = 10
+
 # Quizzes
 QUIZ_MINUTES_MAX: Final = 7 * 24 * 60
 POLL_SHOWN_MS = 10 * 60_000

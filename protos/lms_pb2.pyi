@@ -155,6 +155,9 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for instructors: their answers about files of the course's folder."""
     KIND_AUTOGRADER: _Kind.ValueType  # 760
     """Only for staff: the tests of assignments."""
+    KIND_STACK: _Kind.ValueType  # 1640
+    """Only for staff: the scanned files of exams, and the papers in them."""
+    KIND_PAPER: _Kind.ValueType  # 1641
     KIND_TEST_RUN: _Kind.ValueType  # 761
     """One item for each submission that is tested."""
     KIND_TRIAL: _Kind.ValueType  # 762
@@ -239,6 +242,9 @@ KIND_FILE_DECISION: Kind.ValueType  # 466
 """Only for instructors: their answers about files of the course's folder."""
 KIND_AUTOGRADER: Kind.ValueType  # 760
 """Only for staff: the tests of assignments."""
+KIND_STACK: Kind.ValueType  # 1640
+"""Only for staff: the scanned files of exams, and the papers in them."""
+KIND_PAPER: Kind.ValueType  # 1641
 KIND_TEST_RUN: Kind.ValueType  # 761
 """One item for each submission that is tested."""
 KIND_TRIAL: Kind.ValueType  # 762
@@ -499,6 +505,37 @@ PRESENCE_PRESENT: Presence.ValueType  # 1
 PRESENCE_ABSENT: Presence.ValueType  # 2
 PRESENCE_EXCUSED: Presence.ValueType  # 3
 Global___Presence: _TypeAlias = Presence  # noqa: Y015
+
+class _PageFinding:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _PageFindingEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_PageFinding.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    PAGE_FINDING_UNSPECIFIED: _PageFinding.ValueType  # 0
+    PAGE_FINDING_EXTRA: _PageFinding.ValueType  # 1
+    PAGE_FINDING_BLANK: _PageFinding.ValueType  # 2
+    PAGE_FINDING_TURNED: _PageFinding.ValueType  # 3
+    """It was turned upright."""
+    PAGE_FINDING_MOVED: _PageFinding.ValueType  # 4
+    """It was put in order."""
+    PAGE_FINDING_UNLIKE: _PageFinding.ValueType  # 5
+    """It does not resemble the exam's page at its position."""
+    PAGE_FINDING_DAMAGED: _PageFinding.ValueType  # 6
+
+class PageFinding(_PageFinding, metaclass=_PageFindingEnumTypeWrapper): ...
+
+PAGE_FINDING_UNSPECIFIED: PageFinding.ValueType  # 0
+PAGE_FINDING_EXTRA: PageFinding.ValueType  # 1
+PAGE_FINDING_BLANK: PageFinding.ValueType  # 2
+PAGE_FINDING_TURNED: PageFinding.ValueType  # 3
+"""It was turned upright."""
+PAGE_FINDING_MOVED: PageFinding.ValueType  # 4
+"""It was put in order."""
+PAGE_FINDING_UNLIKE: PageFinding.ValueType  # 5
+"""It does not resemble the exam's page at its position."""
+PAGE_FINDING_DAMAGED: PageFinding.ValueType  # 6
+Global___PageFinding: _TypeAlias = PageFinding  # noqa: Y015
 
 class _Outdated:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -3819,6 +3856,7 @@ class Submission(_message.Message):
     SAME_FILES_AS_FIELD_NUMBER: _builtins.int
     LATE_PERCENT_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
+    SCANNED_FIELD_NUMBER: _builtins.int
     TEAM_FIELD_NUMBER: _builtins.int
     SENT_AT_FIELD_NUMBER: _builtins.int
     SENT_ACCEPTED_FIELD_NUMBER: _builtins.int
@@ -3853,6 +3891,8 @@ class Submission(_message.Message):
     """The late penalty in percent of the maximum points."""
     recorded: _builtins.bool
     """Not handed in here: an instructor has graded it as oral work, on paper or as missing. It is no attempt, and not in lists."""
+    scanned: _builtins.bool
+    """A scanned paper. It is never late, and `submitted_at` is when it got its student, who finds it once its grade is released."""
     sent_accepted: _builtins.bool
     """An instructor has accepted `sent_at`. Unless the submission is held, `submitted_at` is now that time."""
     sent_declined: _builtins.bool
@@ -3942,6 +3982,7 @@ class Submission(_message.Message):
         same_files_as: _abc.Iterable[_builtins.str] | None = ...,
         late_percent: _builtins.int = ...,
         recorded: _builtins.bool = ...,
+        scanned: _builtins.bool = ...,
         team: _abc.Iterable[Global___TeamMember] | None = ...,
         sent_at: _timestamp_pb2.Timestamp | None = ...,
         sent_accepted: _builtins.bool = ...,
@@ -3963,11 +4004,308 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "handed_in_by_name", b"handed_in_by_name", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "overtime_seconds", b"overtime_seconds", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_places", b"answer_places", "arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "handed_in_by_name", b"handed_in_by_name", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "overtime_seconds", b"overtime_seconds", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "scanned", b"scanned", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Submission: _TypeAlias = Submission  # noqa: Y015
+
+@_typing.final
+class Stack(_message.Message):
+    """A copier's file with the papers of an exam. Its content is not stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SHA256_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    PAGE_COUNT_FIELD_NUMBER: _builtins.int
+    EXAM_PAGES_FIELD_NUMBER: _builtins.int
+    PAGES_READ_FIELD_NUMBER: _builtins.int
+    REPEATED_PAPERS_FIELD_NUMBER: _builtins.int
+    sha256: _builtins.str
+    name: _builtins.str
+    page_count: _builtins.int
+    exam_pages: _builtins.int
+    """The pages of one paper."""
+    pages_read: _builtins.int
+    repeated_papers: _builtins.int
+    """Papers that were left out, because another stack has the same."""
+    def __init__(
+        self,
+        *,
+        sha256: _builtins.str = ...,
+        name: _builtins.str = ...,
+        page_count: _builtins.int = ...,
+        exam_pages: _builtins.int = ...,
+        pages_read: _builtins.int = ...,
+        repeated_papers: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["exam_pages", b"exam_pages", "name", b"name", "page_count", b"page_count", "pages_read", b"pages_read", "repeated_papers", b"repeated_papers", "sha256", b"sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Stack: _TypeAlias = Stack  # noqa: Y015
+
+@_typing.final
+class NewStack(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SHA256_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    PAGE_COUNT_FIELD_NUMBER: _builtins.int
+    EXAM_PAGES_FIELD_NUMBER: _builtins.int
+    PAGES_READ_FIELD_NUMBER: _builtins.int
+    sha256: _builtins.str
+    name: _builtins.str
+    page_count: _builtins.int
+    exam_pages: _builtins.int
+    pages_read: _builtins.int
+    def __init__(
+        self,
+        *,
+        sha256: _builtins.str = ...,
+        name: _builtins.str = ...,
+        page_count: _builtins.int = ...,
+        exam_pages: _builtins.int = ...,
+        pages_read: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["exam_pages", b"exam_pages", "name", b"name", "page_count", b"page_count", "pages_read", b"pages_read", "sha256", b"sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewStack: _TypeAlias = NewStack  # noqa: Y015
+
+@_typing.final
+class Paper(_message.Message):
+    """One student's scanned exam. It has the exam's pages in their order, and then any extra pages."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STACK_ID_FIELD_NUMBER: _builtins.int
+    POSITION_FIELD_NUMBER: _builtins.int
+    FILE_FIELD_NUMBER: _builtins.int
+    PAGES_FIELD_NUMBER: _builtins.int
+    CHECKED_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    stack_id: _builtins.str
+    position: _builtins.int
+    """Orders the papers of a stack."""
+    checked: _builtins.bool
+    """A person has accepted its missing pages and findings."""
+    student: _builtins.str
+    student_name: _builtins.str
+    @_builtins.property
+    def file(self) -> Global___File: ...
+    @_builtins.property
+    def pages(self) -> _containers.RepeatedCompositeFieldContainer[Global___PaperPage]: ...
+    def __init__(
+        self,
+        *,
+        stack_id: _builtins.str = ...,
+        position: _builtins.int = ...,
+        file: Global___File | None = ...,
+        pages: _abc.Iterable[Global___PaperPage] | None = ...,
+        checked: _builtins.bool = ...,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["file", b"file"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked", b"checked", "file", b"file", "pages", b"pages", "position", b"position", "stack_id", b"stack_id", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Paper: _TypeAlias = Paper  # noqa: Y015
+
+@_typing.final
+class PaperPage(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCAN_FIELD_NUMBER: _builtins.int
+    EXAM_PAGE_FIELD_NUMBER: _builtins.int
+    FINDING_FIELD_NUMBER: _builtins.int
+    scan: _builtins.int
+    """Its page in the copier's file, from 1. 0 for a missing page, for which the PDF has a note."""
+    exam_page: _builtins.int
+    """The page of the exam that it resembles, from 1; 0 for none."""
+    finding: Global___PageFinding.ValueType
+    def __init__(
+        self,
+        *,
+        scan: _builtins.int = ...,
+        exam_page: _builtins.int = ...,
+        finding: Global___PageFinding.ValueType | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_finding", b"_finding", "finding", b"finding"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_finding", b"_finding", "exam_page", b"exam_page", "finding", b"finding", "scan", b"scan"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__finding: _TypeAlias = _typing.Literal["finding"]  # noqa: Y015
+    _WhichOneofArgType__finding: _TypeAlias = _typing.Literal["_finding", b"_finding"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__finding) -> _WhichOneofReturnType__finding | None: ...
+
+Global___PaperPage: _TypeAlias = PaperPage  # noqa: Y015
+
+@_typing.final
+class NewPapers(_message.Message):
+    """The next papers of a stack. Refused with STACK_CHANGED unless the nodes have read exactly `stack.pages_read` pages."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    STACK_FIELD_NUMBER: _builtins.int
+    PAPERS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    @_builtins.property
+    def stack(self) -> Global___NewStack: ...
+    @_builtins.property
+    def papers(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewPaper]: ...
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        stack: Global___NewStack | None = ...,
+        papers: _abc.Iterable[Global___NewPaper] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["stack", b"stack"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "papers", b"papers", "stack", b"stack"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPapers: _TypeAlias = NewPapers  # noqa: Y015
+
+@_typing.final
+class NewPaper(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ID_FIELD_NUMBER: _builtins.int
+    SEEN_SHA256_FIELD_NUMBER: _builtins.int
+    SHA256_FIELD_NUMBER: _builtins.int
+    PAGES_FIELD_NUMBER: _builtins.int
+    CHECKED_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
+    """Only in a change: the paper, and its file as the user saw it. Without them it is new, in the stack of the one before it."""
+    seen_sha256: _builtins.str
+    sha256: _builtins.str
+    """An uploaded PDF with these pages."""
+    checked: _builtins.bool
+    @_builtins.property
+    def pages(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewPaperPage]:
+        """In a change, none deletes the paper."""
+
+    def __init__(
+        self,
+        *,
+        id: _builtins.str = ...,
+        seen_sha256: _builtins.str = ...,
+        sha256: _builtins.str = ...,
+        pages: _abc.Iterable[Global___NewPaperPage] | None = ...,
+        checked: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked", b"checked", "id", b"id", "pages", b"pages", "seen_sha256", b"seen_sha256", "sha256", b"sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPaper: _TypeAlias = NewPaper  # noqa: Y015
+
+@_typing.final
+class NewPaperPage(_message.Message):
+    """A PaperPage, and how its marks move."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCAN_FIELD_NUMBER: _builtins.int
+    EXAM_PAGE_FIELD_NUMBER: _builtins.int
+    FINDING_FIELD_NUMBER: _builtins.int
+    EARLIER_PAGE_FIELD_NUMBER: _builtins.int
+    TURNS_FIELD_NUMBER: _builtins.int
+    scan: _builtins.int
+    exam_page: _builtins.int
+    finding: Global___PageFinding.ValueType
+    earlier_page: _builtins.int
+    """Its page in this paper before the change, from 1; 0 if it is new here."""
+    turns: _builtins.int
+    """Clockwise quarter turns in this change."""
+    def __init__(
+        self,
+        *,
+        scan: _builtins.int = ...,
+        exam_page: _builtins.int = ...,
+        finding: Global___PageFinding.ValueType = ...,
+        earlier_page: _builtins.int = ...,
+        turns: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier_page", b"earlier_page", "exam_page", b"exam_page", "finding", b"finding", "scan", b"scan", "turns", b"turns"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPaperPage: _TypeAlias = NewPaperPage  # noqa: Y015
+
+@_typing.final
+class NewPaperChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAPERS_FIELD_NUMBER: _builtins.int
+    STACK_ID_FIELD_NUMBER: _builtins.int
+    stack_id: _builtins.str
+    """Instead: deletes the papers of this stack that have neither a student nor marks, and the stack if none is left."""
+    @_builtins.property
+    def papers(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewPaper]: ...
+    def __init__(
+        self,
+        *,
+        papers: _abc.Iterable[Global___NewPaper] | None = ...,
+        stack_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["papers", b"papers", "stack_id", b"stack_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPaperChange: _TypeAlias = NewPaperChange  # noqa: Y015
+
+@_typing.final
+class NewPaperMatch(_message.Message):
+    """Makes a paper the student's submission, with its marks. A paper that they had loses its student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ID_FIELD_NUMBER: _builtins.int
+    SEEN_SHA256_FIELD_NUMBER: _builtins.int
+    SEEN_STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
+    seen_sha256: _builtins.str
+    """Refused with PAPER_CHANGED if the paper has another file or student."""
+    seen_student: _builtins.str
+    student: _builtins.str
+    """Empty for nobody."""
+    def __init__(
+        self,
+        *,
+        id: _builtins.str = ...,
+        seen_sha256: _builtins.str = ...,
+        seen_student: _builtins.str = ...,
+        student: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "seen_sha256", b"seen_sha256", "seen_student", b"seen_student", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPaperMatch: _TypeAlias = NewPaperMatch  # noqa: Y015
 
 @_typing.final
 class TeamMember(_message.Message):
@@ -6497,6 +6835,7 @@ class Erasure(_message.Message):
     SHARED_SUBMISSIONS_FIELD_NUMBER: _builtins.int
     RETURNED_FIELD_NUMBER: _builtins.int
     NAMING_MATERIALS_FIELD_NUMBER: _builtins.int
+    NAMELESS_PAPERS_FIELD_NUMBER: _builtins.int
     count: _builtins.int
     """The number of people."""
     submissions: _builtins.int
@@ -6506,6 +6845,8 @@ class Erasure(_message.Message):
     """The number of submissions that stay, because another member of the team has the same work."""
     returned: _builtins.int
     """The students of the term who stay, because they were also in a later one."""
+    nameless_papers: _builtins.int
+    """Scanned papers without a student, which stay although they may be this person's."""
     @_builtins.property
     def request(self) -> Global___NewErasure:
         """Post this to erase the people."""
@@ -6529,10 +6870,11 @@ class Erasure(_message.Message):
         shared_submissions: _builtins.int = ...,
         returned: _builtins.int = ...,
         naming_materials: _abc.Iterable[_builtins.str] | None = ...,
+        nameless_papers: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["request", b"request"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "files", b"files", "naming_materials", b"naming_materials", "people", b"people", "request", b"request", "returned", b"returned", "shared_submissions", b"shared_submissions", "submissions", b"submissions"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "files", b"files", "nameless_papers", b"nameless_papers", "naming_materials", b"naming_materials", "people", b"people", "request", b"request", "returned", b"returned", "shared_submissions", b"shared_submissions", "submissions", b"submissions"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6591,6 +6933,8 @@ class Item(_message.Message):
     LIVE_POLL_FIELD_NUMBER: _builtins.int
     LECTURE_FIELD_NUMBER: _builtins.int
     EXTRA_TIME_FIELD_NUMBER: _builtins.int
+    STACK_FIELD_NUMBER: _builtins.int
+    PAPER_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -6694,6 +7038,10 @@ class Item(_message.Message):
     def lecture(self) -> Global___Lecture: ...
     @_builtins.property
     def extra_time(self) -> Global___ExtraTime: ...
+    @_builtins.property
+    def stack(self) -> Global___Stack: ...
+    @_builtins.property
+    def paper(self) -> Global___Paper: ...
     def __init__(
         self,
         *,
@@ -6746,12 +7094,14 @@ class Item(_message.Message):
         live_poll: Global___LivePoll | None = ...,
         lecture: Global___Lecture | None = ...,
         extra_time: Global___ExtraTime | None = ...,
+        stack: Global___Stack | None = ...,
+        paper: Global___Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "extra_time"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "extra_time", "stack", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -10876,6 +11226,9 @@ class PostRequest(_message.Message):
     AUTOGRADER_FIELD_NUMBER: _builtins.int
     RERUN_FIELD_NUMBER: _builtins.int
     TRIAL_FIELD_NUMBER: _builtins.int
+    PAPERS_FIELD_NUMBER: _builtins.int
+    PAPER_CHANGE_FIELD_NUMBER: _builtins.int
+    PAPER_MATCH_FIELD_NUMBER: _builtins.int
     MAIL_INVITATIONS_FIELD_NUMBER: _builtins.int
     MAIL_SETTING_FIELD_NUMBER: _builtins.int
     CALENDAR_FEED_FIELD_NUMBER: _builtins.int
@@ -11129,6 +11482,12 @@ class PostRequest(_message.Message):
     @_builtins.property
     def trial(self) -> Global___NewTrial: ...
     @_builtins.property
+    def papers(self) -> Global___NewPapers: ...
+    @_builtins.property
+    def paper_change(self) -> Global___NewPaperChange: ...
+    @_builtins.property
+    def paper_match(self) -> Global___NewPaperMatch: ...
+    @_builtins.property
     def mail_invitations(self) -> Global___NewMailInvitations:
         """In the response, `added` counts the mails and `unchanged` the people without an address of their own. `items` has the first of those."""
 
@@ -11249,6 +11608,9 @@ class PostRequest(_message.Message):
         autograder: Global___NewAutograder | None = ...,
         rerun: Global___NewRerun | None = ...,
         trial: Global___NewTrial | None = ...,
+        papers: Global___NewPapers | None = ...,
+        paper_change: Global___NewPaperChange | None = ...,
+        paper_match: Global___NewPaperMatch | None = ...,
         mail_invitations: Global___NewMailInvitations | None = ...,
         mail_setting: Global___NewMailSetting | None = ...,
         calendar_feed: Global___NewCalendarFeed | None = ...,
@@ -11262,13 +11624,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_edit", b"post_edit", "post_report", b"post_report", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "poll", "poll_change", "vote", "attendance", "attendance_grades", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "poll", "poll_change", "vote", "attendance", "attendance_grades", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

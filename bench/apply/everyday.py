@@ -28,7 +28,7 @@ from lms_cluster.classroom.autograding.queue import waiting_runs
 from lms_cluster.classroom.threads.marks import add_followers
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
-from protos.limits import CHATS_AT_ONCE, DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, LINK_CODES_MAX
+from protos.limits import CHATS_AT_ONCE, DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, LINK_CODES_MAX, PAPERS_AT_ONCE
 from protos.runner_pb2 import Environment
 from protos.tutor_pb2 import ShortAnswerSlot
 from storage.state.blobs import CHUNK_BYTES_MAX
@@ -41,6 +41,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
     _mail(course, size)
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
+    _papers(course, size)
     _time_limits(course, size)
     _threads(course, size)
     _polls(course, size)
@@ -58,6 +59,23 @@ def _polls(course: LocalCourse, size: Size) -> None:
     )
     course.send(INSTRUCTOR, correct_attendance=absent)
     course.send(INSTRUCTOR, grade_attendance=lms.NewAttendanceGrades(title="Attendance", points=10))
+
+
+def _papers(course: LocalCourse, size: Size) -> None:
+    new = lms.NewAssignment(title="Midterm on paper", points=20, due=on_day(1), on_paper=True)
+    exam = course.send(INSTRUCTOR, None, create_assignment=new).item.id
+    pages = [lms.NewPaperPage(scan=at, earlier_page=at) for at in range(1, 9)]
+    turned, *files = (
+        course.upload(ASSISTANT, "a.pdf", b"paper %d" % at).sha256 for at in range(1 + PAPERS_AT_ONCE)
+    )
+    stack = lms.NewStack(sha256=turned, name="scans.pdf", page_count=1_600, exam_pages=len(pages))
+    papers = [lms.NewPaper(sha256=each, pages=pages) for each in files]
+    course.send(ASSISTANT, add_papers=lms.NewPapers(assignment_id=exam, stack=stack, papers=papers))
+    course.send(
+        ASSISTANT, match_paper=lms.NewPaperMatch(id="X1", seen_sha256=files[0], student=size.usernames[0])
+    )
+    change = lms.NewPaper(id="X1", seen_sha256=files[0], sha256=turned, pages=pages)
+    course.send(ASSISTANT, change_papers=lms.NewPaperChange(papers=[change]))
 
 
 def _time_limits(course: LocalCourse, size: Size) -> None:

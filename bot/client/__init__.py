@@ -15,6 +15,7 @@ from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, 
 from bot.client.grading_queue import GivenGrade, GradedPiece, GradingQueueCalls, PieceKey, RegradeAnswer
 from bot.client.invitations import Decisions, InvitationCalls
 from bot.client.mail import MailCalls, MailedInvitations
+from bot.client.papers import PaperCalls
 from bot.client.personal_data import OwnData, PersonalDataCalls
 from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
 from bot.client.polls import PollCalls
@@ -43,6 +44,7 @@ class LmsClient(
     PersonalDataCalls,
     CourseworkCalls,
     TeamCalls,
+    PaperCalls,
     AutograderCalls,
     AnnouncementCalls,
     ScheduleCalls,

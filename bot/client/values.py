@@ -111,6 +111,9 @@ __all__ = [
     "Outdated",
     "OwnDrafts",
     "OwnVote",
+    "PageFinding",
+    "Paper",
+    "PaperPage",
     "Piece",
     "PiecePart",
     "Placement",
@@ -149,6 +152,7 @@ __all__ = [
     "SetupCheck",
     "Share",
     "SpentLateDays",
+    "Stack",
     "Study",
     "Submission",
     "TeamMember",
@@ -600,6 +604,7 @@ class Erasure:
     shared_submissions: int = 0
     returned: int = 0
     naming_materials: tuple[str, ...] = ()
+    nameless_papers: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1137,6 +1142,34 @@ class OwnVote:
     needs_code: bool = False
 
 
+class PageFinding(Enum):
+    EXTRA = "extra"
+    BLANK = "blank"
+    TURNED = "turned"
+    MOVED = "moved"
+    UNLIKE = "unlike"
+    DAMAGED = "damaged"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Paper:
+    id: str = ""
+    stack_id: str = ""
+    position: int = 0
+    file: File
+    pages: tuple[PaperPage, ...] = ()
+    checked: bool = False
+    student: str = ""
+    student_name: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PaperPage:
+    scan: int = 0
+    exam_page: int = 0
+    finding: PageFinding | None = None
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Piece:
     assignment_id: str = ""
@@ -1585,6 +1618,17 @@ class SpentLateDays:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Stack:
+    id: str = ""
+    sha256: str = ""
+    name: str = ""
+    page_count: int = 0
+    exam_pages: int = 0
+    pages_read: int = 0
+    repeated_papers: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class StatisticsFields:
     id: str = ""
     assignment_id: str = ""
@@ -1642,6 +1686,7 @@ class Submission:
     same_files_as: tuple[str, ...] = ()
     late_percent: int = 0
     recorded: bool = False
+    scanned: bool = False
     team: tuple[TeamMember, ...] = ()
     sent_at: datetime | None = None
     sent_accepted: bool = False

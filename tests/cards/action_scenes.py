@@ -17,6 +17,8 @@ CONFIRM_NOTHING = {
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback", "set_region"),
     *("save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),
+    # They name the file and the student that the page has shown. The tests of scans have their rivals.
+    *("add_stack", "remove_stack", "arrange_papers", "match_paper"),
     *("remove_file", "move_file", "rotate_file", "mark_pages"),
 }
 """They change no grade: at most the grader's unsaved marks, which `save_piece` confirms. Those of a quiz

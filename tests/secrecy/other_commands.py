@@ -34,8 +34,8 @@ ABOUT_OWN_ACCOUNT = (
     "start_teaching",
 )
 """A new administrator sends each, so that the readers keep their sessions and roles."""
-NOT_PLAYED = ("revoke_secrets",)
-"""It signs out all readers. tests/accounts covers it."""
+NOT_PLAYED = ("revoke_secrets", "add_papers", "change_papers", "match_paper")
+"""The first signs out all readers; tests/accounts covers it. test_papers.py checks who gets a paper."""
 _LETTERS = {
     "assignment_id": "A",
     "material_id": "M",

@@ -343,8 +343,17 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 steps.append(menu_button("team", assignment.id))
             return [*steps, others]
         case Role.INSTRUCTOR if assignment.rules.on_paper and not assignment.withdrawn:
+            enter = button(_("Enter grades"), "grade", assignment.id)
+            scans = button(
+                _("Scans") if assignment.submissions else _("Upload scans"), "scans", assignment.id
+            )
+            papers = [
+                menu_button("pending", assignment.id).primary,
+                menu_button("submissions", f"assignment={assignment.id}"),
+            ]
             return [
-                button(_("Enter grades"), "grade", assignment.id).primary,
+                *([*papers, enter] if assignment.submissions else [enter.primary]),
+                scans.in_page,
                 button(_("Gradebook"), "gradebook"),
                 others,
             ]

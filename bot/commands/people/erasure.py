@@ -97,6 +97,11 @@ def _of_students(erasure: Erasure) -> list[AnyText]:
             "{count} submissions stay with their files, because they are the work of teams.",
             erasure.shared_submissions,
         ),
+        *unless_zero(
+            "{count} scanned paper has no student, and stays. Have it matched first if it may be theirs.",
+            "{count} scanned papers have no student, and stay. Have them matched first if one may be theirs.",
+            erasure.nameless_papers,
+        ),
     ]
 
 

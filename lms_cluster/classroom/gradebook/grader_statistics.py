@@ -54,9 +54,11 @@ def grader_statistics(assignment: Assignment, grades: Sequence[StoredGrade]) -> 
 def _one_for_each_piece(assignment: Assignment, grades: Sequence[StoredGrade]) -> list[StoredGrade]:
     """A team counts with the points that most members have. A zero without work says nothing on grading."""
     rows = Submission.select(Submission.number, Submission.team_submission)
-    handed_in_as = dict(tuples(rows.where(Submission.assignment == assignment.number)))
-    with_work = (each for each in grades if each.submitted_ms or each.earned)
-    teams = grouped((handed_in_as[each.submission] or each.submission, each) for each in with_work)
+    handed_in_as = dict(
+        tuples(rows.where(Submission.assignment == assignment.number, Submission.was_handed_in()))
+    )
+    with_work = (each for each in grades if each.submission in handed_in_as or each.earned)
+    teams = grouped((handed_in_as.get(each.submission) or each.submission, each) for each in with_work)
     return [_usual_grade(team) for team in teams.values()]
 
 

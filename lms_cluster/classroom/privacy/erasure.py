@@ -16,6 +16,7 @@ from lms_cluster.classroom.class_list.renaming import change_usernames
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.grading.comments import erase_personal_comments
 from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.papers.stacks import delete_nameless_papers
 from lms_cluster.classroom.people.accounts import (
     class_list,
     current_username,
@@ -35,6 +36,7 @@ from protos import lms_pb2 as lms
 from storage.state import thread_index
 from storage.state.connection import bound_database
 from storage.state.models.course import TermStudent
+from storage.state.models.papers import Paper
 from storage.state.models.people import ErasedUser, User
 from storage.state.models.submissions import Submission, SubmissionFile
 from storage.state.search import rebuild_known_answer_index
@@ -68,6 +70,7 @@ def preview_erasure(search: Search) -> list[lms.Item]:
         files=files.distinct().count(),
         shared_submissions=handed_in.count() - own.count(),
         returned=returned.where(User.left_term != past_term).count(),
+        nameless_papers=0 if past_term else Paper.select().where(Paper.student.is_null()).count(),
         naming_materials=mentions.materials_naming(
             mentions.eraser_of(set(usernames), mentions.names_of_everybody(usernames), RULES_VERSION)
         ),
@@ -108,6 +111,8 @@ def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
         # The response to a claim has the comments on a piece of work, but not the student's name.
         work = values(Submission.select(Submission.number).where(among(Submission.student, erased)))
         item_ids = [*map(ids.SUBMISSION.id, work), *erase_personal_comments(work)]
+    if data.past_term:
+        delete_nameless_papers(data.past_term)
     item_ids += erase_rows(context)
     end_finished_reruns(context)
     mentions.erase_from_texts(eraser)

@@ -19,6 +19,7 @@ from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.quiz_content.quiz_questions import chosen, stored_choices
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work
+from lms_cluster.classroom.submissions.submissions import is_unreturned_paper
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import BaseModel
@@ -32,7 +33,7 @@ from storage.state.models.grading_queue import Comment
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import Answer, AnswerRating, FollowUp, Query, TimeRequest
-from storage.state.models.submissions import Submission
+from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.models.teams import Team
 from storage.state.personal import Content, content_of, message_in
 from storage.state.sets import values
@@ -123,8 +124,14 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
     """Students learn nothing about a grade before it is released, and get no answer that is hidden."""
     is_released = GradeVersion.released_ms.is_null(False)
     released = GradeVersion.select(GradeVersion.submission, GradeVersion.version).where(is_released)
+    is_returned = ~is_unreturned_paper()
+    returned = Submission.select(Submission.number).where(is_returned)
     return {
-        Submission: Submission.was_handed_in()
+        **{
+            part: part.submission.in_(returned.where(Submission.number == part.submission))
+            for part in (SubmissionFile, SubmissionReceipt)
+        },
+        Submission: (Submission.was_handed_in() & is_returned)
         | Submission.number.in_(released.select(GradeVersion.submission)),
         GradeVersion: is_released,
         Answer: Answer.state != lms.POST_STATE_HIDDEN,

@@ -169,7 +169,7 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     planned, student = plan_attempt(data, context), context.author.username
     assignment, dates, days, _, attempt, time, sent_ms, held = planned
     if held:
-        attempt = _next_held_attempt(assignment, student)
+        attempt = next_held_attempt(assignment, student)
     elif data.HasField("shown"):
         _require_as_shown(assignment, planned.lateness_to_confirm(student), data.shown)
     fields = Fields()
@@ -241,7 +241,7 @@ def _sent_ms(data: lms.NewSubmission, assignment: Assignment, time: WorkTime) ->
     return 0
 
 
-def _next_held_attempt(assignment: Assignment, student: str) -> int:
+def next_held_attempt(assignment: Assignment, student: str) -> int:
     own = (Submission.assignment == assignment.number) & (Submission.student == student)
     return min(0, int(Submission.select(fn.MIN(Submission.attempt)).where(own).scalar() or 0)) - 1
 
@@ -261,7 +261,7 @@ def _describe_lateness(data: lms.Submission, row: Submission, dates: DueDates, d
     data.late, data.late_percent, data.late_days = counted.late, counted.percent, counted.late_days
     if (accepted := if_accepted(row, dates, days)) is not None:
         data.if_accepted.CopyFrom(accepted)
-    if row.received_ms > row.submitted_ms:
+    if row.received_ms > row.submitted_ms > 0:
         on_arrival = days.lateness(row.assignment, row.student_id, dates, row.received_ms)
         if counted != on_arrival or dates.is_closed(row.received_ms):
             data.arrived_at.FromMilliseconds(row.received_ms)
@@ -556,6 +556,8 @@ def _matching(search: Search) -> ModelSelect[Submission]:
     """Applies the filters. `pending` finds attempts that can count and have no grade (for students, no
     released one), unless the assignment is withdrawn. Recorded submissions are found only by their id."""
     query = of_students(_joined(), search)
+    if search.own:
+        query = query.where(~is_unreturned_paper())
     if search.filter.sent_earlier:
         query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
     elif search.keys is None:
@@ -567,6 +569,14 @@ def _matching(search: Search) -> ModelSelect[Submission]:
         shares = Shares(existing_assignment(search.filter.assignment_id))
         query = query.where(PIECE.in_(shares.pieces_for(search.principal.username)))
     return query
+
+
+def is_unreturned_paper() -> Expression:
+    """A condition on Submission. Students get a scanned paper only with the release of its grade."""
+    released = _graded(released_only=True).where(GradeVersion.submission == Submission.number)
+    is_scanned = (without_index(Submission.submitted_ms) == 0) & (Submission.received_ms > 0)
+    condition: Expression = is_scanned & ~fn.EXISTS(released)
+    return condition
 
 
 def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
@@ -688,7 +698,8 @@ def submission_item(
         text=row.text,
         files=files,
         attempt=max(0, row.attempt),
-        submitted_at=None if row.is_recorded else timestamp(row.submitted_ms),
+        submitted_at=None if row.is_recorded else timestamp(row.submitted_ms or row.received_ms),
+        scanned=row.is_scanned,
         recorded=row.is_recorded,
         sent_at=timestamp(row.sent_ms) if row.sent_ms else None,
         sent_accepted=bool(row.arrived_ms),

@@ -1,4 +1,4 @@
-"""Submissions. Work that was handed in never changes."""
+"""Submissions. Work that was handed in never changes, but staff can correct a scanned paper."""
 
 from __future__ import annotations
 
@@ -32,11 +32,12 @@ class Submission(BaseModel):
     attempt = IntegerField()
     """From 1 for each student and assignment. 0 if an instructor has recorded the submission, to grade oral
     work, work on paper or missing work. Negative for what is no attempt and has no grade that counts: held
-    work, which arrived after the cut-off, and a recorded submission whose zero for missing work has ended."""
+    work, which arrived after the cut-off, a recorded submission whose zero for missing work has ended, and
+    one whose paper was another student's."""
     text = written(TextField())
     late = BooleanField()
     submitted_ms = PastTimeField()
-    """The time by which lateness is judged. 0 for a recorded submission, which is never late."""
+    """The time by which lateness is judged. 0 for recorded and scanned work, which is never late."""
     team_submission = since(7, ForeignKeyField("self", column_name="team_submission", null=True))
     """For a member of a team: the submission of the member who handed in. Null for that submission itself."""
     team_submission_id: int | None
@@ -58,6 +59,10 @@ class Submission(BaseModel):
     @property
     def is_recorded(self) -> bool:
         return self.attempt <= 0 and not self.submitted_ms
+
+    @property
+    def is_scanned(self) -> bool:
+        return self.attempt > 0 and not self.submitted_ms and self.received_ms > 0
 
     @property
     def is_ended_zero(self) -> bool:

@@ -6,8 +6,10 @@ import type { Block, Button, Span } from "./protocol.js";
 type Milliseconds = number;
 
 export interface Actions {
+  add_stack: { data: StackUpload; result: Record<string, never> };
   adjust_points: { data: AdjustPoints; result: DeskResult };
   answer_regrade: { data: AnswerRegrade; result: DeskResult };
+  arrange_papers: { data: PaperArrangement; result: Record<string, never> };
   delete_comment: { data: DeleteComment; result: DeskResult };
   discard_changes: { data: PieceRequest; result: DeskResult };
   enter_scores: { data: GridEditData; result: GridEdit };
@@ -15,6 +17,7 @@ export interface Actions {
   hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
   mark_pages: { data: MarkPages; result: SheetFiles };
+  match_paper: { data: PaperMatch; result: Matched };
   move_file: { data: MoveFile; result: SheetFiles };
   note_look: { data: Look; result: Record<string, never> };
   open_piece: { data: OpenPiece; result: DeskResult };
@@ -22,6 +25,7 @@ export interface Actions {
   open_poll: { data: OpenPoll; result: Projection };
   poll_step: { data: PollStep; result: Projection };
   remove_file: { data: FileOfDraft; result: SheetFiles };
+  remove_stack: { data: OfStack; result: Record<string, never> };
   reword_comment: { data: RewordComment; result: DeskResult };
   rotate_file: { data: RotateFile; result: SheetFiles };
   save_answer: { data: SaveAnswer; result: SavedAnswer };
@@ -45,6 +49,8 @@ export interface Queries {
   gradebook_rows: { data: WhichRows; result: GridRows };
   grades: { data: PlaceRequest; result: PlaceView };
   materials: { data: PlaceRequest; result: PlaceView };
+  paper_exam: { data: OfExam; result: PaperExam };
+  paper_pictures: { data: WantedPages; result: PaperPictures };
   pending: { data: PlaceRequest; result: PlaceView };
   people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
@@ -55,6 +61,7 @@ export interface Queries {
   quiz_to_edit: { data: WhichQuizData; result: QuizToEdit };
   quiz_writers: { data: FindWritersData; result: Writers };
   regions: { data: WhichRegions; result: MarkedRegions };
+  scans: { data: OfExam; result: Scans };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
   work_to_check: { data: Pile; result: WorkToCheck };
@@ -76,6 +83,13 @@ export interface AnswerRegrade {
   messagesRead: number;
 }
 
+export interface ArrangedPaper {
+  paper: string;
+  sha256: string;
+  pages: (PageChoice | null)[];
+  isChecked?: boolean;
+}
+
 export interface Badge {
   words: string;
   tone: "neutral" | "new" | "good" | "warning" | "bad";
@@ -84,6 +98,12 @@ export interface Badge {
 export interface Ballot {
   poll: PollView | null;
   own: OwnVote | null;
+}
+
+export interface Candidate {
+  username: string;
+  name: string;
+  number: string;
 }
 
 export interface CastVote {
@@ -387,6 +407,13 @@ export interface FieldAnswer {
   isLate: boolean;
 }
 
+export interface File {
+  sha256: string;
+  name: string;
+  mediaType: string;
+  size: number;
+}
+
 export interface FileOfDraft {
   draft: string;
   file: string;
@@ -537,10 +564,22 @@ export interface MarkedRegions {
   questions: QuestionRegion[];
 }
 
+export interface Matched {
+  isNew: boolean;
+}
+
 export interface MoveFile {
   draft: string;
   file: string;
   place: number;
+}
+
+export interface OfExam {
+  assignment: string;
+}
+
+export interface OfStack {
+  stack: string;
 }
 
 export interface OfferedPeople {
@@ -572,6 +611,50 @@ export interface OwnVote {
   answer: QuizAnswer | null;
   present: boolean;
   needsCode: boolean;
+}
+
+export interface PageChoice {
+  paper: string;
+  index: number;
+  turns?: number;
+  isPlaced?: boolean;
+}
+
+export interface Paper {
+  id: string;
+  stackId: string;
+  position: number;
+  file: File;
+  pages: PaperPage[];
+  checked: boolean;
+  student: string;
+  studentName: string;
+}
+
+export interface PaperArrangement {
+  papers: ArrangedPaper[];
+}
+
+export interface PaperExam {
+  title: string;
+  students: Candidate[];
+}
+
+export interface PaperMatch {
+  paper: string;
+  sha256: string;
+  student: string;
+  seenStudent?: string;
+}
+
+export interface PaperPage {
+  scan: number;
+  examPage: number;
+  finding: "extra" | "blank" | "turned" | "moved" | "unlike" | "damaged" | null;
+}
+
+export interface PaperPictures {
+  pictures: string[];
 }
 
 export interface PeopleWanted {
@@ -792,6 +875,12 @@ export interface SavedAnswer {
   heldRevision: number;
 }
 
+export interface Scans {
+  readings: StackReading[];
+  papers: Paper[];
+  stacks: Stack[];
+}
+
 export interface SectionChoice {
   value: string;
   label: string;
@@ -856,6 +945,30 @@ export interface ShownBar {
   isRight: boolean;
 }
 
+export interface Stack {
+  id: string;
+  sha256: string;
+  name: string;
+  pageCount: number;
+  examPages: number;
+  pagesRead: number;
+  repeatedPapers: number;
+}
+
+export interface StackReading {
+  assignment: string;
+  name: string;
+  failure: string;
+  isDone: boolean;
+}
+
+export interface StackUpload {
+  assignment: string;
+  upload: string;
+  examPages?: number;
+  blank?: string;
+}
+
 export interface StoredAttempt {
   answers: FieldAnswer[];
   deadlinesMs: number[];
@@ -876,6 +989,12 @@ export interface TakeBackComment {
   piece: PieceKeyData;
   id: string;
   staysOffered?: boolean;
+}
+
+export interface WantedPages {
+  paper: string;
+  sha256: string;
+  page?: number;
 }
 
 export interface When {

@@ -45,8 +45,13 @@ export function isEditor(address) {
 }
 
 /** @param {string} address */
+export function isScans(address) {
+  return /^scans\/A\d{1,9}$/.test(address);
+}
+
+/** @param {string} address */
 export function isPlace(address) {
-  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address);
+  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address) || isScans(address);
 }
 
 /**

@@ -16,6 +16,9 @@ WITHOUT_EXAMPLE = {
     "start_quiz": "The model has no time limits. quizzes/test_attempts_model.py covers them.",
     "add_time": "The same.",
     "grade_attendance": "It is an import of grades, which the model has. test_polls.py checks its rows.",
+    **dict.fromkeys(
+        ("add_papers", "change_papers", "match_paper"), "The model has no scans. See test_papers.py."
+    ),
     "add_first_administrator": "Only a classroom without users accepts it.",
     "set_final_grade": "It replaces a total. gradebook/test_total_rules.py covers it.",
     "review_totals": "It only notifies instructors of totals that an earlier release has calculated.",

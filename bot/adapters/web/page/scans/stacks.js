@@ -1,0 +1,124 @@
+// The first step: the copier's files, and how far they are read.
+
+import { act } from "../actions.js";
+import { useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { html, useRef, useState } from "../ui.js";
+import { Upload } from "../uploads.js";
+import { button } from "./parts.js";
+
+/** @import { Stack } from "../action_types.js" */
+/** @import { Exam } from "./exam.js" */
+
+const PDF = ".pdf,application/pdf";
+
+/** @param {{exam: Exam, onSent: () => void}} props */
+export function Stacks({ exam, onSent }) {
+  const { stacks } = exam.state.scans;
+  const [pages, setPages] = useState(String(stacks.at(-1)?.examPages ?? ""));
+  const [blank, setBlank] = useState(/** @type {File | undefined} */ (undefined));
+  const files = useRef(/** @type {HTMLInputElement | null} */ (null));
+
+  /** @param {Event} event */
+  function onSubmit(event) {
+    event.preventDefault();
+    void send(exam, [...(files.current?.files ?? [])], Number(pages), blank);
+    onSent();
+  }
+
+  /** @param {Stack} stack */
+  async function remove({ id, name }) {
+    if (await exam.ask(_("Delete the papers of {name} that have neither a student nor marks?", { name })))
+      await exam.write("remove_stack", { stack: id });
+  }
+
+  return html`
+    <form class="scans-card fields" onSubmit=${onSubmit}>
+      <label class="field">
+        <span class="field-label">${_("The copier's PDF files")}</span>
+        <input class="input" type="file" accept=${PDF} multiple required ref=${files} />
+      </label>
+      <label class="field">
+        <span class="field-label">${_("Pages of one paper")}</span>
+        <input class="input" type="number" min="1" max="40" required disabled=${Boolean(blank)} value=${pages}
+          onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setPages(target.value)} />
+      </label>
+      <label class="field">
+        <span class="field-label">${_("Or the blank exam")}</span>
+        <input class="input" type="file" accept=${PDF}
+          onChange=${(/** @type {{target: HTMLInputElement}} */ { target }) => setBlank(target.files?.[0])} />
+      </label>
+      <p class="field-hint">${_("Students get their paper only when you release its grade.")}</p>
+      <div class="buttons"><button class="button primary">${_("Upload and split")}</button></div>
+    </form>
+    ${stacks.map(
+      (each) => html`<div class="scans-card scans-row" key=${each.id}>
+        <p>${pagesRead(each)}</p>${button(_("Remove"), () => remove(each), "dangerous")}
+      </div>`,
+    )}`;
+}
+
+/**
+ * A file that fails does not stop the others.
+ * @param {Exam} exam
+ * @param {File[]} files
+ * @param {number} examPages
+ * @param {File} [blankFile]
+ */
+async function send(exam, files, examPages, blankFile) {
+  const blank = blankFile && new Upload(blankFile);
+  files.sort((a, b) => a.name.localeCompare(b.name, undefined, { numeric: true }));
+  const uploads = files.map((each) => new Upload(each));
+  exam.set({ uploads: [...exam.state.uploads.filter(({ state }) => !state.error), ...uploads] });
+  for (const upload of uploads) {
+    await upload.settled;
+    const data = { assignment: exam.assignment, upload: upload.state.id, examPages, blank: blank?.state.id };
+    const error = blank?.state.error || upload.state.error || (await act("add_stack", data)).refusal;
+    if (error) upload.set({ error });
+    await exam.read();
+    exam.set({ uploads: exam.state.uploads.filter((each) => error || each !== upload) });
+  }
+}
+
+/** @param {Stack} stack */
+function pagesRead({ name, pagesRead: read, pageCount: count }) {
+  return _("{name}: {read} of {count} pages read", { name, read, count });
+}
+
+/**
+ * Every step shows it, because names can be given meanwhile.
+ * @param {{exam: Exam}} props
+ */
+export function Progress({ exam }) {
+  const { readings, stacks } = exam.state.scans;
+  const unfinished = stacks.filter((each) => each.pagesRead < each.pageCount);
+  const stopped = unfinished.filter(({ name }) => !readings.some((each) => each.name === name));
+  const problems = [
+    ...readings.map(({ failure }) => failure),
+    ...stopped.map(({ name }) => _("{name} was not read to its end. Upload it again to continue.", { name })),
+    ...stacks.map(
+      ({ name, repeatedPapers: count }) =>
+        count && _("Papers in {name} that were uploaded before, and are left out: {count}", { name, count }),
+    ),
+  ];
+  const reading = readings.find(({ failure }) => !failure);
+  const stack = unfinished.find(({ name }) => name === reading?.name);
+  const sending = exam.state.uploads.find(({ state }) => !state.error);
+  const uploads = exam.state.uploads.filter((each) => each.state.error || each === sending);
+  return html`
+    ${uploads.map((each) => html`<${Sending} key=${each.key} upload=${each} />`)}
+    ${
+      reading &&
+      html`<label class="scans-row">${stack ? pagesRead(stack) : _("Reading {name}…", { name: reading.name })}
+      <progress max=${stack?.pageCount} value=${stack?.pagesRead ?? 0} /></label>`
+    }
+    ${problems.filter(Boolean).map((each) => html`<p class="scans-warning" role="alert" key=${each}>${each}</p>`)}`;
+}
+
+/** @param {{upload: Upload}} props */
+function Sending({ upload }) {
+  const { sent, error } = useStore(upload);
+  if (error) return html`<p class="scans-warning" role="alert">${upload.name}: ${error}</p>`;
+  return html`<label class="scans-row">${_("Uploading {name}. Keep this tab open.", { name: upload.name })}
+    <progress max=${upload.size} value=${sent} /></label>`;
+}

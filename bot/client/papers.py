@@ -1,0 +1,50 @@
+"""Scanned exams."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client.connection import Calls, post_request
+from bot.client.derived import User
+from bot.client.values import Paper, Stack
+from protos import lms_pb2
+from protos.lms_pb2 import NewPaper
+
+
+class PaperCalls(Calls):
+    async def stacks(self, assignment_id: str) -> list[Stack]:
+        return await self._list(Stack, lms_pb2.KIND_STACK, lms_pb2.Filter(assignment_id=assignment_id))
+
+    async def papers(self, assignment_id: str) -> list[Paper]:
+        """In the order of the scans."""
+        found = await self._list(Paper, lms_pb2.KIND_PAPER, lms_pb2.Filter(assignment_id=assignment_id))
+        return sorted(found, key=lambda each: (int(each.stack_id), each.position))
+
+    async def paper(self, paper_id: str) -> Paper:
+        return await self._one(Paper, lms_pb2.KIND_PAPER, paper_id)
+
+    async def candidates(self) -> list[User]:
+        """The students who can get a paper."""
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT))
+
+    async def add_papers(
+        self, request_id: str, assignment_id: str, stack: Stack, papers: Sequence[NewPaper]
+    ) -> Stack:
+        sent = lms_pb2.NewStack(
+            **{each.name: getattr(stack, each.name) for each in lms_pb2.NewStack.DESCRIPTOR.fields}
+        )
+        new = lms_pb2.NewPapers(assignment_id=assignment_id, stack=sent, papers=papers)
+        return (await self._write(Stack, request_id, new)).item
+
+    async def change_papers(self, request_id: str, papers: Sequence[NewPaper]) -> None:
+        await self._post(post_request(request_id, lms_pb2.NewPaperChange(papers=papers)))
+
+    async def remove_stack(self, request_id: str, stack_id: str) -> None:
+        await self._post(post_request(request_id, lms_pb2.NewPaperChange(stack_id=stack_id)))
+
+    async def match_paper(
+        self, request_id: str, paper_id: str, sha256: str, student: str, seen: str = ""
+    ) -> bool:
+        """Returns False if the paper had this student already. `seen`: the student whom the user saw."""
+        new = lms_pb2.NewPaperMatch(id=paper_id, seen_sha256=sha256, student=student, seen_student=seen)
+        return bool((await self._post(post_request(request_id, new))).changed)

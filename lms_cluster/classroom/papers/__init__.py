@@ -1,0 +1,1 @@
+"""Scanned exams: stacks, the papers in them, and their students."""

@@ -1,0 +1,112 @@
+"""Uploading a copier's files."""
+
+from __future__ import annotations
+
+import asyncio
+from datetime import UTC, datetime
+from io import BytesIO
+from uuid import uuid4
+
+import pytest
+from pypdf import PdfWriter
+
+from bench.copier import Copier, blank_exam, stack_of
+from bot.client import AssignmentRules
+from bot.commands.scans import reading
+from bot.state.erased_people import ErasedPeople
+from tests.bot.web.client import text_of
+
+pytestmark = pytest.mark.slow
+
+
+async def with_exam(classroom):
+    """Returns Grace's client."""
+    grace = classroom.client.as_user(classroom.open_session("grace"))
+    await grace.add_assignment(
+        uuid4().hex, "Midterm", "", 20, datetime.now(UTC), AssignmentRules(on_paper=True)
+    )
+    return grace
+
+
+async def stored_scans(grace, scans: list[bytes]) -> list[list[int]]:
+    """For each paper, the indexes of the scans that are anywhere in its file."""
+    files = [(await grace.download(each.id))[1] for each in await grace.papers("A1")]
+    return [[at for at, scan in enumerate(scans) if scan in file] for file in files]
+
+
+async def uploaded(page, files: dict[str, bytes], pages: int = 2):
+    for name, content in files.items():
+        data = {"assignment": "A1", "upload": await page.upload(name, content), "examPages": pages}
+        assert await page.act("add_stack", data) == {"result": {}}
+    async with asyncio.timeout(120):
+        while True:
+            scans = (await page.act("scans", {"assignment": "A1"}))["result"]
+            if all(each["failure"] for each in scans["readings"]):
+                return scans
+            await asyncio.sleep(0.05)
+
+
+def scans_of(papers: int) -> list[bytes]:
+    copier = Copier(blank_exam(2), 50)
+    return [copier.scan(sheet) for _ in range(papers) for sheet in copier.paper("Ada")]
+
+
+def encrypted(pdf: bytes, password: str) -> bytes:
+    writer = PdfWriter(BytesIO(pdf))
+    writer.encrypt(password, "owner", algorithm="AES-128")
+    writer.write(output := BytesIO())
+    return output.getvalue()
+
+
+async def test_unreadable_and_repeated_files_are_named_and_the_others_are_kept(room) -> None:
+    grace, scans = await with_exam(room.classroom), scans_of(4)
+    scans[5] = scans[5][:2000]
+    stack = stack_of(scans[:6])
+    files = {
+        "locked.pdf": encrypted(stack, "secret"),
+        "cut.pdf": stack[:9000],
+        "a.pdf": stack,
+        "b.pdf": stack,
+    }
+    files |= {"part.pdf": stack_of(scans[2:4]), "no-printing.pdf": encrypted(stack_of(scans[6:]), "")}
+    found = await uploaded(await room.open("grace"), files)
+    assert [each["failure"] for each in found["readings"]] == [
+        "locked.pdf is protected by a password. Save it without one, and upload it again.",
+        "cut.pdf is damaged, or is no PDF. Scan these pages again.",
+        "b.pdf was uploaded before, as a.pdf. Nothing was added.",
+    ]
+    assert [each["repeatedPapers"] for each in found["stacks"]] == [0, 1, 0]
+    assert found["papers"][2]["pages"][1]["finding"] == "damaged"
+    assert await stored_scans(grace, scans) == [[0, 1], [2, 3], [4, 5], [6, 7]]
+
+
+async def test_an_interrupted_stack_continues_and_an_erasure_leaves_no_copy_of_it(room, monkeypatch) -> None:
+    grace, scans, page = await with_exam(room.classroom), scans_of(10), await room.open("grace")
+    upload, room_for = reading.upload, iter(range(7))
+
+    async def until_disk_fails(*arguments):
+        if next(room_for, None) is None:
+            raise OSError
+        return await upload(*arguments)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(reading, "upload", until_disk_fails)
+        found = await uploaded(page, {"a.pdf": stack_of(scans)})
+    assert (len(found["papers"]), "again to continue" in found["readings"][0]["failure"]) == (6, True)
+    assert not (await uploaded(page, {"a.pdf": stack_of(scans)}))["readings"]
+    assert await stored_scans(grace, scans) == [[at, at + 1] for at in range(0, 20, 2)]
+
+    def is_kept() -> bool:
+        return any(scans[0] in each.read_bytes() for each in room.folder.rglob("*") if each.is_file())
+
+    await grace.match_paper(uuid4().hex, "X1", (await grace.paper("X1")).file.sha256, "ada")
+    assert is_kept()
+    root = await room.open("root")
+    assert "9 scanned papers have no student" in text_of(await root.say("/erase ada"))
+    await root.press("Erase")
+    monkeypatch.setattr("bot.state.erased_people.CHECK_SECONDS_MAX", None)
+    await ErasedPeople(
+        room.classroom.client, room.served.adapter.store, room.folder / "history"
+    ).check_briefly()
+    assert not is_kept()
+    assert (await stored_scans(grace, scans))[0] == [2, 3]
