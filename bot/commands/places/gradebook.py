@@ -16,7 +16,7 @@ from bot.commands.gradebook.open_work import not_counted, open_work
 from bot.commands.places import router
 from bot.commands.places.views import SectionChoice, section_choices
 from bot.core.actions import SignedInt
-from bot.core.command import MAY_ASSIGN, MAY_RELEASE, STAFF
+from bot.core.command import INSTRUCTORS, MAY_RELEASE, STAFF
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
@@ -84,7 +84,7 @@ async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
         grid.students,
         sections,
         reminder.text.plain.strip() if isinstance(reminder, Reply) else "",
-        bool(chat.roles & MAY_ASSIGN),
+        bool(chat.roles & INSTRUCTORS),
         bool(chat.roles & MAY_RELEASE),
     )
 

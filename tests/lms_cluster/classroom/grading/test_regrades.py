@@ -8,6 +8,7 @@ from lms_cluster.classroom.grading.regrades import MESSAGES_MAX
 from protos.lms_pb2 import (
     EVENT_KIND_REGRADE_REPLIED,
     EVENT_KIND_REGRADE_REQUESTED,
+    KIND_COURSE_RULES,
     KIND_GRADE,
     KIND_REGRADE,
     NewRegrade,
@@ -152,3 +153,5 @@ def test_the_window_for_requests_begins_with_each_release(released: Course) -> N
     assert ask(released, "ann", "An open request goes on.") == "R1"
     released.release("A1")
     assert ask(released, "bob") == "R2"
+    released.accepted("grace", start_term={"ended_name": "Autumn"})
+    assert released.one("grace", KIND_COURSE_RULES, "rules").course_rules.regrade_days == 7

@@ -35,7 +35,7 @@ function Dialog({ title, onClose, confirm, children }) {
       <div id="grid-dialog-text" aria-live="polite">${children}</div>
       <div class="buttons">
         ${confirm && html`<button type="button" class="button primary" onClick=${() => close(confirm)}>${_("Save")}</button>`}
-        <button type="button" class="button" onClick=${() => close()}>${confirm ? _("Cancel") : _("Close")}</button>
+        <button type="button" class="button" onClick=${() => close()}>${confirm ? _("Cancel") : _("Back")}</button>
       </div>
     </dialog>`;
 }

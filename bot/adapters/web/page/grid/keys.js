@@ -151,7 +151,7 @@ export function handleClipboard(event) {
 }
 
 export const keyList = () => [
-  [_("Arrows, Home, End, Page Up, Page Down"), _("Move")],
+  [_("Arrows, Home, End, Page Up, Page Down"), _("Go to another cell")],
   ["17.5 · 17,5 · ex", _("Enter the points before any late penalty, or excuse the student")],
   ["Enter", _("Edit, or save and move down. In a heading: sort")],
   ["Esc", _("Cancel")],

@@ -1,7 +1,7 @@
 // The gradebook: its filters and menus, the grid, and the bar for the cell at the cursor.
 
 import { actions } from "../actions.js";
-import { focusChat } from "../focus.js";
+import { focusChat, isTouch } from "../focus.js";
 import { choose, go, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -42,7 +42,7 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => () => void commit(), []);
   useLayoutEffect(() => {
     const active = document.activeElement;
-    const isWriting = active instanceof HTMLTextAreaElement && active.value !== "";
+    const isWriting = active?.id === "input" && !isTouch();
     if (isInFront && !isWriting) focusCursor();
     else if (frame.current?.contains(active)) focusChat();
   }, [isInFront]);
@@ -154,13 +154,14 @@ function CellBar({ showHistory }) {
   const scores = student && book.state.rows.get(student.username);
   const maySetTotal = book.state.view?.maySetTotal;
   const isWaiting = unsaved().size > 0 && actions.state.items.some((each) => each.isWaiting);
+  const hint = editing.state.undo.length === 0 && _("Type or paste scores. * marks drafts.");
   const names = team.map((each) => each.student.name).join(", ");
   return html`
     <div class="grid-bar">
       <div>
         <p>${scores && html`<strong>${student.name}, ${column?.title ?? _("Total")}:</strong> ${cell ? described(cell) : describedTotal(scores)}`}</p>
         <p role="status" class=${isProblem ? "is-missing" : undefined}>
-          ${isWaiting && !isProblem ? _("Not saved yet. Trying again…") : text}${names && ` · ${_("Teammates: {names}", { names })}`}
+          ${isWaiting && !isProblem ? _("Not saved yet. Trying again…") : text || hint}${names && ` · ${_("Teammates: {names}", { names })}`}
         </p>
       </div>
       <div class="buttons">
