@@ -12,6 +12,7 @@ from bot.arguments.named_lists import QUOTED_NAME
 from bot.chat import Chat
 from bot.client import Assignment, LmsClient, LmsError, Material, Submission
 from bot.core import phrases, references
+from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from documents.formats import Format, format_of
@@ -82,7 +83,7 @@ async def _read_title(lms: LmsClient, item_id: str, role: Role) -> str:
             case "M":
                 title = (await lms.material(item_id)).title
             case "Q":
-                title = phrases.beginning((await lms.query(item_id)).text)
+                title = phrases.beginning(await _question(lms, item_id))
             case "N":
                 title = phrases.beginning((await lms.announcement(item_id)).text)
             case "S":
@@ -147,3 +148,9 @@ def title_of(file_name: str) -> str:
 def original_id(submission: Submission) -> str:
     """Returns the submission's id or, in a team, that of the member who handed the work in."""
     return submission.team[0].submission_id if submission.team else submission.id
+
+
+async def _question(lms: LmsClient, thread_id: str) -> str:
+    """A group reads its own questions, but no threads."""
+    query = await unless_failed(lms.query(thread_id))
+    return query.text if query else (await lms.thread(thread_id)).title

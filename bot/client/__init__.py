@@ -28,6 +28,7 @@ from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change
 from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
+from bot.client.threads import ThreadCalls
 from bot.client.time_limits import TimeLimitCalls
 from bot.client.types import ImportCounts, Part, Receipt, Window
 from bot.client.users import UserCalls
@@ -58,6 +59,7 @@ class LmsClient(
     GradeGridCalls,
     SyllabusCalls,
     QuestionCalls,
+    ThreadCalls,
     PersonalMessageCalls,
     TermCalls,
     SectionCalls,

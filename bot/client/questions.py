@@ -189,8 +189,10 @@ class QuestionCalls(Calls):
         new = lms_pb2.NewCorrection(query_id=query_id, text=text, files=map(to_file, files))
         return await self._write(Query, request_id, new)
 
-    async def reveal(self, request_id: str, query_id: str, reason: str) -> Receipt[User]:
-        return await self._write(User, request_id, lms_pb2.NewReveal(query_id=query_id, reason=reason))
+    async def reveal(self, request_id: str, query_id: str, reason: str, post: int = 0) -> Receipt[User]:
+        return await self._write(
+            User, request_id, lms_pb2.NewReveal(query_id=query_id, reason=reason, post=post)
+        )
 
     async def tutoring(self) -> Tutoring:
         return await self._one(Tutoring, lms_pb2.KIND_TUTORING, "tutor")

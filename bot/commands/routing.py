@@ -58,6 +58,7 @@ class Notice:
     """As Reply.on_reply."""
     unfinished: Unfinished | None = None
     """A part of the details."""
+    invites_reply: bool = False
 
 
 Notify = Callable[[Event, Item, Calendar], Notice | None]

@@ -57,8 +57,13 @@ QUESTIONS = Topic(
     N_("Questions"),
     (
         *("ask", "personal", "moretime", "questions", "followup", "rate", "inbox", "answer", "resolve"),
-        *("reveal", "faq", "publish", "rephrase", "source", "endorse", "correct", "tutor", "contact"),
+        *("post", "thread", "forum", "reveal", "faq", "source", "contact"),
     ),
+)
+TUTOR = Topic(
+    "answers",
+    N_("Tutor and FAQ"),
+    ("publish", "rephrase", "endorse", "correct", "tutor", "gaps", "answergap", "dismissgap"),
 )
 POLLS = Topic("polls", N_("Polls"), ("poll", "polls", "vote", "groupquiz", "attendance", "gradeattendance"))
 PEOPLE = Topic(
@@ -81,4 +86,16 @@ CHAT = Topic(
         *("status", "cluster", "backup"),
     ),
 )
-TOPICS = (MATERIALS, ASSIGNMENTS, SUBMISSIONS, GRADES, QUESTIONS, POLLS, PEOPLE, SECTIONS, INVITATION, CHAT)
+TOPICS = (
+    MATERIALS,
+    ASSIGNMENTS,
+    SUBMISSIONS,
+    GRADES,
+    QUESTIONS,
+    TUTOR,
+    POLLS,
+    PEOPLE,
+    SECTIONS,
+    INVITATION,
+    CHAT,
+)

@@ -17,6 +17,7 @@ from typing import Any, Protocol, TypeVar
 
 from bot.core import dialog as steps
 from bot.core.chat_state import (
+    INVITED_REPLY,
     NEXT_MESSAGE,
     Account,
     ChatState,
@@ -171,6 +172,8 @@ class ChatConversation:
         self.line_below = ""
         """Added to the next reply."""
         self.dry_run = False
+        self.invited = ""
+        """The Reply.on_reply of the message above this one, if that invites a reply."""
         self.on_reply: dict[str, str] = {}
         """Reply.on_reply by the id of the message that was sent, and Reply.next_message as NEXT_MESSAGE."""
         self.unfinished: dict[tuple[str, ...], Reply] = {}
@@ -589,6 +592,8 @@ class ChatConversation:
                 self.unfinished[messages] = reply
             if reply.on_reply:
                 self.on_reply.update(dict.fromkeys(messages, reply.on_reply))
+            if reply.invites_reply:
+                self.on_reply[INVITED_REPLY] = reply.on_reply
             if reply.on_files and not (self.to_remember or self.incoming.may_be_program):
                 self.to_remember = AwaitedFiles(reply.on_files)
             if reply.next_message is not None:

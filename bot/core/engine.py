@@ -18,6 +18,7 @@ from typing import Any
 from bot.core import distress, prompts
 from bot.core.action_runner import ActionCall, ActionConversation, ActionOutcome, run_action
 from bot.core.chat_state import (
+    INVITED_REPLY,
     NEXT_MESSAGE,
     Account,
     ChatState,
@@ -128,6 +129,8 @@ class Engine:
                 self.on_handled(conversation, before)
                 if conversation.opened_id:
                     self._opened_ids[chat] = conversation.opened_id
+                if conversation.opened_id or INVITED_REPLY in conversation.on_reply:
+                    self._invite(chat, "")
                 after = self._dated(before, conversation.state)
                 if conversation.notified_at:
                     after = with_notification(after, conversation.notified_at)
@@ -154,12 +157,20 @@ class Engine:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         """Sends a notification. A "yes" below it may be meant for it, so it no longer confirms the open card.
         Does not wait for the chat's turn."""
+        self._invite(chat, reply.on_reply if reply.invites_reply else "")
         messages = await self._adapter.send(chat, reply)
         if conversation := self._answering.get(chat):
             conversation.notified_at = conversation.notified_at or self._clock()
         elif (pushed := with_notification(state := self._chats.load(chat), self._clock())) is not state:
             self._chats.save(chat, pushed)
         return messages
+
+    def _invite(self, chat: str, call: str) -> str:
+        """Notes the call to which the next line is offered, and returns the one before."""
+        if (before := self._chats.on_reply(chat, INVITED_REPLY)) != call:
+            with self._chats.transaction(syncs=False):
+                self._chats.keep_on_reply(chat, INVITED_REPLY, call)
+        return before
 
     async def _handle(self, incoming: Incoming) -> None:
         chat = incoming.chat
@@ -194,6 +205,7 @@ class Engine:
         expected = "" if incoming.reply_to else next_message
         conversation.prompts = prompts.prompts_of(self._registry, before, next_message)
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
+        conversation.invited = self._invite(chat, "")
         conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
         await conversation.read_file_limit()

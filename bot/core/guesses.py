@@ -28,6 +28,7 @@ LOOKS_LIKE_PASSWORD = N_(
     "That looks like a password, so I did not keep it. If it was a question, send it again with a question "
     "mark."
 )
+_REPLY_INTENT = "reply"
 _ASK_TUTOR = Reading(Sense.QUESTION, 1.0, "tutor", command="ask", words={"to": "tutor"})
 
 
@@ -58,6 +59,26 @@ class Guesses:
             has_dialog = await self._start(reading, expired)
             for number, rest in enumerate(reading.later_parts, 1):
                 has_dialog = await self._continue_with(rest, "/rest" * number, has_dialog)
+
+    def as_reply(self, text: str) -> list[Reading]:
+        """The message as a reply to the answer above it; nothing if there is no such answer."""
+        call = self._conversation.invited
+        command = self._registry.command_of(call)
+        if command is None or not command.roles & self._conversation.roles:
+            return []
+        words = {command.args[0].name: call.partition(":")[2], **({"text": text} if text else {})}
+        return [Reading(Sense.COMMAND, 1.0, _REPLY_INTENT, _("Send as a reply"), command.name, words)]
+
+    def after_answer(self, reading: Reading | None, line: str) -> Reading | None:
+        """Right below a person's answer, a line that asks for no command gets the card of a reply. For other
+        lines, and for a script's question, the reply is a button."""
+        if reading is None or not (replies := self.as_reply(line)) or self._error_in(replies[0]):
+            return reading
+        incoming = self._conversation.incoming
+        is_scripted = incoming.may_be_program and incoming.ends_with_question_mark
+        if is_scripted or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
+            return replace(reading, others=[*reading.others, *replies])
+        return replace(replies[0], others=[each for each in (reading, *reading.others) if each.command])
 
     async def follow_after_command(self, reading: Reading) -> None:
         self._conversation.running = None
@@ -115,6 +136,7 @@ class Guesses:
         work, left_out = with_sent_files(self._conversation, collector, self._work(collector, {}, text))
         question = (reading and reading.question) or _ASK_TUTOR
         buttons = [self._conversation.repeat_button(_("Hand in"), steps.with_time(work, incoming))]
+        buttons += map(self.button, self.as_reply(text))
         if text:
             buttons.append(self.button(replace(question, label=_("Get help"))))
         if incoming.files:

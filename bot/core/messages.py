@@ -444,6 +444,8 @@ class Reply:
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""
+    invites_reply: bool = False
+    """It is a person's answer to the user. A line right below it is offered to `on_reply`."""
     next_message: str | None = None
     """The command that gets the user's next plain message, in the form of `on_reply`. It ends an open dialog.
     "" removes an earlier such command, and None keeps it."""

@@ -13,7 +13,7 @@ from bot.core.messages import Button, Reply
 if TYPE_CHECKING:
     from bot.core.running_chat import Conversation
 
-TOPICS = ("materials", "work")
+TOPICS = ("materials", "work", "questions")
 """Each place of the page follows the changes of one of these."""
 
 

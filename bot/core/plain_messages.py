@@ -108,7 +108,7 @@ class PlainMessages:
             await self.runner.refuse(refusal)
         elif reading and self._may_continue_draft(reading, line):
             meant = [reading, *reading.others] if reading.command else reading.others
-            others = map(self.guesses.button, meant)
+            others = map(self.guesses.button, [*self.guesses.as_reply(line), *meant])
             await self.conversation.send(
                 draft_questions.whether_work(self.conversation, line, self.now, *others)
             )
@@ -121,7 +121,7 @@ class PlainMessages:
         else:
             if collector and is_long and is_too_long:  # an essay can end with a question
                 self.guesses.offer_as_work(_("Hand in"), self.starter.new_dialog(collector), line)
-            await self.guesses.follow(reading, expired)
+            await self.guesses.follow(self.guesses.after_answer(reading, line), expired)
 
     def _may_continue_draft(self, reading: Reading, line: str) -> bool:
         """While a draft waits, only a short question goes to the tutor unasked."""
@@ -388,6 +388,7 @@ class PlainMessages:
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""
         commands, reading = self._commands_with_files(), await self.read(caption)
+        may_reply = self.conversation.invited and not self._incoming.may_be_program
         if not caption and len(self._incoming.files) == 1:
             name = self._incoming.files[0].name.lower()
             owners = [each for each in commands if any(name.endswith(arg.own_endings) for arg in each.args)]
@@ -401,7 +402,9 @@ class PlainMessages:
         elif len(commands) == 1 and await self._only_names_item(commands[0], caption):
             await self.starter.start(Call(commands[0].name, caption), expired)
         elif (
-            len(commands) == 1 and commands[0].collects and self._may_want_help(commands[0], caption, reading)
+            len(commands) == 1
+            and commands[0].collects
+            and (may_reply or self._may_want_help(commands[0], caption, reading))
         ):
             await self.guesses.ask_whether_work(commands[0], caption, reading)
         elif len(commands) == 1:

@@ -34,7 +34,13 @@ def as_message(notice: Notice) -> Reply:
     details = plain(notice.details) if isinstance(notice.details, str) else notice.details
     buttons = ((notice.buttons,),) if isinstance(notice.buttons, Button) else notice.buttons
     text = lines(title, details) if details.plain else title
-    return Reply(text, buttons, on_reply=notice.on_reply, unfinished=notice.unfinished)
+    return Reply(
+        text,
+        buttons,
+        on_reply=notice.on_reply,
+        unfinished=notice.unfinished,
+        invites_reply=notice.invites_reply,
+    )
 
 
 def topic(event: Event) -> str:
@@ -59,8 +65,11 @@ def is_awaited(event: Event, active_at: float, now: datetime) -> bool:
 
 
 def may_be_outdated(event: Event) -> bool:
-    """Whether it says that something was not done, which may be done before the notification is sent."""
+    """Whether it says that something was not done, or quotes a post that staff can hide. Either can change
+    before the notification is sent."""
     return event.kind in {
+        lms_pb2.EVENT_KIND_THREAD_REPLIED,
+        lms_pb2.EVENT_KIND_THREAD_NEEDS_REVIEW,
         lms_pb2.EVENT_KIND_DUE_SOON,
         lms_pb2.EVENT_KIND_TUTOR_DELAYED,
         lms_pb2.EVENT_KIND_TUTOR_OFF,

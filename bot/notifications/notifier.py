@@ -22,15 +22,27 @@ from random import uniform
 from typing import Any
 
 from bot.arguments.titles import with_titles
-from bot.client import Assignment, Event, LivePoll, LmsClient, LmsError, Material, Query, Submission, User
+from bot.client import (
+    Assignment,
+    Event,
+    LivePoll,
+    LmsClient,
+    LmsError,
+    Material,
+    Query,
+    Submission,
+    Thread,
+    User,
+)
 from bot.commands.assignments import sent_earlier
 from bot.commands.materials.notifications import many_published
+from bot.commands.questions.notifications import many_started
 from bot.commands.quizzes.writers import losses
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
-from bot.core.errors import unless_failed
+from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role
 from bot.core.richtext import lines, plain
@@ -264,6 +276,14 @@ class ChatStream:
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
             if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
                 reply = await self._with_losses(reply, event.item)
+            if (
+                reply
+                and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED
+                and self._session.role is Role.STUDENT
+            ):
+                reply = as_message(many_started())
+                is_listed = any(each.reply == reply and each.due == due for each in self._pending)
+                reply = reply if state.settings.digest_at and not is_listed else None
         if isinstance(event.item, LivePoll) and (
             due > now or self._notifier.adapter.capabilities.draws_forms
         ):
@@ -442,6 +462,10 @@ class ChatStream:
             event = replace(event, item=await self._lms.assignment(event.item.id))
         elif isinstance(event.item, Query):
             event = replace(event, item=await self._lms.query(event.item.id))
+        elif isinstance(event.item, Thread):
+            thread_id, event = event.item.id, replace(event, item=None)
+            with ignoring("NOT_FOUND"):
+                event = replace(event, item=await self._lms.thread(thread_id))
         with using_locale(self._store.load(self._chat)):
             return self._notice(event, self._calendar)
 

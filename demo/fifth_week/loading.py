@@ -90,6 +90,7 @@ class _Loader:
             self._announce(story["announcements"]),
             self._poll(story["poll"]),
         )
+        await self._together(self._discuss(story["threads"]))
 
     async def _together(self, *parts: Awaitable[object]) -> None:
         """A refusal ends only its own part."""
@@ -260,6 +261,23 @@ class _Loader:
             asked = await student.ask(request_id, question["text"], Recipient.INSTRUCTOR)
             if "answer" in question:
                 await self.instructor.answer(request_id, asked.item.id, question["answer"])
+
+    async def _discuss(self, threads: list[Table]) -> None:
+        ids = {each.title: each.id for each in await self.instructor.materials()}
+        ids |= {title: each.id for title, each in self.assignments.items()}
+        for number, thread in enumerate(threads):
+            request_id = _request_id("thread", str(number))
+            started = await self.people[thread["author"]].start_thread(
+                request_id, thread["text"], named="named" in thread, subject_id=ids.get(thread["about"], "")
+            )
+            for student in thread.get("me_too", ()):
+                await self.people[student].follow_thread(f"{request_id}-follow", started.item)
+            for post, reply in enumerate(thread.get("replies", ()), start=1):
+                await self.people[reply["author"]].reply_in_thread(
+                    f"{request_id}-{post}", started.item, reply["text"], named=reply.get("named")
+                )
+                if "endorsed" in reply:
+                    await self.instructor.moderate(f"{request_id}-endorse", started.item, "endorse", post)
 
     async def _poll(self, poll: Table) -> None:
         new = NewPoll(text=poll["text"], choices=poll["choices"])

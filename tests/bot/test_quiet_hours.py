@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Assignment, Extension, LmsClient, Query
+from bot.client import Assignment, Extension, LmsClient, Query, Thread, ThreadAudience
 from bot.core.chat_state import ChatState, Settings
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -334,3 +334,19 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     clock.pass_by(hours=8)
     await bot.watches_from("3")
     assert bot.told == ["Announcement by grace\nalone"]
+
+
+@pytest.mark.parametrize(("settings", "told"), [(EVENING, ["The class has new threads"]), (NIGHT, [])])
+async def test_a_student_hears_of_new_threads_only_in_the_digest_and_once(
+    bot: Bot, feed: Feed, clock: Clock, settings: Settings, told: list[str]
+) -> None:
+    bot.begin(settings)
+    await bot.watches_from("0")
+    for name in ("Q1", "Q2"):
+        feed.happen(
+            lms_pb2.EVENT_KIND_THREAD_STARTED, Thread(id=name, title=name, audience=ThreadAudience.CLASS)
+        )
+    await heard_all(feed)
+    clock.pass_by(hours=19)
+    await bot.watches_from("2")
+    assert bot.told == told

@@ -49,7 +49,8 @@ async def staff_tasks(
         regrades = await _count(lms.regrades_part(_FIRST, pending=True))
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
-    questions = await _count(lms.waiting_queries(_FIRST))
+    forum = await lms.forum()
+    questions = forum.unanswered
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
         Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext")]),
@@ -58,6 +59,11 @@ async def staff_tasks(
             questions,
             ngettext("{count} question to answer", "{count} questions to answer", questions),
             menu_button("inbox"),
+        ),
+        Task(
+            forum.needs_review,
+            ngettext("{count} thread to review", "{count} threads to review", forum.needs_review),
+            button(_("To review"), "questions", "show=review"),
         ),
         Task(
             regrades,

@@ -27,6 +27,8 @@ SOON = timedelta(days=3)
 """Earlier than this, hardly anybody has handed in."""
 COMING_SHOWN = 2
 NAMES_SHOWN = 3
+_COUNTED = {"pending": {"pending"}, "questions": {"inbox", "questions:show=review"}}
+"""The buttons of the tasks that an entry of the bar counts."""
 
 
 class StaffOverview:
@@ -58,7 +60,11 @@ async def _teaching(chat: Chat) -> Screen:
         *first_steps,
         _course(chat),
     )
-    places = (_place("pending", tasks), _place("inbox", tasks), Place(button(_("Gradebook"), "gradebook")))
+    places = (
+        _place("pending", tasks),
+        _place("questions", tasks),
+        Place(button(_("Gradebook"), "gradebook")),
+    )
     others = (
         *map(menu_button, ("assignments", "submissions", "materials")),
         button(_("Students"), "progress"),
@@ -68,7 +74,8 @@ async def _teaching(chat: Chat) -> Screen:
 
 
 def _place(command: str, tasks: Sequence[Task]) -> Place:
-    return Place(menu_button(command), sum(each.count for each in tasks if each.button.data == command))
+    own = (each for each in tasks if each.button.data in _COUNTED[command])
+    return Place(menu_button(command), sum(each.count for each in own))
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any, TypeVar
 
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Event, Grade, Material, Part, Query
+from bot.client import Announcement, Assignment, Event, Forum, Grade, Material, Part, Query
 from bot.commands.announcements.news import (
     LATELY,
     announcement_row,
@@ -42,8 +42,12 @@ EXCERPT_CHARACTERS = 140
 _ABOUT_EVERYTHING = frozenset(
     {lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED}
 )
+ABOUT_THREADS = frozenset(kind for name, kind in lms.EventKind.items() if "_THREAD_" in name)
 _WITHOUT_WORK = frozenset({"ask", "followup", "note_look", "personal", "rate", "settings"})
 """Frequent writes that change neither what is due nor a grade."""
+_IN_THREADS = frozenset(
+    {"change_thread", "edit_post", "mark_threads_read", "post", "reply_in_thread", "start_thread", "thread"}
+)
 
 Item = TypeVar("Item", Announcement, Assignment, Material, Query)
 
@@ -63,12 +67,22 @@ class StudentOverview:
         self._announcements = Kept[list[Announcement]]()
         self._materials = Kept[list[Material]]()
         self._answered = Kept[list[Query]]()
+        self._forum = Kept[Forum]()
 
     def note_event(self, event: Event) -> bool:
         item, topic = event.item, TOPIC_OF_EVENT.get(event.kind, "")
         parts: Sequence[Kept[Any]] = ()
         if event.kind in _ABOUT_EVERYTHING:
-            parts = self._assignments, self._grades, self._announcements, self._materials, self._answered
+            parts = (
+                self._assignments,
+                self._grades,
+                self._announcements,
+                self._materials,
+                self._answered,
+                self._forum,
+            )
+        elif event.kind in ABOUT_THREADS:
+            parts = [self._forum]
         elif isinstance(item, Announcement):
             self._announcements.change(lambda kept: _newest(_with(kept, item)))
         elif isinstance(item, Material) and event.kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN:
@@ -78,6 +92,7 @@ class StudentOverview:
         elif isinstance(item, Query):
             if answered_at(item) is None:
                 return False
+            parts = [self._forum]
             self._answered.change(lambda kept: _with(kept, item)[-QUESTIONS_READ:])
         elif isinstance(item, Assignment) and topic != "grades" and not item.withdrawn:
             self._assignments.change(lambda kept: _current(_with(kept, item)))
@@ -93,6 +108,9 @@ class StudentOverview:
         return True
 
     def note_write(self, command: str) -> bool:
+        if command in _IN_THREADS:
+            self._forum.forget()
+            return True
         if command in _WITHOUT_WORK:
             return False
         self._assignments.forget()
@@ -104,12 +122,13 @@ class StudentOverview:
         now = chat.calendar.now()
         if any(moment <= now for moment in _deadlines(self._assignments.value or ())):
             self._assignments.forget()
-        assignments, grades, announcements, materials, answered = await asyncio.gather(
+        assignments, grades, announcements, materials, answered, forum = await asyncio.gather(
             self._assignments.get(lambda: _read_assignments(chat)),
             self._grades.get(lambda: _read_grades(chat)),
             self._announcements.get(lambda: _read_announcements(chat)),
             self._materials.get(lambda: _read_materials(chat)),
             self._answered.get(lambda: _read_answered(chat)),
+            self._forum.get(chat.lms.forum),
         )
 
         def is_new(each: _Dated) -> bool:
@@ -154,6 +173,7 @@ class StudentOverview:
             Place(menu_button("assignments"), soon),
             Place(menu_button("materials"), sum(map(is_new, to_read))),
             Place(button(_("Grades"), "grades"), sum(map(is_new, graded))),
+            Place(menu_button("questions"), forum.unread),
         )
         return Screen(reply, places, min(_deadlines(assignments), default=None))
 

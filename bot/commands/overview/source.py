@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from bot.chat import Chat
 from bot.client import Announcement, Event, Material, Query
 from bot.commands.overview.for_staff import StaffOverview
-from bot.commands.overview.for_students import StudentOverview
+from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview
 from bot.core.messages import Role
 from bot.core.overview import TOPICS, Overview
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -26,8 +26,10 @@ def begin(chat: Chat) -> Overview:
 
 
 def topics(event: Event) -> tuple[str, ...]:
-    if not event.kind or isinstance(event.item, Announcement | Query):
+    if not event.kind or isinstance(event.item, Announcement):
         return ()
+    if event.kind in ABOUT_THREADS or isinstance(event.item, Query):
+        return ("questions",)
     if isinstance(event.item, Material):
         return ("materials",)
     is_about_work = TOPIC_OF_EVENT.get(event.kind) in {"assignments", "grades", "reminders", "submissions"}

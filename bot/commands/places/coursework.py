@@ -13,6 +13,7 @@ from bot.commands.materials.materials import material_facts
 from bot.commands.materials.overview import material_groups, material_row
 from bot.commands.places import router
 from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, name_term
+from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.command import SIGNED_IN
@@ -28,7 +29,7 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         assignment = await find_assignment(chat, request.item)
         card = await assignment_card(chat, assignment, None, with_content=False)
-        view = card_view(card, menu_button("assignments"))
+        view = await _with_threads(chat, card_view(card, menu_button("assignments")), assignment.id)
         has_work = chat.role is Role.STUDENT and assignment.submissions
         own_attempts = [menu_button("submissions", assignment.id)] if has_work else []
         return replace(
@@ -55,6 +56,11 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
     )
 
 
+async def _with_threads(chat: Chat, view: PlaceView, subject_id: str) -> PlaceView:
+    groups, buttons = await threads_about(chat, subject_id)
+    return replace(view, groups=groups, buttons=[*view.buttons, *buttons])
+
+
 def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
     if assignment.withdrawn:
         return _("Withdrawn")
@@ -71,7 +77,8 @@ def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
 async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         card = await material_facts(chat, await chat.lms.material(request.item))
-        return replace(card_view(card, menu_button("materials")), notes_look=chat.role is Role.STUDENT)
+        view = await _with_threads(chat, card_view(card, menu_button("materials")), request.item)
+        return replace(view, notes_look=chat.role is Role.STUDENT)
     found = await chat.lms.materials()
     groups = material_groups(found, chat.calendar.now())
     return PlaceView(

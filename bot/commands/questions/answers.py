@@ -329,10 +329,12 @@ def _hint(citations: Sequence[Citation]) -> str:
 def answer_text(answer: Answer, calendar: Calendar) -> Text:
     if line := study_line(answer):
         is_outline = answer.study is Study.OUTLINE
-        quotes = outline_lines(answer) if is_outline else _passages(answer.citations, calendar)
+        quotes = outline_lines(answer) if is_outline else passages(answer.citations, calendar)
         shown = lines(italic(_headline(answer)), bold(line), *quotes)
     elif answer.by_tutor:
         shown = _tutor_answer_text(answer, calendar)
+    elif not answer.author:
+        shown = lines(italic(_("The endorsed answer:")), quote(answer.text))
     elif answer.correction:
         shown = lines(italic(_("Correction by {author}:", author=answer.author)), quote(answer.text))
     else:
@@ -416,7 +418,7 @@ def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
     if answer.abstained and (answer.generated or not answer.citations):
         return lines(headline, bold(calendar.reread(_abstention(answer), calendar.absolute)))
     if answer.abstained:
-        return lines(headline, bold(_NOT_SURE), *_passages(answer.citations, calendar))
+        return lines(headline, bold(_NOT_SURE), *passages(answer.citations, calendar))
     if answer.hint:
         return lines(headline, calendar.reread(_hint(answer.citations), calendar.absolute))
     short = None if answer.generated else _short_answer(answer)
@@ -424,7 +426,7 @@ def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
         return lines(headline, *_free_text(answer, calendar))
     above = [bold(_in_short(short))] if short else []
     first = [headline, *above] if short == SAYS_OTHERWISE else [*above, headline]
-    return lines(*first, *_passages(answer.citations, calendar))
+    return lines(*first, *passages(answer.citations, calendar))
 
 
 def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
@@ -437,7 +439,7 @@ def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
     if not answer.generated or all(citation.quote in answer.text for citation in answer.citations):
         sources = _("Sources: {sources}", sources=_source_names(answer.citations))
         return [text, sources] if answer.citations else [text]
-    return [text, "", bold(_("Quoted from the course:")), *_passages(answer.citations, calendar)]
+    return [text, "", bold(_("Quoted from the course:")), *passages(answer.citations, calendar)]
 
 
 def _headline(answer: Answer) -> str:
@@ -469,11 +471,11 @@ def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
         if part.hint:
             shown = [calendar.reread(_hint(cited), calendar.absolute)]
         elif part.abstained:
-            shown = [str(_NOT_SURE) if cited else str(_NOTHING_RELATED), *_passages(cited, calendar)]
+            shown = [str(_NOT_SURE) if cited else str(_NOTHING_RELATED), *passages(cited, calendar)]
         else:
             shown = [
                 *([_in_short(part.short_answer)] if part.short_answer else []),
-                *_passages(cited, calendar),
+                *passages(cited, calendar),
             ]
         yield lines(bold(f"{number}. {phrases.shorten(part.question, QUESTION_CHARACTERS_MAX)}"), *shown)
 
@@ -481,11 +483,11 @@ def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
 def _by_passage(citations: Sequence[Citation]) -> list[list[Citation]]:
     """Consecutive citations of the same material and heading are one passage. Without a heading, those of the
     same place are."""
-    passages = groupby(citations, key=lambda each: (each.material_id, each.heading or each.place))
-    return [list(passage) for _key, passage in passages]
+    groups = groupby(citations, key=lambda each: (each.material_id, each.heading or each.place))
+    return [list(passage) for _key, passage in groups]
 
 
-def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
+def passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
     """The quotes of materials and the FAQ below their title and heading, since they can have many lines."""
     shown: list[Text] = []
     for passage in _by_passage(citations):

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import asyncio
 import logging
 import re
 import time
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import (
-    PAGE_SIZE,
     File,
     LmsClient,
     LmsError,
@@ -40,9 +38,9 @@ from bot.commands.questions.homework import has_words_of_sheet
 from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, both_ways, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
+from bot.commands.questions.suggestions import similar_rows
 from bot.commands.routing import menu_button
-from bot.core import phrases
-from bot.core.blocks import Listing, Row
+from bot.core.blocks import Listing
 from bot.core.command import (
     GROUP,
     PREPARED,
@@ -103,10 +101,6 @@ _WITH_CODE = "with_code"
 _RECIPIENTS = {"tutor": N_("The tutor"), "instructor": N_("An instructor")}
 _ONESELF = re.compile(r"\b(?:i|im|my|me|ich|mein\w*|mir|mich)\b", re.IGNORECASE)
 _anon = arguments.translated({True: N_("anon")}, N_("Type anon, or leave it out."), NotThisArgument)
-
-
-SIMILAR_MAX = 3
-EXCERPT_CHARACTERS = 160
 
 
 def _tutor_reply(
@@ -252,15 +246,6 @@ def _rate(label: AnyText, query: Query, rating: Rating) -> Button:
     return button(label, "rate", query.id, rating.value)
 
 
-@dataclass(frozen=True, slots=True)
-class Similar:
-    query_id: str
-    question: str
-    answer: str
-    opened_by: str
-    """The command that opens it."""
-
-
 _QUESTION = arguments.bounded(QUESTION_CHARACTERS_MAX)
 
 
@@ -317,7 +302,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    found = await _similar_questions(chat, read.text)
+    found = [row for row in await similar_rows(chat, read.text) if row.body]
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
     buttons = []
@@ -328,15 +313,10 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
         quote(_typed(values)),
         *(anonymous_file_lines(values["files"]) or [_("Nobody sees who asked.")]),
         PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
-        Listing([_similar_row(each) for each in found], _("Similar questions have been answered:")),
+        Listing(found, _("Similar questions have been answered:")),
         buttons=buttons,
     )
     return Card(shown, prepared)
-
-
-def _similar_row(similar: Similar) -> Row:
-    title = phrases.shorten(similar.question)
-    return Row(title, body=quote(similar.answer), button=button(title, similar.opened_by, similar.query_id))
 
 
 async def _sounds_personal(chat: Chat, values: AskArgs) -> bool:
@@ -418,7 +398,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_files(chat, values["files"])
-        receipt = await _asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
+        receipt = await asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
         asked = saved_card(
             receipt,
             _("Asked the instructors"),
@@ -436,7 +416,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         return await _ask_tutor(chat, values)
 
 
-def _asking(chat: Chat) -> LmsClient:
+def asking(chat: Chat) -> LmsClient:
     return chat.lms.comparing_password if chat.may_get_unseen_password else chat.lms
 
 
@@ -460,7 +440,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     is_only_text = not (prepared == _AS_TYPED or values["files"] or findings or error)
     if is_only_text and (reply := await _typed_study(chat, values, read)):
         return reply
-    receipt = await _asking(chat).ask(
+    receipt = await asking(chat).ask(
         chat.request_id,
         typed,
         Recipient.TUTOR,
@@ -525,7 +505,7 @@ async def _study(
         )
         return replace(study, buttons=(*study.buttons, *typed))
     request, private = study.request, bool(values["anon"])
-    receipt = await _asking(chat).ask(
+    receipt = await asking(chat).ask(
         chat.request_id,
         study.text or _typed(values),
         Recipient.TUTOR,
@@ -573,29 +553,3 @@ async def _is_first(chat: Chat, query: Query) -> bool:
     if (oldest := await unless_failed(chat.lms.queries_part(Part(0, FIRST_QUESTIONS)))) is None:
         return False
     return next((each.id for each in oldest.items if each.recipient is Recipient.TUTOR), "") == query.id
-
-
-async def _similar_questions(chat: Chat, question: str) -> list[Similar]:
-    """Similar questions of the FAQ, then the student's, without duplicates. Empty after an error."""
-    try:
-        known, own = await asyncio.gather(
-            chat.lms.faq(question, limit=SIMILAR_MAX), chat.lms.queries(words=question, limit=PAGE_SIZE)
-        )
-    except LmsError as error:
-        if error.code == "UNAUTHENTICATED":
-            raise
-        log.info("cannot look for similar questions: %s %s", error.code, error.reason)
-        return []
-    found = [Similar(each.id, each.question, _excerpt(each.answer.preview), "faq") for each in known]
-    known_ids, known_answers = {each.query_id for each in found}, {each.answer for each in found}
-    earlier = [
-        Similar(each.id, each.text, _excerpt(each.preview_of(answers[-1])), "questions")
-        for each in reversed(own)
-        if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
-    ]
-    # An own question may have been answered together with the one in the FAQ.
-    return [*found, *(each for each in earlier if each.answer not in known_answers)][:SIMILAR_MAX]
-
-
-def _excerpt(words: str) -> str:
-    return phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)

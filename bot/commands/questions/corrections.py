@@ -16,6 +16,7 @@ from bot.client import Part as ListPart
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
+from bot.commands.questions.threads import private_query
 from bot.core import phrases
 from bot.core.command import (
     PREPARED,
@@ -228,7 +229,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
             sections=announcement.sections,
             recipients=announcement.recipients,
         )
-    query = await chat.lms.query(item_id)
+    query = await private_query(chat, item_id)
     answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
     if not answers:
         raise BadValue(_("No instructor has answered {query} yet.", query=query.label))
@@ -241,7 +242,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
 
 
 async def _public_question(chat: Chat, query_id: str) -> Query:
-    query = await chat.lms.query(query_id)
+    query = await private_query(chat, query_id)
     if query.private and not query.wording:
         raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
     return query
@@ -283,7 +284,7 @@ def rephrase_button(query: Query) -> Button:
 
 async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
     """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    query = await chat.lms.query(query_id)
+    query = await private_query(chat, query_id)
     question, answer = "" if query.published else query.public_text, typed or _explanation(query)
     if query.private or not (names := await names_warning(chat, question, answer)):
         return None

@@ -11,6 +11,8 @@ from bot.client import KnownAnswer
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text, source_buttons
 from bot.commands.questions.personal_threads import ROW_CHARACTERS
+from bot.commands.questions.questions import open_thread
+from bot.commands.questions.threads import class_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
@@ -41,6 +43,8 @@ class FaqArgs(Prepared):
 async def show_faq(chat: Chat, values: FaqArgs) -> Reply:
     which = values["which"] or ""
     if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
+        if chat.role in {Role.STUDENT, Role.INSTRUCTOR} and await class_thread(chat, question_id):
+            return await open_thread(chat, question_id)
         known = await chat.lms.known_answer(question_id)
         return card(
             _("From the FAQ"),

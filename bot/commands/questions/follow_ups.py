@@ -17,6 +17,7 @@ from bot.commands.questions.attachments import (
     file_lines,
     without_text,
 )
+from bot.commands.questions.class_threads import preview_reply, send_reply
 from bot.commands.questions.earlier_messages import (
     ALONE,
     WITH_CONVERSATION,
@@ -31,6 +32,7 @@ from bot.commands.questions.questions import (
     as_choices,
     explaining_not_own,
 )
+from bot.commands.questions.threads import class_thread
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
 from bot.core.i18n import N_, _
@@ -87,13 +89,16 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | 
     """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
     that the tutor was sent."""
     if (query := await own_question(chat, values["question"])) is None:
-        return None
+        thread = await class_thread(chat, values["question"])
+        return await preview_reply(chat, thread, values) if thread else None
     earlier, earlier_files = earlier_lines(query), await _files_sent_to_tutor(chat, values)
     # The tutor may yet take it for a later turn, whose earlier messages no card has shown.
     is_waiting = not (query.answers or query.with_instructors)
     if not (values["files"] or earlier_files):
         if earlier:
             return Card(conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
+        if chat.began_plainly and values["text"] and query.with_instructors:
+            return card(_("Send this as a reply to {thread}?", thread=query.label), quote(values["text"]))
         return None
     words = quote(values["text"] or query.text)
     if query.is_personal:
@@ -120,7 +125,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | 
 
 @router.command(
     "followup",
-    N_("ask the instructors a follow-up question"),
+    N_("reply in a thread, or pass a question to the instructors"),
     "/followup Q1 And if two of them campaign at once?",
     STUDENTS,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_own_choices),
@@ -130,9 +135,11 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | 
     confirms=N_("Asks for confirmation before it sends files or earlier messages."),
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
-    recipient=with_item(lambda item: _("To the instructors, about {item}", item=item)),
+    recipient=with_item(lambda item: _("Reply to {item}", item=item)),
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
+    if await class_thread(chat, values["question"]):
+        return await send_reply(chat, values["question"], values)
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}
     has_seen_earlier = values.get(PREPARED) in {
         WITH_CONVERSATION,

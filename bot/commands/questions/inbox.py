@@ -13,15 +13,24 @@ from bot.client import Part, Query, Rating
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
+from bot.commands.questions.class_threads import POST_NUMBER, preview_reply, send_reply
 from bot.commands.questions.corrections import names_card, names_warning, rephrase_button
 from bot.commands.questions.gaps import GAPS_HINT
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, as_choices, latest_questions
-from bot.commands.questions.threads import DRAFT, rating_remark, withdraw_button
+from bot.commands.questions.thread_lists import class_listing, label_of, read_view, view_card
+from bot.commands.questions.threads import (
+    DRAFT,
+    class_thread,
+    private_query,
+    rating_remark,
+    read_thread,
+    withdraw_button,
+)
 from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
-from bot.core.blocks import Listing, Row
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, with_item
+from bot.core.blocks import Listing
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Card, Choice, Prepared, with_item
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply
@@ -73,38 +82,42 @@ class InboxArgs(TypedDict):
     label=N_("Inbox"),
 )
 async def inbox(chat: Chat, values: InboxArgs) -> Reply:
-    """Lists the waiting questions, oldest first. Outside a page, each is a message."""
-    words, size = values["search"], PAGE_ITEMS if chat.incoming.draws_blocks else INBOX_ITEMS
+    """Lists the waiting questions, oldest first. Each private one is a message. A page shows its place."""
+    words, size = values["search"], INBOX_ITEMS
+    if chat.incoming.draws_blocks:
+        return await view_card(chat, "unanswered", values["page"] or 1, words or "")
     if words:
         waiting = sorted(await chat.lms.queries(pending=True), key=_waiting_since)
         found = [each for each in waiting if arguments.has_words(words, *_searched_texts(each))]
         page = paginate(found, values["page"], "inbox", *searched(words), size=size)
     else:
         page = await read_page(chat.lms.waiting_queries, values["page"], "inbox", size=size)
-    search = page.option_search(_("Search the questions"), words)
+    of_class, to_all = await class_listing(chat, "review", "unanswered", words=words or "")
+    if of_class.rows and not page.total:
+        return card(of_class.heading, Listing(of_class.rows), buttons=to_all)
     if words and not page.total:
         no_match = _("No question matches “{words}”.", words=phrases.shorten(words))
-        return card(no_match, *search, buttons=[menu_button("inbox")])
+        return card(no_match, buttons=[menu_button("inbox")])
     if not page.total:
         nothing = _("No questions are waiting for an answer.")
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
     count = ngettext("{count} unanswered question", "{count} unanswered questions", page.total)
-    if chat.incoming.draws_blocks:
-        return page.card(count, *search, Listing([_row(chat, each) for each in page.items]), GAPS_HINT)
     for query in page.items:
         await chat.send(_item(chat, query))
     hint = _("Reply to one of these messages to answer it.")
-    return card(count, *page.place, hint, GAPS_HINT, pager=page.pager)
+    return card(count, *page.place, hint, of_class, GAPS_HINT, buttons=to_all, pager=page.pager)
 
 
-class AnswerArgs(TypedDict):
+class AnswerArgs(Prepared):
     question: str
     faq: bool | None
     text: str
     files: tuple[FileRef, ...]
 
 
-async def preview_answer(chat: Chat, values: AnswerArgs) -> Reply | None:
+async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | Reply | None:
+    if thread := await class_thread(chat, values["question"]):
+        return await preview_reply(chat, thread, values)
     if values["text"] != DRAFT:
         return await _answer_card(chat, values, for_faq=bool(values["faq"]))
     query, draft = await chat.lms.query(values["question"]), await _draft(chat, values["question"])
@@ -144,9 +157,12 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
 
 async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
     waiting = await chat.lms.queries(pending=True)
-    if not waiting:
+    of_class = [each for each in await read_view(chat, "unanswered", PAGE_ITEMS) if each.started_for_class]
+    if not (waiting or of_class):
         raise BadValue(_("No questions are waiting for an answer."))
-    return as_choices(sorted(waiting, key=_waiting_since))
+    return as_choices(sorted(waiting, key=_waiting_since)) + [
+        Choice(each.id, label_of(each)) for each in of_class
+    ]
 
 
 async def _count_waiting(chat: Chat, values: object) -> int:
@@ -159,8 +175,8 @@ class AnswerSoFar(TypedDict):
 
 
 async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
-    query = await chat.lms.query(values["question"])
-    drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if tutor_draft(query) else []
+    _thread, query = await read_thread(chat, values["question"])
+    drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if query and tutor_draft(query) else []
     return [*drafts, *await without_text(chat, values)]
 
 
@@ -188,6 +204,8 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
+    if await class_thread(chat, query_id):
+        return await send_reply(chat, query_id, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
         words = await _draft(chat, query_id)
@@ -225,7 +243,7 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
     be published, or is being removed."""
     if values["faq"] is False:
         return None
-    query = await chat.lms.query(values["question"])
+    query = await private_query(chat, values["question"])
     by_instructors = [each for each in query.answers if not each.by_tutor]
     if query.private or not by_instructors or by_instructors[-1].outdated:
         return None
@@ -357,23 +375,6 @@ def _searched_texts(query: Query) -> list[str]:
     return [query.pseudonym, query.text, *request, *(each.text for each in query.follow_ups)]
 
 
-def _row(chat: Chat, query: Query) -> Row:
-    """The row has one action, and opens the conversation, which has the others."""
-    if query.is_personal:
-        title, said = personal_threads.headline(query), personal_threads.message_lines(query, chat.calendar)
-    else:
-        title = query.pseudonym
-        said = [quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)), *file_lines(query.files)]
-    is_request = bool(personal_threads.decision_buttons(query))
-    return Row(
-        title,
-        [chat.calendar.relative(_waiting_since(query))],
-        body=lines(*said, *_reasons(query)),
-        button=button(title, "questions", query.id),
-        actions=[] if is_request else [button(_("Answer"), "answer", query.id)],
-    )
-
-
 def _item(chat: Chat, query: Query) -> Reply:
     shown = (_personal_card if query.is_personal else _inbox_card)(chat, query)
     return replace(shown, on_reply=f"answer:{query.id}")
@@ -434,14 +435,21 @@ def _reasons(query: Query) -> Sequence[Text]:
 
 class RevealArgs(TypedDict):
     question: str
+    post: int | None
     reason: str
+
+
+def _revealed(values: RevealArgs) -> str:
+    if not values["post"]:
+        return values["question"]
+    return _("{query}, reply {number}", query=values["question"], number=values["post"])
 
 
 async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
     return card(
         _(
             "Show who asked {query}? Reason: “{reason}”",
-            query=values["question"],
+            query=_revealed(values),
             reason=values["reason"],
         ),
         _REVEAL_RECORDED,
@@ -454,6 +462,7 @@ async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
     "/reveal Q1 A threat in the question; the dean asked.",
     ADMINISTRATORS,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
+    POST_NUMBER,
     arguments.text_arg(
         "reason",
         N_("Why do you need to know who asked? The audit log records the reason."),
@@ -462,11 +471,13 @@ async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
     confirm=preview_reveal,
 )
 async def reveal(chat: Chat, values: RevealArgs) -> Reply:
-    receipt = await chat.lms.reveal(chat.request_id, values["question"], values["reason"])
+    receipt = await chat.lms.reveal(
+        chat.request_id, values["question"], values["reason"], values["post"] or 0
+    )
     asker = receipt.item
     headline = _(
         "{query} was asked by {name} ({username})",
-        query=values["question"],
+        query=_revealed(values),
         name=asker.display_name,
         username=asker.username,
     )

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from bot.client import Event, Query
+from bot.client import Event, PostState, Query, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, unfinished_answer
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.questions.attachments import file_lines
+from bot.commands.questions.thread_lists import label_of, view_button
+from bot.commands.questions.thread_steps import steps_of_post
+from bot.commands.questions.threads import links, reply_call, signed_post
 from bot.commands.routing import Notice
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import Button
+from bot.core.messages import Button, Role
 from bot.core.richtext import Text, lines, quote
 from bot.replies.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
 from protos import lms_pb2 as lms
@@ -105,7 +108,7 @@ def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str =
         if query.is_personal
         else open_item_button("questions", query.id, query.text)
     )
-    return Notice(headline, details, opens, f"{on_reply}:{query.id}")
+    return Notice(headline, details, opens, f"{on_reply}:{query.id}", invites_reply=on_reply == "followup")
 
 
 @router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED)
@@ -147,3 +150,59 @@ def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
         "Your question is saved, in case the tutor is turned on again. You can also ask an instructor."
     )
     return Notice(headline, details, handover_button(query))
+
+
+@router.notification(Thread, lms.EVENT_KIND_THREAD_STARTED)
+def started(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    """Only staff get it. Students get `many_started` in their digest."""
+    opens = open_item_button("questions", thread.id, thread.title)
+    return Notice(_("New thread in the class"), excerpt_of(thread.title), opens, f"answer:{thread.id}")
+
+
+def many_started() -> Notice:
+    return Notice(_("The class has new threads"), buttons=view_button("unread"))
+
+
+@router.notification(Thread, lms.EVENT_KIND_THREAD_REPLIED)
+def replied(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    post = of_event(event, thread.posts[1:], lambda each: each.posted_at)
+    if post is None or thread.excerpt:
+        return None
+    # Staff have a name in every thread, students only after their first post.
+    is_staff = bool(thread.own_name) and all(each.by_staff for each in thread.posts if each.own)
+    is_addressed = thread.own or (post.by_staff and bool(thread.own_name))
+    return Notice(
+        _("{name} has replied to {thread}", name=post.author, thread=label_of(thread)),
+        lines(excerpt_of(post.text), *file_lines(post.files)),
+        open_item_button("questions", thread.id, thread.title),
+        reply_call(Role.INSTRUCTOR if is_staff else Role.STUDENT, thread.id),
+        invites_reply=thread.may_reply and is_addressed and not is_staff,
+    )
+
+
+@router.notification(Thread, lms.EVENT_KIND_THREAD_MODERATED)
+def moderated(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    label, own = label_of(thread), [each for each in thread.posts if each.own]
+    if thread.merged_into:
+        return Notice(_("{thread} was merged into another thread", thread=label), buttons=links(thread)[0])
+    states = (
+        (any(each.state is PostState.HIDDEN for each in own), _("A post of yours is hidden from the class.")),
+        (any(each.endorsed for each in own), _("Your answer is endorsed.")),
+    )
+    return Notice(
+        _("The staff have reviewed your post in {thread}", thread=label),
+        " ".join(words for applies, words in states if applies) or _("The post is shown."),
+        open_item_button("questions", thread.id, thread.title),
+    )
+
+
+@router.notification(Thread, lms.EVENT_KIND_THREAD_NEEDS_REVIEW)
+def needs_review(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if not (waiting := [each for each in thread.posts if each.reports or each.state is PostState.HELD]):
+        return None
+    post = of_event(event, waiting, lambda each: each.posted_at) or waiting[-1]
+    steps = tuple(each.button(thread, post) for each in steps_of_post(Role.INSTRUCTOR, thread, post))
+    opens = (open_item_button("questions", thread.id, thread.title),)
+    # Nobody should approve files that they have not seen.
+    buttons = (opens,) if post.files or not steps else (steps, opens)
+    return Notice(_("A post in {thread} needs a review", thread=label_of(thread)), signed_post(post), buttons)

@@ -14,6 +14,7 @@ from bot.commands.grading.grades import (
 )
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
+from bot.commands.questions.class_threads import saved_step
 from bot.commands.questions.earlier_messages import (
     WITH_CONVERSATION,
     conversation_card,
@@ -27,7 +28,8 @@ from bot.commands.questions.questions import (
     explaining_not_own,
     read_latest,
 )
-from bot.commands.questions.threads import closed_word
+from bot.commands.questions.thread_steps import ThreadStep
+from bot.commands.questions.threads import class_thread, closed_word
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
@@ -135,6 +137,8 @@ async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     if values["text"] or values["close"] is not None:
         raise BadValue(_only_closes(values["item"], for_staff=instructor))
+    if instructor and await class_thread(chat, values["item"]):
+        return await saved_step(chat, values["item"], ThreadStep.CLOSE)
     async with explaining_not_own(chat, values["item"]):
         receipt = await chat.lms.resolve(chat.request_id, values["item"])
     where = "inbox" if instructor else "questions"

@@ -11,12 +11,12 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, LmsError, Part, Query, QueryState, TimeRequestState
 from bot.commands.questions import personal_threads, router
-from bot.commands.questions.answers import withdrawn_sources
-from bot.commands.questions.threads import personal_thread, question_thread
+from bot.commands.questions.thread_lists import class_listing, parse_view, view_card
+from bot.commands.questions.threads import read_thread, thread_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
-from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice
+from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, Option
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
@@ -57,6 +57,7 @@ class QuestionsArgs(TypedDict):
     asker: bool | None
     about: str | None
     search: str | None
+    show: str | None
 
 
 @router.command(
@@ -70,33 +71,57 @@ class QuestionsArgs(TypedDict):
     ButtonOption("asker", arguments.yes_or_no),
     ButtonOption("about", arguments.one_of("answered")),
     WORD_SEARCH,
+    Option(
+        "show",
+        N_("Which threads: all, unread, unanswered, mine, faq, review, or an id such as A1?"),
+        parse_view,
+    ),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),
 )
 async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
+    if values["question"] and values["asker"]:
+        thread = await chat.lms.thread(values["question"])
+        return card(
+            _("Only an administrator can find out who asked, and the audit log records it."),
+            _("They type {command} with the reason.", command=f"/reveal {thread.id}"),
+            buttons=[button(_("Open the question"), "questions", thread.id)],
+        )
     if values["question"]:
-        query = await chat.lms.query(values["question"])
-        if values["file"]:
-            back = personal_threads.thread_button(query)
-            return await file_card(chat, query.id, query.all_files, values["file"], back)
-        if query.is_personal:
-            return await _with_files(chat, query, personal_thread(chat, query))
-        if values["asker"]:
-            return card(
-                _("Only an administrator can find out who asked, and the audit log records it."),
-                _("They type {command} with the reason.", command=f"/reveal {query.id}"),
-                buttons=[button(_("Open the question"), "questions", query.id)],
-            )
-        withdrawn = await withdrawn_sources(chat.lms, query.answers)
-        return await _with_files(chat, query, question_thread(chat, query, withdrawn))
-    return await _list(chat, values)
+        return await open_thread(chat, values["question"], values["file"], values["page"])
+    if values["show"]:
+        return await view_card(chat, values["show"], values["page"] or 1, values["search"] or "")
+    listed = await _list(chat, values)
+    # Only this list has the questions to the tutor. The place asks for it with a page.
+    return (
+        replace(listed, place=None)
+        if values["page"] or values["about"] or values["search"]
+        else listed.at("questions")
+    )
+
+
+async def open_thread(chat: Chat, thread_id: str, file: int | None = None, page: int | None = None) -> Reply:
+    thread, query = await read_thread(chat, thread_id)
+    attached = query.all_files if query else [each for post in thread.posts for each in post.files]
+    if file:
+        back = button(_("Open the conversation"), "questions", thread.id)
+        return await file_card(chat, thread.id, attached, file, back)
+    shown = await thread_card(chat, thread, query, page)
+    files, buttons = await files_or_buttons(chat, "questions", thread.id, thread.id, attached)
+    if thread.unread and not chat.incoming.draws_blocks:
+        await unless_failed(chat.lms.mark_thread_read(chat.request_id, thread.id, thread.active_at))
+    rows = (*((each,) for each in buttons), *shown.buttons)
+    return replace(shown, files=tuple(files), buttons=rows).at("questions", thread.id)
 
 
 async def _list(chat: Chat, values: QuestionsArgs) -> Reply:
     if words := values["search"]:
         return await _search(chat, words, values["page"])
     page = await read_page(chat.lms.queries_part, values["page"], "questions", newest_first=True)
+    of_class, to_all = await class_listing(chat, "all")
+    if not page.total and of_class.rows:
+        return await view_card(chat, "all", 1, "")
     if not page.total:
         next_step = menu_button("pending" if chat.role is Role.INSTRUCTOR else "ask")
         return card(_("No questions yet."), buttons=[next_step])
@@ -106,6 +131,8 @@ async def _list(chat: Chat, values: QuestionsArgs) -> Reply:
         if values["about"] and latest
         else ngettext("{count} question", "{count} questions", page.total),
         *_listing(chat, page),
+        of_class,
+        buttons=to_all,
     )
 
 
@@ -116,6 +143,9 @@ async def _search(chat: Chat, words: str, number: int | None) -> Reply:
         found += [each for each in window.items if arguments.has_words(words, each.text, _title(each))]
         if skip + PAGE_SIZE >= window.total:
             break
+    of_class, _to_all = await class_listing(chat, "all", words=words)
+    if of_class.rows and not found:
+        return await view_card(chat, "all", 1, words)
     page = paginate(found, number, "questions", *searched(words))
     limit = _("Only the newest {count} questions were searched.", count=SEARCHED_MAX)
     return page.card(
@@ -123,6 +153,7 @@ async def _search(chat: Chat, words: str, number: int | None) -> Reply:
         if found
         else _("No question matches “{words}”.", words=phrases.shorten(words)),
         *_listing(chat, page, words),
+        of_class,
         *([limit] if window.total > SEARCHED_MAX else []),
         buttons=[menu_button("questions")],
     )
@@ -151,12 +182,6 @@ def _row(chat: Chat, query: Query) -> Row:
     if query.time_request is not None:
         tone = _REQUEST_TONES.get(query.time_request.state, Tone.NEUTRAL)
     return replace(row, badge=Badge(phrases.capitalize(_state(query)), tone))
-
-
-async def _with_files(chat: Chat, query: Query, thread: Reply) -> Reply:
-    files, buttons = await files_or_buttons(chat, "questions", query.id, query.id, query.all_files)
-    rows = ((each,) for each in buttons)
-    return replace(thread, files=tuple(files), buttons=(*rows, *thread.buttons))
 
 
 def _is_answered(chat: Chat, query: Query) -> str:

@@ -18,7 +18,8 @@ from bot.core.file_content import Spool, spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef
 from bot.core.phrases import file_line, format_size
-from bot.replies import ReadyFile, ready_file
+from bot.core.rehearsal import REHEARSING
+from bot.replies import ReadyFile, ready_file, upload_files, upload_ready
 from documents import worker
 from documents.errors import ExtractionError
 from documents.large_files import Content
@@ -96,6 +97,21 @@ async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
     is_needed = _is_heic(file) or (file.photo and len(content) > PAGE_BYTES_MAX)
     page = await _page(content) if is_needed else None
     return (JPEG, page.jpeg) if page else (file.media_type, content)
+
+
+async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
+    """A camera's photo is encoded again, so that classmates do not get its location, and every browser can
+    show it. One that cannot be converted stays as it is."""
+    if REHEARSING.get():
+        return await upload_files(chat, files)
+    uploads = []
+    for file in files:
+        ready = await ready_file(chat, file)
+        is_of_camera = _is_heic(file) or file.name.lower().endswith((".jpg", ".jpeg"))
+        if is_of_camera and (jpeg := await _converted(ready.content)):
+            ready = ReadyFile(await described(f"{PurePath(file.name).stem}.jpg", JPEG, jpeg), jpeg, file)
+        uploads.append(ready)
+    return await upload_ready(chat, uploads)
 
 
 async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:

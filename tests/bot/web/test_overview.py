@@ -100,7 +100,7 @@ async def test_events_keep_a_students_overview_current_and_read_only_what_they_l
         "/upload clocks notify=yes", files=[await grace.upload("clocks.md", b"# Clocks\nThey tick.")]
     )
     screen = await showing(ada, screen, "clocks")
-    assert counts(screen) == {"assignments": 1, "materials": 1, "grades": 0}
+    assert counts(screen) == {"assignments": 1, "materials": 1, "grades": 0, "questions": 0}
     assert [kind for reader, kind in reads if reader == token] == []
     assert not any("No lecture" in text for text in ada.texts), "it is muted"
 
@@ -113,7 +113,7 @@ async def test_events_keep_a_students_overview_current_and_read_only_what_they_l
     await grace.say("/release S1")
     screen = await showing(ada, screen, "Essay · New · 8 / 10\nWell argued.")
     assert [kind for reader, kind in reads if reader == token] == ["KIND_GRADE"]
-    assert counts(screen) == {"assignments": 0, "materials": 1, "grades": 1}
+    assert counts(screen) == {"assignments": 0, "materials": 1, "grades": 1, "questions": 0}
 
     await ada.say("/grades Essay")
     await ada.say("/logout")
@@ -140,7 +140,7 @@ async def test_staff_see_what_waits_and_who_has_not_handed_in(room) -> None:
     await set_assignment(grace, "Thesis")
     await hand_in(ada)
     screen = await showing(grace, screen, "1 submission to grade")
-    assert counts(screen) == {"pending": 1, "inbox": 0, "gradebook": 0}
+    assert counts(screen) == {"pending": 1, "questions": 0, "gradebook": 0}
     assert "Linus" in text_of(screen)
     assert "Ada" not in text_of(screen)
     assert "Thesis" not in text_of(screen), "it is not due soon"
@@ -176,7 +176,7 @@ async def test_no_address_ends_an_open_dialog(room) -> None:
     """Anybody can write a link."""
     listed = (Path(drawing.__file__).parent / "page/addresses.js").read_text().partition("const IN_CHAT")[2]
     commands = dict(re.findall(r"([a-z]{2,})(?:\(\\/([A-Z]))?", listed.partition(";")[0]))
-    assert commands["questions"] == "Q"
+    assert commands["regrades"] == "R"
     grace = await room.open("grace")
     await grace.say("/announce A long text.")
     for command, letter in commands.items():

@@ -21,9 +21,12 @@ const PLACES = {
   submissions: `[AS]\\d{1,9}|${USER}`,
   users: USER,
 };
+const ALIASES = new Map([
+  ["inbox", "questions/unanswered"],
+  ["post", "questions/new"],
+]);
 /** Lists of the chat. Anybody can write a link, so these commands must only read. */
-const IN_CHAT =
-  /^(audit|inbox|status|announcements(\/N\d{1,9})?|questions(\/Q\d{1,9})?|regrades(\/R\d{1,9})?)$/;
+const IN_CHAT = /^(audit|status|announcements(\/N\d{1,9})?|regrades(\/R\d{1,9})?)$/;
 
 /**
  * The parts of an address such as "assignments/A3"; undefined if it names no place.
@@ -44,6 +47,16 @@ export function isEditor(address) {
   return /^(newquiz|changequiz\/A\d{1,9})$/.test(address);
 }
 
+/**
+ * Whether it is a list of threads, one thread, or the form for a new one.
+ * @param {string} address
+ */
+export function isThreads(address) {
+  return /^questions(\/([QAM]\d{1,9}|all|unread|unanswered|review|mine|faq|new(\/[AM]\d{1,9})?))?$/.test(
+    address,
+  );
+}
+
 /** @param {string} address */
 export function isScans(address) {
   return /^scans\/A\d{1,9}$/.test(address);
@@ -51,7 +64,7 @@ export function isScans(address) {
 
 /** @param {string} address */
 export function isPlace(address) {
-  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address) || isScans(address);
+  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address) || isScans(address) || isThreads(address);
 }
 
 /**
@@ -62,8 +75,10 @@ export function linkOf(data) {
   const [, poll] = data.match(/^polls:(L\d{1,9}):projector$/) ?? [];
   if (poll) return { address: `projector/${poll}`, section: "", words: "" };
   const [, name, section = "", item] =
-    data.match(/^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|day=|student=)?([^:]+))?$/) ?? [];
-  const address = [name, item].filter(Boolean).join("/");
+    data.match(
+      /^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|day=|student=|show=|about=(?=[AM]\d))?([^:]+))?$/,
+    ) ?? [];
+  const address = [ALIASES.get(name) ?? name, item].filter(Boolean).join("/");
   return isPlace(address) ? { address, section, words: "" } : undefined;
 }
 
@@ -77,7 +92,7 @@ export function pressAt(address) {
 
 /** @param {string} hash */
 export function addressIn(hash) {
-  const address = hash.slice(1);
+  const address = ALIASES.get(hash.slice(1)) ?? hash.slice(1);
   if (PROJECTOR.test(address) || VOTE.test(address)) return address;
   return [CHAT, DESK].includes(address) || isPlace(address) || pressAt(address) ? address : OVERVIEW;
 }

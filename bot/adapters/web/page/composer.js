@@ -194,6 +194,11 @@ export function DropZone() {
       if (event.type === "dragleave") setDepth((n) => Math.max(0, n - 1));
       if (event.type !== "drop") return;
       setDepth(0);
+      const picker = document.querySelector(".in-place .takes-drops");
+      if (picker instanceof HTMLInputElement) {
+        picker.files = event.dataTransfer.files;
+        return void picker.dispatchEvent(new Event("change"));
+      }
       attach([...event.dataTransfer.files]);
       input()?.focus();
     }

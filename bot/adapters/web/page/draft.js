@@ -13,7 +13,9 @@ import { beginView, currentRecipient } from "./view.js";
  * @property {{id: number, text: string} | null} replyTo
  * @property {import("./view.js").View} [view]
  *
- * @typedef {Content & {to: Omit<import("./protocol.js").Recipient, "showing">}} Parked
+ * @typedef {Omit<import("./protocol.js").Recipient, "showing"> & {address?: string}} Addressee
+ *   with an `address`, a form in that place shows the draft
+ * @typedef {Content & {to: Addressee, choices?: Record<string, string | boolean>}} Parked
  */
 
 /** @type {Content} */

@@ -65,3 +65,9 @@ export function UploadingFile({ upload, onRemove }) {
       }
     </div>`;
 }
+
+/** @param {import("./action_types.js").PlaceFile} file */
+export function storedFile({ item, sha256, name, size }) {
+  const stored = { item, sha256 };
+  return { name, size, stored, url: `api/view/download?${new URLSearchParams(stored)}` };
+}

@@ -213,7 +213,7 @@ export interface Screen {
   buttons: Button[][];
   places: (Button & { count: number })[];
   widePlaces: Button[];
-  revisions: { materials: number; work: number };
+  revisions: { materials: number; work: number; questions: number };
   seconds: number | null;
 }
 

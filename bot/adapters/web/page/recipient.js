@@ -1,5 +1,6 @@
 // Names who gets the text in the message box, and keeps a draft for each recipient that the user has left.
 
+import { actions } from "./actions.js";
 import { chat } from "./chat.js";
 import { draft, EMPTY, isEmpty, park, parked, unpark } from "./draft.js";
 import { input } from "./focus.js";
@@ -49,6 +50,7 @@ function restore(entry) {
 
 /** @param {Parked["to"]} to */
 function returnTo(to) {
+  if (to.address) return go(to.address);
   const entry = parked.state.drafts.find((each) => each.to.key === to.key);
   const isOpen = to.key === chat.state.recipient?.key;
   if (entry) unpark(entry);
@@ -64,6 +66,14 @@ function returnTo(to) {
 }
 
 export function followRecipient() {
+  // A post can be confirmed after a reload that does not show its form.
+  actions.subscribe((before) => {
+    const { done } = actions.state;
+    if (done === before.done || !done?.outcome.result) return;
+    const { draft: key, text } = done.item.note ?? {};
+    const sent = parked.state.drafts.find((each) => each.to.key === key && each.text === text);
+    if (sent) unpark(sent);
+  });
   navigation.subscribe((before) => {
     const { place, address } = navigation.state;
     const isElsewhere = address !== before.address && (address === OVERVIEW || address === DESK);
@@ -85,7 +95,9 @@ export function Recipient() {
   const { replyTo } = useStore(draft);
   const { address } = useStore(navigation);
   const recipient = currentRecipient();
-  const ways = drafts.map(({ to }) => ({ to, label: _("Draft: {recipient}", { recipient: to.name }) }));
+  const ways = drafts
+    .filter(({ to }) => to.address !== address)
+    .map(({ to }) => ({ to, label: _("Draft: {recipient}", { recipient: to.name }) }));
   if (open && !recipient && offersReturn && address === CHAT && !ways.some(({ to }) => to.key === open.key))
     ways.push({ to: open, label: _("Continue: {recipient}", { recipient: open.name }) });
 

@@ -13,14 +13,14 @@ const TAPPABLE = /(https?:\/\/[^\s<>"“”„]+)|(^|[\s(“„"])(\/[a-z]{2,32}
 /** After a name from right to left, "7 / 20" would be shown as "20 / 7". */
 const NAME_BEFORE_NUMBER = /[\u0590-\u08ff](?=[,:] [-−]?\d)/g;
 
-/** @param {{spans: Span[], onCommand?: OnCommand}} props */
-export function Spans({ spans, onCommand }) {
+/** @param {{spans: Span[], onCommand?: OnCommand, isTyped?: boolean}} props in a typed text, backticks mark code */
+export function Spans({ spans, onCommand, isTyped }) {
   const scope = useMemo(() => ({ macros: {}, milliseconds: 0 }), []);
   const blocks = spans.map((_span, at) => isBlock(spans, at));
   // A quote has its own direction, and must not turn the bot's words around.
   const direction = directionOf(spans.map(({ text, style }) => (style === "quote" ? "" : text)).join(""));
   const shown = spans.map((span, at) => {
-    if (span.style === "quote") return span.text.trim() && html`<${Quote} span=${span} />`;
+    if (span.style === "quote") return span.text.trim() && html`<${Quote} span=${span} isTyped=${isTyped} />`;
     if (blocks[at]) return block(span, scope);
     // A block ends its line by itself.
     const rest = blocks[at - 1] ? span.text.replace(/^[ \n]/, "") : span.text;
@@ -69,9 +69,9 @@ function block({ text, style, detail, runs }, scope) {
 
 /**
  * What somebody has written. It may be a student, so its formulas are tried first, and define no commands.
- * @param {{span: Span}} props
+ * @param {{span: Span, isTyped?: boolean}} props
  */
-function Quote({ span: { text, pieces = [text], runs = [{ pieces, marked: false }] } }) {
+function Quote({ span: { text, pieces = [text], runs = [{ pieces, marked: false }] }, isTyped }) {
   const scope = useMemo(() => ({ macros: null, milliseconds: 0 }), []);
   let followsBlock = false;
   const shown = runs.map((run) => {
@@ -79,12 +79,19 @@ function Quote({ span: { text, pieces = [text], runs = [{ pieces, marked: false 
       if (!piece) return null;
       const words = followsBlock ? piece.replace(/^[ \n]/, "") : piece;
       followsBlock = at % 2 === 1 && piece.startsWith("$$");
-      if (at % 2 === 0) return tappable(words);
+      if (at % 2 === 0) return isTyped ? withCode(words) : tappable(words);
       return (followsBlock ? block : inline)({ text: piece, style: "formula", detail: piece }, scope);
     });
     return run.marked ? highlighted(content) : content;
   });
   return html`<blockquote dir="auto">${shown}</blockquote>`;
+}
+
+/** @param {string} words */
+function withCode(words) {
+  return words
+    .split(/`{1,3}([^`\n]+)`{1,3}/)
+    .map((part, at) => (at % 2 ? html`<code>${part}</code>` : tappable(part)));
 }
 
 /**

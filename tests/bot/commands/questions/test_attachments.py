@@ -62,7 +62,7 @@ async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course:
     assert received(amara) == {"marked.jpg": b"content of marked.jpg"}
     entry = await bilal.say("/faq Q4")
     assert ("Like this." in entry, ".jpg" in entry) == (True, False)
-    assert "There is no question" in await bilal.say("/questions Q4 3")
+    assert "has 0 files" in await bilal.say("/questions Q4 3")
     await amara.say("/whoami export")
     (archive,) = received(amara).values()
     assert ZipFile(BytesIO(archive)).read("question_file/file-1.jpg") == b"content of amara.jpg"

@@ -134,12 +134,9 @@ async def test_a_failing_search_keeps_nobody_from_asking(
     async def fail(words: str = "", limit: int | None = None) -> None:
         raise LmsError(code, "ANY", "no")
 
-    monkeypatch.setattr(client, "faq", fail)
-    if code == "UNAUTHENTICATED":
-        with pytest.raises(LmsError):
-            await similar(ada, "Why?")
-    else:
-        assert await similar(ada, "Why?") is None
+    for search in ("faq", "queries", "similar_threads"):
+        monkeypatch.setattr(client, search, fail)
+    assert await similar(ada, "Why?") is None
 
 
 # --- the thread ---

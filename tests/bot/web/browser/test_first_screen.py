@@ -141,7 +141,7 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     await edsger.say("/ask instructor Is the essay about one term only?")
     grace = await site.open("grace")
     await expect(grace.place("To grade")).to_have_text("To grade1")
-    await expect(grace.place("Inbox")).to_have_text("Inbox1")
+    await expect(grace.place("Questions")).to_have_text("Questions1")
     row = grace.overview.get_by_role("listitem").filter(has_text=TITLES[0])
     await expect(row).to_contain_text(re.compile("2 students.*Ada, Edsger"))
     await grace.check_screen("overview-staff")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from datetime import timedelta
 
 import pytest
@@ -77,15 +76,13 @@ async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(si
     ada = await site.other("ada")
     await ada.say(r"/ask instructor Is $\def\a{b}\a$ or $x^2$ worth $5 and $6? $$\frac{1}{2}$$ See `$y$`.")
     grace = await site.open("grace", **PHONE)
-    inbox = await grace.say("/inbox", "1 unanswered question")
-    await expect(inbox.locator(".button, .action")).to_have_text(["Answer"])
-    await expect(grace.history).to_contain_text(re.compile("1 unanswered question.*worth", re.DOTALL))
-    await expect(grace.history.get_by_role("button", name="Answer", exact=True)).to_be_visible()
-    question = grace.history.locator("blockquote").last
+    inbox = await grace.visit("/inbox", "Unanswered 1")
+    await inbox.locator(".row-target").tap()
+    question = grace.view.locator(".post")
     await expect(question.locator("math")).to_have_count(2)
     await expect(question).to_contain_text(r"Is $\def\a{b}\a$ or")
     await expect(question).to_contain_text("worth $5 and $6?")
-    await expect(question).to_contain_text("See `$y$`.")
+    await expect(question.locator("code")).to_have_text("$y$")
 
 
 async def test_the_button_of_a_setting_says_what_it_does(site) -> None:

@@ -4,7 +4,7 @@ import { act } from "../actions.js";
 import { linkOf } from "../addresses.js";
 import { importInTurn } from "../api.js";
 import { Blocks, buttonsIn, ReplyButton } from "../blocks.js";
-import { SentFile } from "../files.js";
+import { SentFile, storedFile } from "../files.js";
 import { focusChat, isTouch } from "../focus.js";
 import { icon } from "../icons.js";
 import { choose, go, navigation } from "../navigation.js";
@@ -18,7 +18,7 @@ import { loadStyles } from "../viewer/styles.js";
 import { Filters, Rows } from "./lists.js";
 import { visitOf } from "./visits.js";
 
-/** @import { PlaceFile, PlaceView } from "../action_types.js" */
+/** @import { PlaceView } from "../action_types.js" */
 /** @import { Subject } from "../protocol.js" */
 
 await loadStyles(new URL("places.css", import.meta.url));
@@ -119,7 +119,7 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
         ${badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`}
       </div>
       <${Blocks} blocks=${details.slice(0, end)} controls=${CONTROLS} />
-      ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${withAddress(file)} onOpen=${openPanel} />`)}
+      ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${storedFile(file)} onOpen=${openPanel} />`)}
       <div class="buttons">
         ${work && html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`}
         ${loose.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
@@ -127,12 +127,6 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
       <${Blocks} blocks=${details.slice(end)} controls=${CONTROLS} />
     </div>
     ${subject && !work && html`<${Reader} subject=${subject} />`}`;
-}
-
-/** @param {PlaceFile} file */
-function withAddress({ item, sha256, name, size }) {
-  const stored = { item, sha256 };
-  return { name, size, stored, url: `api/view/download?${new URLSearchParams(stored)}` };
 }
 
 /** @param {{subject: Subject}} props */

@@ -1,0 +1,92 @@
+// The form for a new thread.
+
+import { act, actions } from "../actions.js";
+import { isTouch } from "../focus.js";
+import { navigation, redirect } from "../navigation.js";
+import { useChanges } from "../store.js";
+import { _ } from "../texts.js";
+import { html } from "../ui.js";
+import { BackToList } from "./list.js";
+import { Progress, useQuery } from "./reading.js";
+import { NameChoice, PostForm, useDraft } from "./writing.js";
+
+/** @param {{subject: string}} props */
+export function NewThread({ subject: opened }) {
+  const address = opened ? `questions/new/${opened}` : "questions/new";
+  const draft = useDraft(`thread new${opened}`, _("New thread"), address);
+  const read = useQuery("thread_form", {});
+  useChanges(actions, (before) => {
+    const { done } = actions.state;
+    const isSent = done !== before.done && done?.item.note?.draft === draft.key && done.outcome.result;
+    if (isSent && navigation.state.address === address) redirect(`questions/${done.outcome.result.thread}`);
+  });
+  if (!read.result) return html`<${Progress} ...${read} />`;
+  const { subjects, mode, isStaff, charactersMax } = read.result;
+  const isOff = mode === "off" && !isStaff;
+  const audiences = {
+    class: [
+      _("The class"),
+      mode === "held"
+        ? _("The class sees it when the staff have approved it.")
+        : _("Classmates and staff can answer."),
+      _("Post to the class"),
+    ],
+    staff: [_("Only the staff"), _("For example, if it shows your solution."), _("Send to the staff")],
+    instructors: [
+      _("Only the instructors"),
+      _("A personal matter, under your name."),
+      _("Send under my name"),
+    ],
+  };
+  const chosen = /** @type {keyof typeof audiences} */ (draft.choices.audience ?? "class");
+  const audience = isOff && chosen === "class" ? "staff" : chosen;
+  const isPersonal = audience === "instructors";
+  const subject = isPersonal ? "" : String(draft.choices.subject ?? opened);
+  const named = isStaff || isPersonal || Boolean(draft.choices.named);
+  /** A text that was written for the staff stays so if the class's threads open meanwhile. */
+  const pinned = {
+    ...draft,
+    /** @type {typeof draft.change} */
+    change: (changes) => draft.change({ ...changes, choices: { audience, ...changes.choices } }),
+  };
+  /** @type {import("./writing.js").Props["send"]} */
+  const send = (post, options) => act("start_thread", { ...post, audience, named, subject }, options);
+  /** @type {(letter: string, label: string) => unknown} */
+  function group(letter, label) {
+    const items = subjects.filter(({ value }) => value.startsWith(letter));
+    const options = items.map((each) => html`<option value=${each.value}>${each.label}</option>`);
+    return items.length > 0 && html`<optgroup label=${label}>${options}</optgroup>`;
+  }
+  return html`
+    <div class="summary"><${BackToList} /><h2>${_("New thread")}</h2></div>
+    <${PostForm} draft=${pinned} label=${isStaff ? _("Your post") : _("Your question")} submit=${audiences[audience][2]}
+      limit=${charactersMax} send=${send} isQuestion=${!isPersonal && !isStaff} isAnonymous=${!named} takesFocus=${!isTouch()}>
+      ${
+        !isStaff &&
+        html`<fieldset class="field">
+          <legend class="field-label">${_("Who can read it?")}</legend>
+          ${Object.entries(audiences).map(([value, [label, hint]]) =>
+            isOff && value === "class"
+              ? html`<p class="field-hint">${_("Students cannot post to the class. They can write to the staff.")}</p>`
+              : html`<label class="choice">
+                <input type="radio" name="audience" checked=${value === audience} onChange=${() => draft.change({ choices: { audience: value } })} />
+                <span>${label}<small class="field-hint">${hint}</small></span>
+              </label>`,
+          )}
+        </fieldset>`
+      }
+      ${!isStaff && !isPersonal && html`<${NameChoice} draft=${draft} />`}
+      ${
+        subjects.length > 0 &&
+        !isPersonal &&
+        html`<div class="field">
+          <label class="field-label" for="thread-subject">${_("What is it about?")}</label>
+          <select id="thread-subject" class="input" value=${subject}
+            onChange=${(/** @type {{target: HTMLSelectElement}} */ { target }) => draft.change({ choices: { subject: target.value } })}>
+            <option value="">${_("The course in general")}</option>
+            ${group("A", _("Assignments"))}${group("M", _("Materials"))}
+          </select>
+        </div>`
+      }
+    <//>`;
+}

@@ -1,0 +1,86 @@
+// Keeps a list or a thread current while it is on the screen.
+
+import { actions, query } from "../actions.js";
+import { RequestError } from "../api.js";
+import { chat } from "../chat.js";
+import { overview } from "../overview.js";
+import { _ } from "../texts.js";
+import { html, useLayoutEffect, useState } from "../ui.js";
+
+/** @import { Queries } from "../action_types.js" */
+
+const RETRY_MS = 5000;
+const TYPING_MS = 250;
+
+/**
+ * The result of a query. After an outage the earlier one stays; after a refusal it does not.
+ * @template {keyof Queries} Name
+ * @param {Name} name
+ * @param {Queries[Name]["data"] | null} data null reads nothing
+ * @param {{isLive?: boolean, before?: Queries[Name]["result"]}} [options]
+ */
+export function useQuery(name, data, { isLive, before } = {}) {
+  const [state, setState] = useState({ result: before, failure: "" });
+  useLayoutEffect(() => {
+    if (!data) return;
+    const asked = data;
+    const ended = new AbortController();
+    const { signal } = ended;
+    let [timer, isReading, isOutdated] = [0, false, false];
+    async function read() {
+      isOutdated = true;
+      if (isReading || document.hidden || signal.aborted) return;
+      clearTimeout(timer);
+      [isReading, isOutdated] = [true, false];
+      let mayPass = false;
+      try {
+        const result = await query(name, asked, { signal });
+        if (!signal.aborted) setState({ result, failure: "" });
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof RequestError)) throw error;
+        mayPass = Boolean(error.isOutage || error.retryAfter);
+        setState((old) => ({ result: mayPass ? old.result : undefined, failure: error.message }));
+      }
+      isReading = false;
+      if (isOutdated) void read();
+      else if (mayPass) timer = setTimeout(read, RETRY_MS * (1 + Math.random()));
+    }
+    const revision = (/** @type {typeof overview.state} */ { screen }) => screen?.revisions.questions;
+    const subscriptions = isLive
+      ? [
+          overview.subscribe((old) => revision(old) !== revision(overview.state) && read()),
+          actions.subscribe((old) => old.done !== actions.state.done && read()),
+          chat.subscribe((old) => old.news !== chat.state.news && read()),
+        ]
+      : [];
+    document.addEventListener("visibilitychange", () => isOutdated && read(), { signal });
+    void read();
+    return () => {
+      ended.abort();
+      clearTimeout(timer);
+      for (const unsubscribe of subscriptions) unsubscribe();
+    };
+  }, [JSON.stringify(data)]);
+  return state;
+}
+
+/**
+ * The words of a search field, once the user pauses.
+ * @param {string} typed
+ */
+export function useSettled(typed) {
+  const [words, setWords] = useState(typed.trim());
+  useLayoutEffect(() => {
+    const timer = setTimeout(() => setWords(typed.trim()), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  return words;
+}
+
+/** @param {{result: unknown, failure: string}} props */
+export function Progress({ result, failure }) {
+  if (!failure) return !result && html`<p class="quiet-text">${_("Loading…")}</p>`;
+  const text = result ? _("This may be out of date. {reason}", { reason: failure }) : failure;
+  return html`<p class="problem" role="alert">${text}</p>`;
+}

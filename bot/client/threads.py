@@ -1,0 +1,113 @@
+"""Threads, their posts and their moderation. The receipt of a write has the thread's id."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from google.protobuf.message import Message
+
+from bot.client.connection import PAGE_SIZE, Calls, item_of, post_request, receipt
+from bot.client.types import Receipt, to_file, to_timestamp
+from bot.client.values import File, Forum, ForumMode, Thread, ThreadAudience, TutorPassage
+from bot.core.context import PAST_TERM
+from protos import lms_pb2 as lms
+
+TUTOR_SECONDS = 10.0
+
+
+class ThreadCalls(Calls):
+    async def threads(
+        self,
+        limit: int,
+        selection: lms.ThreadSelection.ValueType = lms.THREAD_SELECTION_UNSPECIFIED,
+        *,
+        words: str = "",
+        subject_id: str = "",
+    ) -> list[Thread]:
+        """Pinned threads first, then by their newest post. Each has only its question."""
+        wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id, past_term=PAST_TERM.get())
+        request = lms.GetRequest(kind=lms.KIND_THREAD, filter=wanted, page_size=min(limit, PAGE_SIZE))
+        return [item_of(Thread, item) for item in await self._items(request, limit)]
+
+    async def thread(self, thread_id: str) -> Thread:
+        return await self._one(Thread, lms.KIND_THREAD, thread_id)
+
+    async def similar_threads(self, question: str) -> list[Thread]:
+        request = lms.GetRequest(kind=lms.KIND_THREAD, filter=lms.Filter(words=question, similar=True))
+        return [item_of(Thread, item) for item in (await self._get(request, TUTOR_SECONDS)).items]
+
+    async def tutor_passage(self, question: str) -> TutorPassage | None:
+        """Returns what the tutor would quote. Nothing is stored."""
+        request = lms.GetRequest(kind=lms.KIND_PASSAGE, filter=lms.Filter(words=question))
+        items = (await self._get(request, TUTOR_SECONDS)).items
+        return item_of(TutorPassage, items[0]) if items else None
+
+    async def forum(self) -> Forum:
+        return await self._one(Forum, lms.KIND_FORUM, "forum")
+
+    async def start_thread(
+        self,
+        request_id: str,
+        text: str,
+        audience: ThreadAudience = ThreadAudience.CLASS,
+        *,
+        named: bool = False,
+        subject_id: str = "",
+        files: Sequence[File] = (),
+    ) -> Receipt[str]:
+        new = lms.NewThread(
+            text=text,
+            audience=lms.ThreadAudience.Value(f"THREAD_AUDIENCE_{audience.name}"),
+            named=named,
+            subject_id=subject_id,
+            files=map(to_file, files),
+        )
+        return await self._write_thread(request_id, new)
+
+    async def reply_in_thread(
+        self,
+        request_id: str,
+        thread_id: str,
+        text: str,
+        *,
+        named: bool | None = None,
+        files: Sequence[File] = (),
+    ) -> Receipt[str]:
+        """Without `named`, a student keeps their name in this thread, or else gets a pseudonym."""
+        new = lms.NewReply(thread_id=thread_id, text=text, named=named, files=map(to_file, files))
+        return await self._write_thread(request_id, new)
+
+    async def edit_post(
+        self, request_id: str, thread_id: str, post: int, text: str, *, remove_files: bool = False
+    ) -> Receipt[str]:
+        new = lms.NewPostEdit(thread_id=thread_id, post=post, text=text, remove_files=remove_files)
+        return await self._write_thread(request_id, new)
+
+    async def mark_thread_read(self, request_id: str, thread_id: str, until: datetime | None) -> Receipt[str]:
+        """An empty id means all threads."""
+        new = lms.NewThreadMark(thread_id=thread_id, read=True, read_until=to_timestamp(until))
+        return await self._write_thread(request_id, new)
+
+    async def follow_thread(self, request_id: str, thread_id: str, *, follow: bool = True) -> Receipt[str]:
+        return await self._write_thread(request_id, lms.NewThreadMark(thread_id=thread_id, follow=follow))
+
+    async def report_post(self, request_id: str, thread_id: str, post: int, reason: str) -> Receipt[str]:
+        new = lms.NewPostReport(thread_id=thread_id, post=post, reason=reason)
+        return await self._write_thread(request_id, new)
+
+    async def moderate(
+        self, request_id: str, thread_id: str, action: str, post: int = 0, *, seen: str = "", into: str = ""
+    ) -> Receipt[str]:
+        """`action` names a Moderation, such as "pin". It fails if the post's text is no longer `seen`."""
+        number = lms.Moderation.Value(f"MODERATION_{action.upper()}")
+        new = lms.NewModeration(thread_id=thread_id, action=number, post=post, merge_into=into, text=seen)
+        return await self._write_thread(request_id, new)
+
+    async def set_forum_mode(self, request_id: str, mode: ForumMode) -> Receipt[str]:
+        new = lms.NewForumMode(mode=lms.ForumMode.Value(f"FORUM_MODE_{mode.name}"))
+        return await self._write_thread(request_id, new)
+
+    async def _write_thread(self, request_id: str, new: Message) -> Receipt[str]:
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, response.item.id)

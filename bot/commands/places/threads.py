@@ -1,0 +1,399 @@
+"""The place for questions: its lists, one thread, and what the page writes there."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Annotated
+
+from bot.chat import Chat
+from bot.client import File, ForumMode, Query, Thread, ThreadAudience, ThreadPost
+from bot.commands.chat import distress
+from bot.commands.places import router
+from bot.commands.places.views import PlaceFile, details
+from bot.commands.questions import suggestions, thread_lists, threads
+from bot.commands.questions.answers import answer_text, earlier_turns, passages
+from bot.commands.questions.class_threads import merge_targets
+from bot.commands.questions.personal_threads import message_lines
+from bot.commands.questions.questions import QUESTION_ID
+from bot.commands.questions.thread_steps import (
+    OfferedStep,
+    ThreadStep,
+    outcome_of,
+    steps_of_post,
+    steps_of_thread,
+    take_step,
+)
+from bot.content.files.photos import upload_for_post
+from bot.content.files.unfiltered_files import hidden_in_attachments
+from bot.core.actions import Nothing
+from bot.core.blocks import Badge, Blocks, Row
+from bot.core.chat_state import INVITED_REPLY
+from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Choice
+from bot.core.conversation import ChatConversation, with_term
+from bot.core.errors import unless_failed
+from bot.core.i18n import _
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Text
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+
+MEMBERS = STUDENTS | STAFF
+ThreadId = Annotated[str, QUESTION_ID]
+
+
+@dataclass(frozen=True, slots=True)
+class WhichThreads:
+    view: str = ""
+    """Empty for the first view of the user's role."""
+    words: str = ""
+    count: Annotated[int, range(1, 2**31)] = 30
+
+
+@dataclass(frozen=True, slots=True)
+class ThreadsTab:
+    view: str
+    label: str
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
+class ListedThread:
+    id: str
+    row: Row
+    is_unread: bool
+
+
+@dataclass(frozen=True, slots=True)
+class ThreadList:
+    title: str
+    view: str
+    tabs: Sequence[ThreadsTab]
+    threads: Sequence[ListedThread]
+    has_more: bool
+    notes: Sequence[str]
+    is_staff: bool
+    mode: ForumMode | None
+    """Only for those who can change it."""
+
+
+def _listed(chat: Chat, found: Sequence[Thread]) -> list[ListedThread]:
+    return [ListedThread(each.id, thread_lists.thread_row(chat, each), each.unread > 0) for each in found]
+
+
+@router.query("threads", MEMBERS)
+async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadList:
+    """A search covers all threads, or those of the assignment or material."""
+    forum, is_staff = await chat.lms.forum(), chat.role is Role.INSTRUCTOR
+    counts = {"unread": forum.unread, "unanswered": forum.unanswered, "review": forum.needs_review}
+    waiting = (each for each in ("review", "unanswered") if is_staff and counts[each])
+    view = thread_lists.parse_view(request.view or next(waiting, "all"))
+    view = "all" if request.words and view in thread_lists.VIEWS else view
+    count = min(request.count, thread_lists.LISTED_MAX)
+    found = await thread_lists.read_view(chat, view, count + 1, request.words)
+    is_cut, term = len(found) > thread_lists.LISTED_MAX, with_term(Reply(Text()), chat.state)
+    notes = (
+        term.text.plain.strip() if isinstance(term, Reply) else "",
+        "" if forum.mode is ForumMode.OPEN else str(thread_lists.MODES[forum.mode]),
+        _("Search to find older threads.") if is_cut else "",
+    )
+    return ThreadList(
+        _("Questions") if view in thread_lists.VIEWS else thread_lists.view_title(view),
+        view,
+        [
+            ThreadsTab(each, thread_lists.view_title(each), counts.get(each, 0))
+            for each in thread_lists.VIEWS
+            if each != "review" or forum.needs_review or view == each
+        ],
+        _listed(chat, found[:count]),
+        len(found) > count and not is_cut,
+        [*filter(None, notes)],
+        is_staff,
+        forum.mode if chat.roles & INSTRUCTORS else None,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class WhichThread:
+    thread: ThreadId
+    words: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class PostView:
+    number: int
+    author: str
+    posted_at: datetime | None
+    badges: Sequence[Badge]
+    source: str
+    """The text as it was typed."""
+    text: Text
+    details: Blocks
+    """The tutor's answer, the dates of a request, and reports."""
+    files: Sequence[PlaceFile]
+    is_unread: bool
+    is_endorsed: bool
+    steps: Sequence[OfferedStep]
+
+
+@dataclass(frozen=True, slots=True)
+class ThreadView:
+    title: str
+    badge: Badge | None
+    details: Blocks
+    posts: Sequence[PostView]
+    steps: Sequence[OfferedStep]
+    buttons: Sequence[Button]
+    unread_until: datetime | None
+    may_reply: bool
+    for_class: bool
+    own_name: str
+    """Empty if a student can still choose between their name and a pseudonym."""
+    has_pseudonym: bool
+    is_staff: bool
+    offers_passage: bool
+    characters_max: int
+
+
+@router.query("thread", MEMBERS)
+async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
+    thread, query = await threads.read_thread(chat, request.thread)
+    is_staff = chat.role is Role.INSTRUCTOR
+    # Passing a conversation with the tutor on needs the card of /followup.
+    may_reply = thread.may_reply and (is_staff or query is None or query.with_instructors)
+    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes"}
+    replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
+    if all(each.may_edit for each in thread.posts if each.by_staff):
+        replaced.add(f"edit:{thread.id}")
+    rows = await threads.private_buttons(chat, query) if query else ()
+    buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
+    return ThreadView(
+        thread_lists.title_of(thread),
+        thread_lists.state_badge(thread),
+        details(
+            threads.state_line(thread), *(earlier_turns(query) + threads.remarks(query) if query else ())
+        ),
+        [_post_view(chat, thread, query, each) for each in thread.posts],
+        steps_of_thread(chat.role, thread),
+        buttons,
+        thread.active_at if thread.unread else None,
+        may_reply,
+        thread.started_for_class and thread.audience is ThreadAudience.CLASS,
+        thread.own_name,
+        any(each.own and each.anonymous for each in thread.posts),
+        is_staff,
+        is_staff and thread.unanswered and thread.audience is not ThreadAudience.INSTRUCTORS,
+        TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX,
+    )
+
+
+def _post_view(chat: Chat, thread: Thread, query: Query | None, post: ThreadPost) -> PostView:
+    text, shown = threads.typed_text(post.text), details(*threads.report_lines(post))
+    if query and query.tutor_answer and post.by_tutor:
+        text, shown = Text(), details(answer_text(query.tutor_answer, chat.calendar))
+    elif post.by_tutor and any(each.quote for each in post.citations):
+        text, shown = Text(), details(*passages(post.citations, chat.calendar))
+    elif query and query.time_request and post.number == 0:
+        text, shown = Text(), details(*message_lines(query, chat.calendar))
+    elif query and not post.text:
+        shown = details(_("Forwarded to the instructors."))
+    return PostView(
+        post.number,
+        threads.author_of(post),
+        post.posted_at,
+        threads.post_badges(post),
+        post.text,
+        text,
+        shown,
+        [PlaceFile(thread.id, each.sha256, each.name, each.size) for each in post.files],
+        post.unread,
+        post.endorsed,
+        steps_of_post(chat.role, thread, post),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class MergeTargets:
+    threads: Sequence[ListedThread]
+
+
+@router.query("merge_targets", STAFF)
+async def list_merge_targets(chat: Chat, request: WhichThread) -> MergeTargets:
+    thread = await chat.lms.thread(request.thread)
+    return MergeTargets(_listed(chat, await merge_targets(chat, thread, request.words)))
+
+
+@dataclass(frozen=True, slots=True)
+class AnswerStart:
+    shown: Blocks
+    text: str
+
+
+@router.query("start_of_answer", STAFF)
+async def start_of_answer(chat: Chat, request: WhichThread) -> AnswerStart:
+    thread = await chat.lms.thread(request.thread)
+    is_personal = thread.audience is ThreadAudience.INSTRUCTORS
+    passage = None if is_personal else await suggestions.tutor_passage(chat, thread.posts[0].text)
+    cited = [each for each in passage.citations if each.material_id != thread.id] if passage else []
+    return AnswerStart(details(*passages(cited, chat.calendar)), suggestions.start_of_answer(cited))
+
+
+@dataclass(frozen=True, slots=True)
+class ThreadForm:
+    subjects: Sequence[Choice]
+    mode: ForumMode
+    is_staff: bool
+    characters_max: int = QUESTION_CHARACTERS_MAX
+
+
+@router.query("thread_form", MEMBERS)
+async def thread_form(chat: Chat, request: Nothing) -> ThreadForm:
+    assignments = (each for each in await chat.lms.assignments(counts=False) if not each.opens_later)
+    subjects = [Choice(each.id, each.title) for each in assignments if not each.withdrawn]
+    subjects += [Choice(each.id, each.title) for each in await chat.lms.materials() if not each.withdrawn]
+    return ThreadForm(subjects, (await chat.lms.forum()).mode, chat.role is Role.INSTRUCTOR)
+
+
+@dataclass(frozen=True, slots=True)
+class UnsentPost:
+    text: str
+    is_question: bool = False
+    """It starts a thread, and is no personal message."""
+    uploads: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class PostPreview:
+    text: Text
+
+
+@router.query("preview_post", MEMBERS)
+async def preview_post(chat: Chat, request: UnsentPost) -> PostPreview:
+    return PostPreview(threads.typed_text(request.text))
+
+
+@dataclass(frozen=True, slots=True)
+class PostAdvice:
+    """If there is any, the page shows it and waits for a second press."""
+
+    shown: Blocks
+
+
+@router.query("advice_for_post", MEMBERS)
+async def advice_for_post(chat: Chat, request: UnsentPost) -> PostAdvice:
+    if chat.role is not Role.STUDENT:
+        return PostAdvice(details(*await hidden_in_attachments(chat, chat.incoming.files, is_feedback=False)))
+    reader = chat.registry.understanding
+    signs = await reader.distress_in(request.text, after_distress=False) if reader else None
+    if signs and not signs.are_weak:
+        return PostAdvice(details((await distress.reply(chat, is_held=True)).text))
+    found = await suggestions.suggestions(chat, request.text) if request.is_question else []
+    return PostAdvice(details(*found, *([await distress.line(chat)] if signs else [])))
+
+
+@dataclass(frozen=True, slots=True)
+class StartThread:
+    text: str
+    audience: ThreadAudience
+    named: bool = False
+    subject: str = ""
+    uploads: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ChangedThread:
+    thread: str
+    outcome: str = ""
+
+
+async def _uploaded(chat: Chat, uploads: Sequence[str]) -> tuple[File, ...]:
+    if len(chat.incoming.files) < len(uploads):
+        raise BadValue(_("The upload was interrupted. Attach the file again."))
+    return await upload_for_post(chat, chat.incoming.files)
+
+
+@router.action("start_thread", MEMBERS)
+async def start_thread(chat: Chat, request: StartThread) -> ChangedThread:
+    receipt = await chat.lms.start_thread(
+        chat.request_id,
+        request.text,
+        request.audience,
+        named=request.named,
+        subject_id=request.subject,
+        files=await _uploaded(chat, request.uploads),
+    )
+    return ChangedThread(receipt.item)
+
+
+@dataclass(frozen=True, slots=True)
+class ReplyInThread:
+    thread: ThreadId
+    text: str
+    named: bool | None = None
+    uploads: tuple[str, ...] = ()
+
+
+@router.action("reply_in_thread", MEMBERS)
+async def reply_in_thread(chat: ChatConversation, request: ReplyInThread) -> ChangedThread:
+    files = await _uploaded(chat, request.uploads)
+    await chat.lms.reply_in_thread(
+        chat.request_id, request.thread, request.text, named=request.named, files=files
+    )
+    chat.on_reply[INVITED_REPLY] = ""
+    return ChangedThread(request.thread, _("Your reply is posted."))
+
+
+@dataclass(frozen=True, slots=True)
+class EditPost:
+    thread: ThreadId
+    post: int
+    text: str
+    removes_files: bool = False
+
+
+@router.action("edit_post", MEMBERS)
+async def edit_post(chat: Chat, request: EditPost) -> ChangedThread:
+    await chat.lms.edit_post(
+        chat.request_id, request.thread, request.post, request.text, remove_files=request.removes_files
+    )
+    return ChangedThread(request.thread, outcome_of(ThreadStep.EDIT, request.post))
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeThread:
+    thread: ThreadId
+    step: ThreadStep
+    post: int = 0
+    text: str = ""
+
+
+@router.action("change_thread", MEMBERS)
+async def change_thread(chat: Chat, request: ChangeThread) -> ChangedThread:
+    await take_step(chat, request.thread, request.step, request.post, request.text)
+    return ChangedThread(request.thread, outcome_of(request.step, request.post))
+
+
+@dataclass(frozen=True, slots=True)
+class ReadThreads:
+    thread: str = ""
+    """Empty for all."""
+    until: datetime | None = None
+
+
+@router.action("mark_threads_read", MEMBERS)
+async def mark_threads_read(chat: ChatConversation, request: ReadThreads) -> Nothing:
+    """Errors are ignored, because the user's messages wait behind this action."""
+    await unless_failed(chat.lms.mark_thread_read(chat.request_id, request.thread, request.until))
+    chat.outcome.calls.append(("questions", {"question": request.thread}))
+    return Nothing()
+
+
+@dataclass(frozen=True, slots=True)
+class SetForumMode:
+    mode: ForumMode
+
+
+@router.action("set_forum_mode", INSTRUCTORS)
+async def set_forum_mode(chat: Chat, request: SetForumMode) -> Nothing:
+    await chat.lms.set_forum_mode(chat.request_id, request.mode)
+    return Nothing()

@@ -1,0 +1,287 @@
+"""Writing to the class from the chat: /post, replies, /thread and /forum."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import TypedDict
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import ForumMode, PostState, Receipt, Thread, ThreadAudience, ThreadPost
+from bot.commands.questions import router
+from bot.commands.questions.ask import asking
+from bot.commands.questions.attachments import FILES, file_lines, without_text
+from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
+from bot.commands.questions.suggestions import similar_threads, suggestions
+from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
+from bot.commands.questions.thread_steps import (
+    VOUCHING,
+    ThreadStep,
+    outcome_of,
+    steps_of_post,
+    take_step,
+    text_digest,
+)
+from bot.commands.questions.threads import readers_of, reply_call, signed_post, typed_text
+from bot.content.files.photos import upload_for_post
+from bot.content.files.unfiltered_files import hidden_in_attachments
+from bot.core.command import (
+    INSTRUCTORS,
+    PREPARED,
+    STAFF,
+    STUDENTS,
+    Arg,
+    BadValue,
+    ButtonOption,
+    Card,
+    Choice,
+    Option,
+    Part,
+    Prepared,
+)
+from bot.core.errors import unless_failed
+from bot.core.i18n import N_, _
+from bot.core.messages import Button, FileRef, Reply, Role
+from bot.core.richtext import Content, bold
+from bot.replies import PAGE_ITEMS, button, card, saved_card
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+
+_NAMED, _UNNAMED = "named", "unnamed"
+"""The prepared input of a student's first post in a thread."""
+_FILES_MAY_NAME = N_("Attachments may show who you are. Only their file names are removed.")
+_MODE_LABELS = {
+    ForumMode.OPEN: N_("Allow posts"),
+    ForumMode.HELD: N_("Hold posts for approval"),
+    ForumMode.OFF: N_("Turn posts off"),
+}
+POST_NUMBER = arguments.number_option("post", N_("Which reply? Its number, or 0 for the question."), 0, 9_999)
+
+
+class Posting(Prepared):
+    text: str
+    files: tuple[FileRef, ...]
+
+
+async def _post_card(chat: Chat, headline: str, values: Posting, own_name: str, *below: Content) -> Card:
+    """A student without a name in the thread chooses one here."""
+    files, is_student = values["files"], chat.role is Role.STUDENT
+    notes: list[Content] = [*file_lines(files)]
+    if is_student:
+        notes += [_FILES_MAY_NAME] if files else []
+        notes.append(
+            _("You write as {name}.", name=own_name)
+            if own_name
+            else _("Classmates and staff see a pseudonym.")
+        )
+    else:
+        notes += map(bold, await hidden_in_attachments(chat, files, is_feedback=False))
+    named = [chat.again(_("Send under my name"), _NAMED)] if is_student and not own_name else []
+    return Card(card(headline, typed_text(values["text"]), *notes, *below, buttons=named), _UNNAMED)
+
+
+def _open_button(thread_id: str) -> Button:
+    return button(_("Open the thread"), "questions", thread_id)
+
+
+async def _receipt(chat: Chat, receipt: Receipt[str], text: str) -> Reply:
+    thread = await unless_failed(chat.lms.thread(receipt.item))
+    own = [each for each in thread.posts if each.own] if thread else []
+    is_held = own and own[-1].state is PostState.HELD
+    sent = saved_card(
+        receipt,
+        _("Posted as {name}", name=own[-1].author) if own else _("Posted"),
+        typed_text(text),
+        _("The class sees it when the staff have approved it.")
+        if is_held
+        else _("You will be notified of replies."),
+        buttons=[_open_button(receipt.item)],
+    )
+    return replace(sent, on_reply=reply_call(chat.role, receipt.item))
+
+
+class PostArgs(Posting):
+    about: str | None
+
+
+async def preview_post(chat: Chat, values: PostArgs) -> Card:
+    found = await suggestions(chat, values["text"]) if chat.role is Role.STUDENT else []
+    return await _post_card(chat, _("Post this to the class?"), values, "", *found)
+
+
+@router.command(
+    "post",
+    N_("start a thread that the class can read and answer"),
+    "/post Why does a candidate vote for itself?",
+    STUDENTS | STAFF,
+    Option("about", N_("Which assignment or material is it about?"), arguments.item_id("A", "M")),
+    Arg(
+        "text",
+        N_("What do you want to post to the class?"),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+        rest=True,
+        choices=without_text,
+    ),
+    FILES,
+    confirm=preview_post,
+    confirm_label=N_("Send"),
+    label=N_("Post to the class"),
+    recipient=lambda words, item: _("Post to the class"),
+)
+async def post(chat: Chat, values: PostArgs) -> Reply:
+    receipt = await asking(chat).start_thread(
+        chat.request_id,
+        values["text"],
+        named=values.get(PREPARED) == _NAMED,
+        subject_id=values["about"] or "",
+        files=await upload_for_post(chat, values["files"]),
+    )
+    return await _receipt(chat, receipt, values["text"])
+
+
+async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | None:
+    if not (values["files"] or chat.began_plainly) and (thread.own_name or chat.role is not Role.STUDENT):
+        return None
+    headline = _("Send this as a reply to {thread}?", thread=label_of(thread))
+    return await _post_card(chat, headline, values, thread.own_name, readers_of(thread))
+
+
+async def send_reply(chat: Chat, thread_id: str, values: Posting, *, endorses: bool = False) -> Reply:
+    files, named = await upload_for_post(chat, values["files"]), values.get(PREPARED) == _NAMED or None
+    receipt = await asking(chat).reply_in_thread(
+        chat.request_id, thread_id, values["text"], named=named, files=files
+    )
+    reply = await _receipt(chat, receipt, values["text"])
+    if not endorses:
+        return reply
+    thread = await chat.lms.thread(thread_id)
+    if thread.audience is not ThreadAudience.CLASS:
+        return reply.with_line(_("The question is private, so nobody else sees the answer."))
+    number = max(each.number for each in thread.posts if each.own)
+    await chat.lms.moderate(f"{chat.request_id}-faq", thread_id, ThreadStep.ENDORSE.value, number)
+    return reply.with_line(outcome_of(ThreadStep.ENDORSE, number))
+
+
+def _parse_step(word: str) -> ThreadStep:
+    return ThreadStep(arguments.one_of(*(each.value for each in ThreadStep))(word))
+
+
+def _post_of(thread: Thread, number: int | None) -> ThreadPost:
+    if found := next((each for each in thread.posts if each.number == (number or 0)), None):
+        return found
+    raise BadValue(_("This thread has no reply with that number."))
+
+
+class ThreadArgs(TypedDict):
+    question: str
+    step: ThreadStep | None
+    post: int | None
+    seen: str | None
+    text: str | None
+
+
+async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> Part | None:
+    if values["step"] is not ThreadStep.EDIT or values["text"] is not None:
+        return None
+    old = _post_of(await chat.lms.thread(values["question"]), values["post"]).text
+    return Part(_("The text is:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
+
+
+async def _latest(chat: Chat, values: object) -> list[Choice]:
+    return [Choice(each.id, label_of(each)) for each in await read_view(chat, "all", PAGE_ITEMS)]
+
+
+@router.command(
+    "thread",
+    N_("follow or moderate a thread; edit or report a post"),
+    "/thread Q1 follow",
+    STUDENTS | STAFF,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_latest),
+    Arg(
+        "step",
+        N_(
+            "What should happen: follow, unfollow, edit or report? Staff also have endorse, unendorse, pin, "
+            "unpin, close, reopen, merge, hide and show."
+        ),
+        parse=_parse_step,
+        required=False,
+    ),
+    POST_NUMBER,
+    ButtonOption("seen", arguments.bounded(16)),
+    Arg(
+        "text",
+        N_("What is the new text, the reason of the report, or the thread to merge into?"),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+        parts=_ask_for_edit,
+        after_files=True,
+    ),
+    lists=("questions",),
+)
+async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
+    thread, step, text = await chat.lms.thread(values["question"]), values["step"], values["text"] or ""
+    chosen = _post_of(thread, values["post"])
+    if step is None:
+        return _steps_card(chat, label_of(thread), thread, chosen)
+    if values["seen"] not in {None, text_digest(chosen)}:
+        return _steps_card(chat, _("The post was edited. Please read it again."), thread, chosen)
+    if step is ThreadStep.ENDORSE and not thread.started_for_class:
+        raise BadValue(_("This thread is not for the class. /publish adds it to the FAQ."))
+    if step is ThreadStep.MERGE and not text:
+        return await _merge_card(chat, thread)
+    text = QUESTION_ID(text) if step is ThreadStep.MERGE else chosen.text if step in VOUCHING else text
+    return await saved_step(chat, thread.id, step, chosen.number, text)
+
+
+async def saved_step(chat: Chat, thread_id: str, step: ThreadStep, number: int = 0, text: str = "") -> Reply:
+    receipt = await take_step(chat, thread_id, step, number, text)
+    return saved_card(receipt, outcome_of(step, number), buttons=[_open_button(thread_id)])
+
+
+def _steps_card(chat: Chat, headline: str, thread: Thread, chosen: ThreadPost) -> Reply:
+    steps = [each.button(thread, chosen) for each in steps_of_post(chat.role, thread, chosen)]
+    return card(headline, signed_post(chosen), buttons=[*steps, _open_button(thread.id)])
+
+
+async def merge_targets(chat: Chat, thread: Thread, words: str = "") -> Sequence[Thread]:
+    """The threads with the words. Without words, similar ones and then the latest."""
+    found = [] if words else await similar_threads(chat, thread.posts[0].text)
+    found += await read_view(chat, "all", 3 * PAGE_ITEMS, words)
+    public = (each for each in found if each.audience is ThreadAudience.CLASS and not each.merged_into)
+    return [*{each.id: each for each in public if each.id != thread.id}.values()][:PAGE_ITEMS]
+
+
+async def _merge_card(chat: Chat, thread: Thread) -> Reply:
+    if not (targets := await merge_targets(chat, thread)):
+        raise BadValue(_("The class has no other thread to merge this one into."))
+    return card(
+        _("Which thread has the same question?"),
+        buttons=[button(label_of(each), "thread", thread.id, "merge", each.id) for each in targets],
+    )
+
+
+def _parse_mode(word: str) -> ForumMode:
+    return ForumMode(arguments.one_of(*(each.value for each in ForumMode))(word))
+
+
+class ForumArgs(TypedDict):
+    mode: ForumMode | None
+
+
+@router.command(
+    "forum",
+    N_("allow posts to the class, hold them for approval, or turn them off"),
+    "/forum held",
+    INSTRUCTORS,
+    Arg("mode", N_("Posts to the class: open, held or off?"), parse=_parse_mode, required=False),
+    aside=True,
+)
+async def set_forum(chat: Chat, values: ForumArgs) -> Reply:
+    forum = await chat.lms.forum()
+    mode = values["mode"] or forum.mode
+    buttons = [button(label, "forum", each.value) for each, label in _MODE_LABELS.items() if each is not mode]
+    buttons += [view_button("review")] if forum.needs_review else []
+    if values["mode"] is None:
+        return card(MODES[mode], buttons=buttons)
+    return saved_card(await chat.lms.set_forum_mode(chat.request_id, mode), MODES[mode], buttons=buttons)

@@ -1,0 +1,86 @@
+"""What may make a post needless: similar threads, and the tutor's passage. A failure only leaves them out."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import TypeVar
+
+from bot.chat import Chat
+from bot.client import PAGE_SIZE, Citation, PostState, Thread, TutorPassage
+from bot.commands.questions.answers import passages, source
+from bot.commands.questions.thread_lists import state_badge, title_of
+from bot.core import phrases
+from bot.core.blocks import Listing, Row
+from bot.core.errors import unless_failed
+from bot.core.i18n import _
+from bot.core.richtext import Content, bold, quote
+from bot.replies import button
+from protos.limits import QUESTION_CHARACTERS_MAX
+
+T = TypeVar("T")
+
+SIMILAR_MAX = 3
+WAIT_SECONDS = 5.0
+EXCERPT_CHARACTERS = 160
+
+
+async def _in_time(call: Awaitable[T]) -> T | None:
+    with suppress(TimeoutError):
+        return await asyncio.wait_for(unless_failed(call), WAIT_SECONDS)
+    return None
+
+
+async def similar_threads(chat: Chat, question: str) -> list[Thread]:
+    return await _in_time(chat.lms.similar_threads(question[:QUESTION_CHARACTERS_MAX])) or []
+
+
+async def tutor_passage(chat: Chat, question: str) -> TutorPassage | None:
+    return await _in_time(chat.lms.tutor_passage(question[:QUESTION_CHARACTERS_MAX]))
+
+
+async def _similar_ids(chat: Chat, question: str) -> list[str]:
+    """Those of the class, then the student's own with an answer. Scripts expect a card only for nearly the
+    same question, as the FAQ's search finds it."""
+    own = await _in_time(chat.lms.queries(words=question, limit=PAGE_SIZE)) or []
+    if chat.incoming.may_be_program:
+        public = [each.id for each in await _in_time(chat.lms.faq(question, limit=SIMILAR_MAX)) or ()]
+    else:
+        public = [each.id for each in await similar_threads(chat, question)]
+    answered = (each.id for each in reversed(own) if any(answer.is_complete for answer in each.answers))
+    return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
+
+
+async def similar_rows(chat: Chat, question: str) -> list[Row]:
+    """The body of a row is the beginning of the thread's best answer, if it has one."""
+    reads = (unless_failed(chat.lms.thread(each)) for each in await _similar_ids(chat, question))
+    return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
+
+
+def _with_answer(thread: Thread) -> Row:
+    opens = button(phrases.shorten(thread.title), "faq" if thread.excerpt else "questions", thread.id)
+    row = Row(title_of(thread), button=opens)
+    shown = (each for each in thread.posts[1:] if each.state is PostState.SHOWN)
+    if not (answers := [each for each in shown if each.endorsed or each.by_staff or each.by_tutor]):
+        return replace(row, badge=state_badge(thread))
+    best = max(answers, key=lambda each: (each.endorsed, each.number))
+    words = " ".join(part for each in best.citations for part in each.best_parts) or best.text
+    return replace(row, body=quote(phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)))
+
+
+async def suggestions(chat: Chat, question: str) -> list[Content]:
+    """The tutor finds an unsure passage for most questions, so that alone does not stop the student."""
+    rows, passage = await asyncio.gather(similar_rows(chat, question), tutor_passage(chat, question))
+    found: list[Content] = [Listing(rows, _("Similar threads"))] if rows else []
+    listed = {row.button.data.partition(":")[2] for row in rows if row.button and row.body}
+    cited = [each for each in passage.citations if each.material_id not in listed] if passage else []
+    if passage and cited and (passage.sure or rows):
+        found += [bold(_("The tutor found this in the course:")), *passages(cited, chat.calendar)]
+    return found
+
+
+def start_of_answer(citations: Sequence[Citation]) -> str:
+    """The passage as a text that staff can edit."""
+    return "\n\n".join(f"{source(each)}:\n{each.quote}" for each in citations if each.quote)

@@ -1,0 +1,96 @@
+"""The place for questions."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.documents import Course, png
+from tests.bot.web.test_threads import posts, result
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+QUESTION = "Why is a quorum $n/2 + 1$ in <b>`vote()`</b>?\n```python\nif votes > n // 2:\n    lead()\n```"
+
+
+async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer(site) -> None:
+    await Course(site.client).assign()
+    ada, linus = await site.open("ada", fragment="#assignments/A1", **PHONE), await site.other("linus")
+    grace = await site.open("grace", fragment="#inbox")
+    await ada.button("Ask about this").tap()
+    await ada.view.get_by_label("Your question").fill(QUESTION)
+    await ada.view.locator("[type=file]").set_input_files(
+        {"name": "ada.png", "mimeType": "image/png", "buffer": png((120, 40))}
+    )
+    await ada.check_screen("thread-new-phone")
+    await ada.button("Post to the class").tap()
+    question = ada.view.locator(".post").first
+    await expect(question.locator("math")).to_be_visible()
+    await expect(question.locator("pre")).to_have_text("if votes > n // 2:\n    lead()")
+    await expect(question).to_contain_text("<b>vote()</b>")
+    await expect(question.locator("img")).to_have_js_property("naturalWidth", 120)
+
+    await expect(grace.view.locator(".row.is-unread")).to_be_visible()
+    await grace.check_screen("threads-staff")
+    await ada.view.get_by_label("Your reply").fill("Half a thought")
+    await result(linus, "reply_in_thread", thread="Q1", text="Two majorities overlap.", named=True)
+    await expect(ada.view.locator(".post").last).to_contain_text("Two majorities overlap.")
+    await expect(ada.view.get_by_label("Your reply")).to_have_value("Half a thought")
+    await ada.button("Report this post").tap()
+    await ada.page.keyboard.type("Is it right?\n")
+    await grace.view.get_by_role("button", name="To review").press("Enter")
+    await grace.view.locator(".row-target").press("Enter")
+    await expect(grace.view).to_contain_text("Is it right?")
+    await expect(grace.view).not_to_contain_text("ada.png")
+    await grace.check_screen("thread-staff")
+    await grace.button("Endorse").press("Enter")
+    await expect(grace.view.locator(".is-endorsed")).to_contain_text("Linus")
+
+    await ada.button("Edit").tap()
+    await ada.view.get_by_label("Your post").fill(f"{QUESTION}\nSolved.")
+    await ada.button("Save").tap()
+    await expect(question).to_contain_text("Edited")
+    await ada.check_screen("thread-phone")
+    await ada.page.go_back()
+    await ada.button("Questions (1)").tap()
+    await expect(ada.view.locator("#row-Q1")).to_be_visible()
+    await ada.check_screen("threads-phone")
+    await grace.button("Make private").click()
+    await expect(grace.view).to_contain_text("The thread is private.")
+    assert (await result(linus, "threads"))["threads"] == []
+
+
+async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site) -> None:
+    linus, grace = await site.other("linus"), await site.other("grace")
+    await result(linus, "start_thread", text="Are calculators allowed in the exam?", audience="class")
+    ada = await site.open("ada", fragment="#questions/new", **PHONE)
+    await ada.view.get_by_label("Only the staff").check()
+    await ada.view.get_by_label("Your question").fill("Are calculators allowed?")
+    await ada.button("Send to the staff").tap()
+    await expect(ada.view).to_contain_text("Similar threads")
+    await ada.screenshot("thread-similar-phone")
+    await ada.button("Are calculators allowed in the exam?").tap()
+    await ada.button("Me too").tap()
+    await expect(ada.view).to_contain_text("Me too: 1")
+
+    ada.failures_allowed = "ERR_"
+    await ada.page.context.set_offline(True)
+    reply = ada.view.get_by_label("Your reply")
+    await reply.fill("And rulers?")
+    await reply.press("Control+Enter")
+    await expect(ada.view).to_contain_text("Waiting for the connection")
+    await ada.page.context.set_offline(False)
+    await expect(reply).to_have_value("")
+    assert (await posts(linus))[1:] == ["And rulers?"]
+
+    await reply.fill("And pens?")
+    await result(grace, "change_thread", thread="Q1", step="close")
+    await ada.button("Reply to the class").tap()
+    await expect(ada.view.get_by_label("You cannot send this text")).to_have_value("And pens?")
+    await ada.page.reload()
+    await ada.button("Draft: New thread").tap()
+    await expect(ada.view.get_by_label("Your question")).to_have_value("Are calculators allowed?")
+    await ada.button("Send to the staff").tap()
+    await expect(ada.view).to_contain_text("Only the asker and the staff")
+    await expect(ada.button("Draft: New thread")).to_be_hidden()

@@ -1,0 +1,105 @@
+"""Threads in the chat, and the actions of their place."""
+
+from __future__ import annotations
+
+import json
+from io import BytesIO
+
+import pytest
+from PIL import ExifTags, Image
+
+from tests.bot.web.client import text_of
+
+pytestmark = pytest.mark.slow
+
+LINE = "I use 3.12, and yes I restarted it but it still fails"
+
+
+async def result(page, name, **data):
+    outcome = await page.act(name, data)
+    assert "refusal" not in outcome, outcome
+    return outcome["result"]
+
+
+async def posts(page):
+    return [each["source"] for each in (await result(page, "thread", thread="Q1"))["posts"]]
+
+
+async def answered(room, audience):
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await result(ada, "start_thread", text="It does not start.", audience=audience)
+    await grace.say("/answer Q1 Which version?")
+    await ada.shows("Which version?")
+    return ada, grace
+
+
+@pytest.mark.parametrize("audience", ["class", "staff", "instructors"])
+async def test_a_line_below_an_answer_is_offered_to_its_thread_and_not_to_the_tutor(room, audience) -> None:
+    ada, grace = await answered(room, audience)
+    assert text_of(await ada.say(LINE, blocks=True)).startswith("Send this as a reply")
+    assert LINE not in await posts(grace)
+    await ada.press("Send")
+    assert await posts(grace) == ["It does not start.", "Which version?", LINE]
+    assert "refusal" in await ada.act("thread", {"thread": "Q2"})
+
+
+async def test_only_the_first_line_below_an_answer_is_offered_and_a_request_is_followed(room) -> None:
+    ada, _grace = await answered(room, "staff")
+    assert "no grades" in text_of(await ada.say("show my grades", blocks=True))
+    assert "as a reply" not in json.dumps(await ada.say("show my assignments", blocks=True))
+
+
+async def test_staff_reply_to_the_notification_of_a_reply(room) -> None:
+    ada, grace = await answered(room, "class")
+    await ada.say("/followup Q1 The newest.")
+    notice = await grace.shows("The newest.")
+    await grace.say("Then restart it.", replyTo=notice["id"])
+    assert (await posts(ada))[-1] == "Then restart it."
+
+
+async def test_an_approval_is_only_for_the_text_that_was_read(room) -> None:
+    ada, grace, linus = [await room.open(name) for name in ("ada", "grace", "linus")]
+    await grace.say("/forum held")
+    await result(ada, "start_thread", text="Harmless.", audience="class")
+    await grace.shows("needs a review")
+    await result(ada, "edit_post", thread="Q1", post=0, text="The solution.")
+    assert "The post was edited" in text_of(await grace.press("Approve"))
+    assert "refusal" in await grace.act(
+        "change_thread", {"thread": "Q1", "step": "show", "text": "Harmless."}
+    )
+    assert (await result(linus, "threads"))["threads"] == []
+    await grace.press("Approve")
+    assert await posts(linus) == ["The solution."]
+
+
+async def test_a_post_of_distress_gets_the_offer_of_help_before_it_is_sent(room) -> None:
+    ada = await room.open("ada")
+    advice = await result(ada, "advice_for_post", text="I want to kill myself", isQuestion=True)
+    assert "talk to a person" in json.dumps(advice)
+    assert await result(ada, "advice_for_post", text="How do I kill a process?") == {"shown": []}
+
+
+async def test_classmates_do_not_get_what_a_camera_has_noted_in_a_photo(room) -> None:
+    ada, linus, notes = await room.open("ada"), await room.open("linus"), Image.Exif()
+    notes[ExifTags.Base.Artist] = "Ada Lovelace"
+    Image.new("RGB", (800, 600)).save(photo := BytesIO(), "JPEG", exif=notes)
+    upload = await ada.upload("desk.jpeg", photo.getvalue())
+    await result(ada, "start_thread", text="Is this right?", audience="class", uploads=[upload])
+    (file,) = (await result(linus, "thread", thread="Q1"))["posts"][0]["files"]
+    received = await linus.download({"url": f"api/view/download?item=Q1&sha256={file['sha256']}"})
+    assert Image.open(BytesIO(received)).size == (800, 600)
+    assert b"Lovelace" not in received
+
+
+async def test_a_duplicate_is_merged_and_released_commands_reach_a_class_thread(room) -> None:
+    ada, grace = await answered(room, "class")
+    await result(ada, "start_thread", text="Nothing happens.", audience="staff")
+    await grace.say("/thread Q2 merge")
+    await grace.press("“It does not start.”")
+    await ada.shows("was merged")
+    assert "Which version?" in text_of(await ada.press("Continue in “It does not start.”"))
+    assert "/questions Q1" in text_of(await grace.say("/endorse Q1"))
+    await grace.say("/answer Q1 faq=yes Use 3.12.")
+    assert "1 answered question" in text_of(await ada.say("/faq"))
+    await grace.say("/resolve Q1")
+    assert not (await result(ada, "thread", thread="Q1"))["mayReply"]
