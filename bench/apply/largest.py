@@ -123,21 +123,17 @@ def _grades(course: Course, size: Size) -> None:
     def grade(number: int, student: str, points: int) -> lms.ImportedGrade:
         return lms.ImportedGrade(assignment_id=f"A{number}", student=student, points=points, recorded=True)
 
+    maximum = 100 * essay(EXAMS[0], due_day=0).points
+    edits = [
+        lms.ScoreEdit(
+            assignment_id=f"A{EXAMS[0]}", student=each, value=500, seen_value=-1, seen_maximum=maximum
+        )
+        for each in size.usernames[: limits.SCORE_EDITS_MAX]
+    ]
+    pasted = course.send(INSTRUCTOR, "a column", enter_scores=lms.NewScores(edits=edits))
+    course.send(INSTRUCTOR, "its undo", enter_scores=lms.NewScores(edits=pasted.undo))
     first = [grade(EXAMS[0], student, 5) for student in size.usernames[: limits.GRADES_MAX]]
     course.send(INSTRUCTOR, "one assignment", import_grades=lms.NewGradeImport(grades=first))
-    maximum = 100 * essay(EXAMS[0], due_day=0).points
-    for seen, value in ((500, 600), (600, 500)):
-        edits = [
-            lms.ScoreEdit(
-                assignment_id=each.assignment_id,
-                student=each.student,
-                value=value,
-                seen_value=seen,
-                seen_maximum=maximum,
-            )
-            for each in first[: limits.SCORE_EDITS_MAX]
-        ]
-        course.send(INSTRUCTOR, "a column" if seen < value else None, enter_scores=lms.NewScores(edits=edits))
     exams = [grade(number, student, 5) for number, student in product(EXAMS, size.usernames)]
     send_staged("ten exams", lms.StagedImport(grades=exams))
     # The gradebook comes back with new points for the exams. An essay that is graded stays as it is.

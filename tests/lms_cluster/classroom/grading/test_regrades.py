@@ -15,7 +15,7 @@ from protos.lms_pb2 import (
     NewRegradeReply,
     Regrade,
 )
-from tests.lms_cluster.course import Course
+from tests.lms_cluster.course import Course, at
 
 
 @pytest.fixture
@@ -153,5 +153,8 @@ def test_the_window_for_requests_begins_with_each_release(released: Course) -> N
     assert ask(released, "ann", "An open request goes on.") == "R1"
     released.release("A1")
     assert ask(released, "bob") == "R2"
-    released.accepted("grace", start_term={"ended_name": "Autumn"})
+    copy = {"assignment_id": "A1", "due": at(released.now_ms + 86_400_000)}
+    released.accepted(
+        "grace", start_term={"name": "Next", "starts": at(released.now_ms), "assignments": [copy]}
+    )
     assert released.one("grace", KIND_COURSE_RULES, "rules").course_rules.regrade_days == 7
