@@ -337,7 +337,7 @@ class AssignmentEffects:
     draft_grades: int = 0
     notified: bool = False
     quiz_grades: int = 0
-    rescoring: Rescoring
+    rescoring: Rescoring | None = None
     other_rescorings: tuple[Rescoring, ...] = ()
 
 

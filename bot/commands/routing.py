@@ -76,6 +76,7 @@ class Options(TypedDict, total=False):
 
     confirm: Confirm
     amend: Amend
+    amends_by_buttons: bool
     confirms: LazyText
     confirm_label: LazyText
     submit_label: LazyText

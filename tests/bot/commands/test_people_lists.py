@@ -14,6 +14,7 @@ from bot.core import parser
 from bot.core.blocks import InPanel, Listing, Search
 from bot.core.command import PREPARED
 from bot.core.messages import Reply, Weight
+from bot.core.phrases import names_together
 from bot.core.richtext import Style, Text
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -134,3 +135,8 @@ async def test_grading_has_one_next_step_and_formulas_in_feedback_are_typeset(
     for reply in (await ada.run("grades"), await ada.run("grades", assignment="A1")):
         (feedback,) = (span for span in drawing.spans(reply.text) if span["style"] == "quote")
         assert feedback["pieces"][1::2] == ["$x^2$"]
+
+
+def test_names_with_commas_stay_apart() -> None:
+    assert names_together(["Lark, Ivo", "Ada Zorn"]) == "Lark, Ivo; Ada Zorn"
+    assert names_together(["Ivo", "Ada", "Bo"]) == "Ivo, Ada and Bo"

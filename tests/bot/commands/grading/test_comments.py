@@ -15,6 +15,7 @@ from bot.client import (
     AssignmentRules,
     LmsClient,
     LmsError,
+    MarkPlace,
     NewMaterial,
     Part,
     PieceKey,
@@ -27,6 +28,7 @@ from bot.commands.grading.comment_input import Amount, parse_amounts
 from bot.replies.mark_lines import comment_line
 from tests.bot.commands.chatting import labels
 from tests.bot.everybody import NOTIFICATION_MARK, NOW, Conversations, conversations
+from tests.lms_cluster.course_files import pdf
 from tests.solo.real_tutor import PAGE, real_tutor
 
 pytestmark = pytest.mark.slow
@@ -341,3 +343,18 @@ async def test_grade_asks_again_if_the_words_after_the_points_may_change_them(co
     for points in ("8 and a half", "7 und ein halb", "7 or 8", "7 plus one", "7 einhalb"):
         assert f"“{points}” is not a number" in await course.say(f"/grade A2 ada {points}")
     assert "8 / 20" in await course.say("/grade A2 ada 8 no one can read this")
+
+
+async def test_a_second_attempt_needs_permission_and_gets_the_comments_without_its_name(
+    course: Course,
+) -> None:
+    assert "Graded work" not in await course.say("/changeassignment A1 final=yes", "[Confirm]")
+    assert "You have your grade" in await course.say("/submit A1", by="ada")
+    assert "17 / 20" in await course.say("/cancel", "/submissions", by="ada")
+    await course.say("/submissions S1", "[Allow another attempt]", "yes")
+    paper = await course.lms("ada").upload("ada.pdf", "application/pdf", pdf(["Ada"]))
+    await course.lms("ada").submit("hand-in-again", "A1", "", [paper])
+    await course.lms().set_region("the-name-field", "A1", "", MarkPlace(page=1, width=9000, height=2000))
+    await course.everybody.say("grace", "/gradenext A1 names=hidden")
+    assert [file.name for each in course.everybody.told("grace") for file in each.files] == ["S3.pdf"]
+    assert "[Save 17 / 20]" in await course.say("[Take it over]")

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.autograding.lab import RUBRIC, Lab
 from tests.lms_cluster.classroom.grading.graders import edit, save
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, comment, mark, seen, summary, task
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
@@ -127,3 +128,15 @@ def test_an_entry_of_earlier_rules_keeps_the_points(handed_in: Course) -> None:
     mark(handed_in, "S1", GAP)
     change(handed_in, 0, 13, 12, version=12)
     assert seen(handed_in).points == 17
+
+
+def test_points_from_tests_are_scaled_while_deductions_stay(course: Course) -> None:
+    lab = Lab(course, rubric=RUBRIC)
+    lab.set_tests(criterion="tests")
+    for student, given in (("ann", [comment("Odd.", -100, "style")]), ("bob", [])):
+        mark(course, lab.hand_in(student, 5).submission_id, *given)
+    course.release("A1")
+    lab.change(points=20, rubric=[{"criterion": "tests", "points": 12}, {"criterion": "style", "points": 8}])
+    assert summary(seen(course, "ann")) == (13, [6, 7], "Odd. (style −1)\nGraded automatically (−6)")
+    assert summary(seen(course, "bob", "S2")) == (14, [6, 8], "")
+    assert seen(course).released
