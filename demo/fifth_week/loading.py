@@ -43,6 +43,7 @@ from bot.client import (
 )
 from bot.core.command import BadValue
 from bot.core.errors import ignoring
+from demo import programming
 from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
 
 STORY: Final = Path(__file__).with_name("story.toml")
@@ -137,6 +138,9 @@ class _Loader:
             assignments = await lms.assignments(counts=False)
             with suppress(BadValue):  # somebody has renamed an assignment
                 groups = parse_groups(with_ids(story["weights"], assignments), ())
+                # The programming assignment exists only where programs can be tested.
+                tested = tuple(each.id for each in assignments if each.title == programming.TITLE)
+                groups[-1] = replace(groups[-1], assignment_ids=groups[-1].assignment_ids + tested)
                 rules = parse_rules(story["rules"], Names.of(groups, assignments))
                 await lms.set_grade_weights(_request_id("add", "weights"), weights_change(groups, rules))
         if not (await lms.course_rules()).letters.letters:

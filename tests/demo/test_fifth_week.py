@@ -42,6 +42,10 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         now += timedelta(minutes=2)
         staff, amara = await signed_in(classroom, "okonkwo"), await signed_in(classroom, "amara")
         assert await counts(staff) == COUNTS
+        weights, (own,) = await staff.grade_weights(), await amara.progress()
+        assert (len(weights.groups), len(weights.rules), weights.ungrouped) == (3, 2, ())
+        assert own.total.letter
+        assert own.total.applied
 
         materials = await amara.materials()
         assert {each.id for each in materials if each.passages} == {f"M{n}" for n in range(1, 13)}
