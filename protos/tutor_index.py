@@ -11,6 +11,7 @@ INDEXED_CHARS_MAX = 8_000
 """The characters of a passage's heading and text together."""
 QUESTIONS_MAX = 1_000
 """The questions that one call compares or groups."""
+RELATED_QUESTIONS_MAX = 20
 QUERY_CHARS_MAX = 2_000
 TURNS_MAX = 12
 NEXT_STEPS_MAX = 3

@@ -1164,8 +1164,11 @@ class FindSimilarQuestionsRequest(_message.Message):
 
     QUESTION_FIELD_NUMBER: _builtins.int
     KNOWN_FIELD_NUMBER: _builtins.int
+    RELATED_FIELD_NUMBER: _builtins.int
     question: _builtins.str
     """At most 2,000 characters."""
+    related: _builtins.bool
+    """For suggestions: the 20 closest ones, also if they are only related."""
     @_builtins.property
     def known(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At most 1,000 questions of at most 2,000 characters each."""
@@ -1175,10 +1178,11 @@ class FindSimilarQuestionsRequest(_message.Message):
         *,
         question: _builtins.str = ...,
         known: _abc.Iterable[_builtins.str] | None = ...,
+        related: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["known", b"known", "question", b"question"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["known", b"known", "question", b"question", "related", b"related"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

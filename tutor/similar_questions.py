@@ -5,6 +5,8 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from protos.shared.text_caches import text_cache
+from protos.tutor_index import QUESTIONS_MAX, RELATED_QUESTIONS_MAX
 from tutor.cancellation import Stop
 from tutor.index import Index, Vectors
 from tutor.wording import expand_shorthand
@@ -14,14 +16,25 @@ SIMILAR_MIN = 0.5
 MULTILINGUAL_SIMILAR_MIN = 0.88
 """The same for the multilingual model, which compares two questions unless both are English. In the
 translated courses, 0.43 of the translations reach it, and 2 of 9,240 pairs of different questions."""
+RELATED_MIN = 0.4
+"""A lower one found no further duplicates in the development data of `bench.duplicates`."""
 
 _NUMBER = re.compile(r"\d+")
+_expanded = text_cache(2 * QUESTIONS_MAX)(expand_shorthand)
 
 
 def find_similar(index: Index, question: str, known: Sequence[str], stop: Stop) -> list[int]:
     """Positions in `known`, the most similar first. Raises Stopped."""
     similarities = similarities_of(index, [question], known, stop)[0]
     return [int(at) for at in np.argsort(-similarities, kind="stable") if similarities[at] >= SIMILAR_MIN]
+
+
+def find_related(index: Index, question: str, known: Sequence[str], stop: Stop) -> list[int]:
+    """Positions in `known` for suggestions, the closest first. A wrong one costs only a glance, so they may
+    be less similar. Raises Stopped."""
+    similarities = similarities_of(index, [question], known, stop)[0]
+    closest = np.argsort(-similarities, kind="stable")[:RELATED_QUESTIONS_MAX]
+    return [int(at) for at in closest if similarities[at] >= RELATED_MIN]
 
 
 def group_questions(index: Index, questions: Sequence[str], stop: Stop) -> list[int]:
@@ -54,7 +67,7 @@ def similarities_of(index: Index, asked: Sequence[str], others: Sequence[str], s
         vectors = {}
         for question in (*asked, *others):
             stop.check()
-            vectors[question] = index.question(expand_shorthand(question), multilingual=multilingual)
+            vectors[question] = index.question(_expanded(question), multilingual=multilingual)
         rows, columns = (np.array([vectors[each] for each in some]) for some in (asked, others))
         product: Vectors = rows @ columns.T
         return product
@@ -75,6 +88,7 @@ def similarities_of(index: Index, asked: Sequence[str], others: Sequence[str], s
     return np.where(differ, np.float32(0), values)
 
 
+@text_cache(2 * QUESTIONS_MAX)
 def _numbers(question: str) -> set[tuple[int, ...]]:
     """Returns the digits of each number as values, which are the same in all scripts."""
     return {tuple(map(int, number)) for number in _NUMBER.findall(question)}

@@ -36,6 +36,7 @@ from lms_cluster.classroom.questions.tutoring import newest_faq
 from lms_cluster.errors import LmsError, invalid_field
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
+from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import LmsServiceServicer
 
@@ -66,6 +67,8 @@ SUBJECT_WORDS_MAX = 5
 """So few words without a question mark name a subject. More ask a question."""
 ABOUT_THE_CLASS = frozenset(
     {
+        lms.KIND_FORUM,
+        lms.KIND_THREAD,
         lms.KIND_AUTOGRADER,
         lms.KIND_DIVISION,
         lms.KIND_GAP,
@@ -265,7 +268,10 @@ def _transfer_deadline(context: Context) -> Deadline:
 
 
 class Reads:
-    def __init__(self, reader: Reader, search: MeaningSearch, student_files: StudentFiles) -> None:
+    def __init__(
+        self, reader: Reader, search: MeaningSearch, passages: Passages, student_files: StudentFiles
+    ) -> None:
+        self._passages = passages
         self._reader = reader
         self._search = search
         self._student_files = student_files
@@ -295,13 +301,17 @@ class Reads:
 
     async def _meaning(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> Meaning:
         """Asks the tutor, if the request is a search that the caller may make. Raises LmsError."""
-        searches = request.kind in SEARCHED_BY_MEANING and request.filter.words.strip() and not request.id
+        has_words = request.filter.words.strip() and not request.id
+        searches = has_words and (request.kind in SEARCHED_BY_MEANING or request.filter.similar)
+        wants_passage = has_words and request.kind == lms.KIND_PASSAGE
         can_ask = self._search.is_available and self._searching < MEANING_AT_ONCE
-        if not (can_ask and (searches or request.kind == lms.KIND_GAP)):
+        if not wants_passage and not (can_ask and (searches or request.kind == lms.KIND_GAP)):
             return WORDS_ALONE
         now_ms = self._reader.now_ms()
         search = self._reader.read_now(lambda: checked_search(request, principal_of(token_sha256), now_ms))
         seconds = MEANING_SHARE * deadline.remaining()
+        if wants_passage:
+            return await self._passages.find(search, seconds)
         self._searching += 1
         try:
             if request.kind == lms.KIND_GAP:
@@ -316,6 +326,8 @@ class Reads:
         words = search.filter.words
         if kind == lms.KIND_MATERIAL:
             return await self._search.related_materials(words, search.now_ms, deadline)
+        if kind == lms.KIND_THREAD:
+            return await self._search.related_threads(search, deadline)
         if kind == lms.KIND_QUERY:
             asked = await self._reader.read(lambda: [row.text for row in searched_questions(search)])
             return await self._search.similar(words, asked, deadline)

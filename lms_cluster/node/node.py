@@ -73,6 +73,7 @@ from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.dispatcher import DelayReporter, TutorDispatcher
 from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch
 from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
+from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.tls import Certificate, Listening, start_server
@@ -428,7 +429,7 @@ class Services:
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,
-            Reads(self.reader, search, self._student_files),
+            Reads(self.reader, search, Passages(self.reader.read, tutor, search), self._student_files),
             files,
             EventStreams(self.reader, self._feed, self._student_files),
             Spelling(self.reader, tutor),

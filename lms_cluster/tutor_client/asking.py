@@ -74,7 +74,7 @@ async def ask_tutor(
     quotes = any(source.quote for source in response.sources)
     if hint and (quotes or response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED)):
         raise TutorFailed("it quoted where it may give hints only")
-    answer = _answer(response)
+    answer = answer_of(response)
     if rules_version < UNSURE_ANSWERS_VERSION:
         del answer.parts[:]  # the text has all parts
     if rules_version >= STUDY_VERSION:
@@ -102,7 +102,7 @@ def _is_about(opened: list[Passage], response: GetLLMAnswerResponse) -> bool:
     return is_cited and ids.MATERIAL.number(item_id) is None
 
 
-def _answer(response: GetLLMAnswerResponse) -> lms.Answer:
+def answer_of(response: GetLLMAnswerResponse) -> lms.Answer:
     return lms.Answer(
         text=response.answer,
         by_tutor=True,

@@ -147,9 +147,11 @@ class TutorClient:
         _require_positions([*(match.number for match in response.matches), *response.missing], keys)
         return response
 
-    async def similar(self, question: str, known: Sequence[str], seconds: float) -> tuple[str, ...]:
+    async def similar(
+        self, question: str, known: Sequence[str], seconds: float, *, related: bool = False
+    ) -> tuple[str, ...]:
         """The known questions that ask nearly the same, the most similar first. Raises TutorUnavailable."""
-        request = FindSimilarQuestionsRequest(question=question, known=known)
+        request = FindSimilarQuestionsRequest(question=question, known=known, related=related)
         response = await self._call(
             lambda stub, spent: stub.FindSimilarQuestions(request, timeout=seconds - spent), question
         )

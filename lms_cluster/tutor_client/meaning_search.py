@@ -17,9 +17,11 @@ import structlog
 from cachetools import LRUCache
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.questions.indexed_texts import Catalog, IndexedTexts, passages_to_index
 from lms_cluster.classroom.questions.tutoring import PASSAGES_BY_MEANING, passages_for
+from lms_cluster.classroom.threads.suggestions import compared_questions, questions_after
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed, TutorUnavailable
 from lms_cluster.tutor_client.servers import TutorServer
@@ -73,6 +75,8 @@ class MeaningSearch:
         """The latest searches for questions, by `question_key`."""
         self._searched: object = None
         """The texts and indexes that the latest searches have used."""
+        self._embedded = LRUCache[str, int](RECENT_MAX)
+        """The last thread that each index has got, by the id of the index."""
 
     @property
     def is_available(self) -> bool:
@@ -106,6 +110,7 @@ class MeaningSearch:
         self._grouped = (), WORDS_ALONE
         self._recent.clear()
         clear_text_caches()
+        self._embedded.clear()
         try:
             await self._tutor.forget((await self.catalog(now_ms)).keys, FORGET_SECONDS)
         except TutorUnavailable as failure:
@@ -176,6 +181,28 @@ class MeaningSearch:
             return _SearchResult(_words_alone(failure), False)
         return _SearchResult(Meaning(questions=questions), True)
 
+    async def related_threads(self, search: Search, deadline: Deadline) -> Meaning:
+        """The questions to suggest for `Filter.words`."""
+        known = list((await self._read(partial(compared_questions, search))).values())
+        try:
+            found = await self._tutor.similar(search.filter.words, known, deadline.remaining(), related=True)
+        except TutorUnavailable as failure:
+            return _words_alone(failure)
+        return Meaning(questions=found)
+
+    async def embed_threads(self, server: TutorServer) -> bool:
+        """Has the server read the next class threads, so that no suggestion waits for that. Returns whether
+        it had all."""
+        index_id = server.status.index_id
+        if questions := await self._read(partial(questions_after, self._embedded.get(index_id, 0))):
+            texts = list(questions.values())
+            try:
+                await self._tutor.only(server).similar(texts[0], texts, INDEX_SECONDS)
+            except TutorUnavailable as failure:
+                _log.info("threads not indexed", why=str(failure))
+            self._embedded[index_id] = max(questions)
+        return not questions
+
     async def groups(self, questions: Sequence[str], deadline: Deadline) -> Meaning:
         """The same questions get the same groups, also while the tutor is busy."""
         distinct = [each for each in dict.fromkeys(questions) if each.strip()]
@@ -224,8 +251,8 @@ class IndexKeeper:
                 await self._search.forget_others(self._reader.now_ms())
             questions, texts = set(catalog.questions), (index, catalog.keys)
             if texts == indexed or await self._complete():
-                seen, indexed = state, texts
-                self._server.completed_index = index_id
+                indexed, self._server.completed_index = texts, index_id
+                seen = state if await self._search.embed_threads(self._server) else None
 
     async def _complete(self) -> bool:
         began = time.monotonic()

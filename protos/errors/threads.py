@@ -5,7 +5,7 @@ from google.rpc.code_pb2 import Code
 ERRORS = {
     "CLASS_THREAD": (
         Code.FAILED_PRECONDITION,
-        "{question} was asked in front of the class. Open its thread, and reply there.",
+        "{question} was asked in front of the class. Open its thread with /questions, and reply there.",
     ),
     "NO_CLASS_THREAD": (
         Code.FAILED_PRECONDITION,

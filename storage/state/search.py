@@ -202,9 +202,7 @@ def search_passages(question: str, limit: int, without: Sequence[int] = ()) -> l
     DEFINITIONS_MAX passages are added that define the last one. The question may be any text: its words are
     quoted, so it cannot contain query syntax.
     """
-    pairs = dict.fromkeys(pair for run in UNSPACED.findall(question) for pair in letter_pairs(run))
-    terms = question_terms(UNSPACED.sub(" ", question))
-    terms += map(unspaced_index.spaced, islice(pairs, QUESTION_PAIRS_MAX))
+    terms = terms_in_any_script(question)
     if not terms:
         return []
     wanted = match_any([each for term in terms for each in _with_bold_letters(term)]), list(without)
@@ -298,6 +296,14 @@ def is_in_materials(terms: Sequence[str]) -> bool:
 def question_terms(question: str) -> list[str]:
     """The keywords of a question without repetitions, at most QUESTION_TERMS_MAX."""
     return list(dict.fromkeys(keywords(question)))[:QUESTION_TERMS_MAX]
+
+
+def terms_in_any_script(question: str) -> list[str]:
+    """The keywords, and for scripts without spaces the pairs of letters as their index has them."""
+    pairs = dict.fromkeys(pair for run in UNSPACED.findall(question) for pair in letter_pairs(run))
+    terms = question_terms(UNSPACED.sub(" ", question))
+    terms += map(unspaced_index.spaced, islice(pairs, QUESTION_PAIRS_MAX))
+    return terms
 
 
 def keywords(text: str) -> Iterator[str]:

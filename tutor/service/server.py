@@ -37,7 +37,7 @@ from tutor.service import codec
 from tutor.service.loading import HubLoader, WriterState
 from tutor.service.queue import AnswerQueue, QueueFull, QueuePosition
 from tutor.short_answer import ShortAnswers
-from tutor.similar_questions import find_similar, group_questions
+from tutor.similar_questions import find_related, find_similar, group_questions
 from tutor.types import Answer, Basis, Mode, Question, Quote
 from tutor.wording import expand_shorthand
 
@@ -165,7 +165,8 @@ class TutorServicer(TutorServiceServicer):
     ) -> tutor_pb2.FindSimilarQuestionsResponse:
         invalid = codec.list_violations("question", [request.question])
         index = await self._index(context, invalid | codec.list_violations("known", request.known))
-        numbers = await _until_cancelled(partial(find_similar, index, request.question, request.known))
+        find = find_related if request.related else find_similar
+        numbers = await _until_cancelled(partial(find, index, request.question, request.known))
         return tutor_pb2.FindSimilarQuestionsResponse(numbers=numbers)
 
     async def GroupQuestions(  # noqa: N802

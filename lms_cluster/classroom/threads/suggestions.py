@@ -1,35 +1,106 @@
-"""What somebody sees before they post: similar threads, and the tutor's passage."""
+"""What somebody sees before they post: similar threads, and the tutor's passage.
+
+Only questions that the whole class reads are compared, also for staff.
+"""
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Any, Final
+
+from peewee import JOIN
 
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.questions.outdated_answers import require_current
+from lms_cluster.classroom.questions.tutoring import tutor_policy
+from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.classroom.threads.visibility import is_public, reads_entry
+from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.tutor_index import QUESTIONS_MAX
-from storage.state.models.questions import KnownAnswer, Query
-from storage.state.search import is_similar
-from storage.state.sets import tuples
+from protos.tutor_index import RELATED_QUESTIONS_MAX
+from storage.state.models.questions import KnownAnswer, KnownAnswerIndex, Query
+from storage.state.models.threads import ThreadIndex
+from storage.state.search import SIMILAR_WORDS, Wording, match_any, terms_in_any_script
+from storage.state.sets import among, tuples
 
 SUGGESTIONS: Final = 3
+BY_WORDS: Final = 100
+NEWEST: Final = 400
+"""The tutor compares so many threads of each kind, and as many entries of the FAQ."""
+
+
+def questions_after(number: int) -> dict[int, str]:
+    """The next class threads of this term, by number."""
+    threads = Query.select(Query.number, Query.text).where(is_public(), Query.past_term == 0)
+    return dict(tuples(threads.where(Query.number > number).order_by(Query.number).limit(BY_WORDS)))
+
+
+def compared_questions(search: Search) -> dict[int, str]:
+    """The questions by number: those with the most similar words, the best first, and then the newest."""
+    sources: list[tuple[Any, ...]] = [
+        (ThreadIndex, Query.number, Query.text, is_public() & (Query.past_term == search.past_term)),
+        (KnownAnswerIndex, KnownAnswer.query, KnownAnswer.question, reads_entry(search.principal)),
+    ]
+    words = f"question : ({match_any(terms_in_any_script(search.filter.words) or [''])})"
+    by_words, newest = [], []
+    for index, key, text, readable in sources:
+        matches = index.select(key, text, index.bm25()).join(key.model, JOIN.CROSS)
+        matches = matches.where(index.match(words), key == index.rowid, readable)
+        by_words += tuples(matches.order_by(index.bm25()).limit(BY_WORDS))
+        newest += tuples(key.model.select(key, text).where(readable).order_by(key.desc()).limit(NEWEST))
+    return {number: text for number, text, *_ in (*sorted(by_words, key=lambda row: row[2]), *newest)}
 
 
 def similar_threads(search: Search) -> list[int]:
-    public = Query.select(Query.number, Query.text).where(is_public(), Query.past_term == search.past_term)
-    entries = KnownAnswer.select(KnownAnswer.query, KnownAnswer.question).join(Query)
-    parts = entries.where(reads_entry(search.principal)), public
-    known = dict(
-        row for part in parts for row in tuples(part.order_by(Query.number.desc()).limit(QUESTIONS_MAX))
-    )
-    return [number for number, text in known.items() if is_similar(search.filter.words, text)][:SUGGESTIONS]
+    """Without the tutor, the words decide. A merged thread stands for the one that continues it."""
+    questions, asked = compared_questions(search), Wording.of(search.filter.words)
+    if search.meaning is WORDS_ALONE:
+        enough = max(1, min(SIMILAR_WORDS, len(asked.stems)))
+        found = [
+            each
+            for each in list(questions)[:RELATED_QUESTIONS_MAX]
+            if _shared(asked, questions[each]) >= enough
+        ]
+    else:
+        ranks = {text: rank for rank, text in enumerate(search.meaning.similar_to(search.filter.words))}
+        found = [number for number, text in questions.items() if text in ranks]
+        found.sort(key=lambda number: ranks[questions[number]])
+    merged = Query.select(Query.number, Query.merged_into).where(among(Query.number, found), is_public())
+    targets = dict(tuples(merged.where(Query.past_term == search.past_term)))
+    return list(dict.fromkeys(targets.get(number) or number for number in found))[:SUGGESTIONS]
+
+
+def _shared(asked: Wording, question: str) -> int:
+    other = Wording.of(question)
+    return 0 if asked.names_other_assignments(other) else len(asked.stems & other.stems)
+
+
+def passage_policy(search: Search) -> lms.TutorPolicy.ValueType:
+    """A student gets no more than the tutor would answer them."""
+    reader, policy = search.principal, tutor_policy()
+    if (
+        policy == lms.TUTOR_POLICY_OFF
+        or reader.left_term
+        or quiz_without_help(reader.username, search.now_ms)
+    ):
+        return lms.TUTOR_POLICY_OFF
+    return lms.TUTOR_POLICY_QUOTE if reader.is_staff else policy
 
 
 @collection(
     lms.KIND_PASSAGE, noun="passage", see_all=STAFF | STUDENT, action="see threads", filters=["words"]
 )
 def find_passage(search: Search) -> list[lms.Item]:
-    passage = search.meaning.passage
-    return [] if passage is None else [lms.Item(id="passage", tutor_passage=passage)]
+    """The policy and the sources may have changed while the tutor was reading."""
+    passage, policy = search.meaning.passage, passage_policy(search)
+    if passage is None or not passage.citations or policy == lms.TUTOR_POLICY_OFF:
+        return []
+    if policy == lms.TUTOR_POLICY_HINT and any(each.quote for each in passage.citations):
+        return []
+    try:
+        require_current(lms.Answer(citations=passage.citations))
+    except LmsError:
+        return []
+    return [lms.Item(id="passage", tutor_passage=passage)]
