@@ -9916,10 +9916,13 @@ class NewReply(_message.Message):
     TEXT_FIELD_NUMBER: _builtins.int
     NAMED_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
+    PRIVATE_FIELD_NUMBER: _builtins.int
     thread_id: _builtins.str
     text: _builtins.str
     named: _builtins.bool
     """A student's first post in a thread decides; another choice is refused later. Absent: as before, or else a pseudonym."""
+    private: _builtins.bool
+    """The writer saw the thread as private. The reply then stays private, even if the staff have shown the thread again meanwhile."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     def __init__(
@@ -9929,10 +9932,11 @@ class NewReply(_message.Message):
         text: _builtins.str = ...,
         named: _builtins.bool | None = ...,
         files: _abc.Iterable[Global___File] | None = ...,
+        private: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "named", b"named"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "files", b"files", "named", b"named", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "files", b"files", "named", b"named", "private", b"private", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__named: _TypeAlias = _typing.Literal["named"]  # noqa: Y015
     _WhichOneofArgType__named: _TypeAlias = _typing.Literal["_named", b"_named"]  # noqa: Y015

@@ -9,10 +9,15 @@ from pathlib import Path
 
 import pytest
 
+from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
+from lms_cluster.classroom.questions.answers import find_faq
+from lms_cluster.classroom.questions.questions import find_questions
 from lms_cluster.classroom.state_machine import apply_command
+from lms_cluster.classroom.threads.lists import find_threads
 from protos.command_pb2 import Command, Outcome
-from protos.lms_pb2 import ROLE_ADMINISTRATOR
+from protos.lms_pb2 import RECIPIENT_INSTRUCTOR, ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.sqlite import schema_version
@@ -27,6 +32,7 @@ from storage.state.models.people import User
 from storage.state.models.questions import Query, TimeRequest
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.support import SupportContact
+from storage.state.models.threads import ListedThread
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 
@@ -225,3 +231,28 @@ def test_migrated_audit_records_name_the_commands_of_their_entries(release: str,
 
 def test_released_clients_still_read_their_phrases_in_the_audit_log() -> None:
     assert {name: COMMANDS[name].action for name in RELEASED_DEEDS} == RELEASED_DEEDS
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", sorted(each.name for each in FIXTURES.glob("rules_*")))
+def test_the_questions_of_a_release_are_threads_with_the_same_readers(tmp_path: Path, release: str) -> None:
+    _unpack(release, tmp_path)
+    with closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom, classroom.reading():
+        numbers = tuple(row.number for row in Query.select())
+        for user in User.select().where(~User.disabled, User.role.in_(STAFF | STUDENT)):
+            reader = current_rights(user)
+            search = Search(reader, not reader.is_staff, 0, numbers, limit=len(numbers))
+            before = {
+                item.id: sorted(
+                    [
+                        item.query.text,
+                        *(each.text for each in item.query.answers),
+                        *(each.text for each in item.query.follow_ups),
+                    ]
+                )
+                for item in (*find_faq(search), *find_questions(search))
+            }
+            threads = find_threads(search)
+            assert {item.id: sorted(post.text for post in item.thread.posts) for item in threads} == before
+        with_staff = Query.select().where(Query.recipient == RECIPIENT_INSTRUCTOR)
+        assert {row.number for row in with_staff} <= {row.number for row in ListedThread.select()}

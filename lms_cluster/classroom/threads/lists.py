@@ -23,6 +23,7 @@ from lms_cluster.classroom.threads.suggestions import similar_threads
 from lms_cluster.classroom.threads.visibility import is_public, reads_entry, reads_thread
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
+from protos.shared import fixed_unicode
 from storage.state.models.questions import FollowUp, KnownAnswer, KnownAnswerIndex, Query
 from storage.state.models.threads import ListedThread, PostReport, ThreadIndex, ThreadMark
 from storage.state.search import match_all
@@ -154,7 +155,9 @@ def _is_excerpt(search: Search) -> Expression:
 def _selected(search: Search) -> Sequence[Expression]:
     """The filter as conditions on Query and ListedThread. Raises LmsError INVALID_FIELD."""
     reader, subject_id = search.principal, search.filter.subject_id
-    conditions = [Query.subject_id == subject_id.upper()] if subject_id else [Query.number.is_null(False)]
+    conditions = (
+        [Query.subject_id == fixed_unicode.upper(subject_id)] if subject_id else [Query.number.is_null(False)]
+    )
     match search.filter.threads:
         case lms.THREAD_SELECTION_UNANSWERED:
             conditions.append(awaits_instructors())

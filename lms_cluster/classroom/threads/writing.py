@@ -161,7 +161,9 @@ def _chosen_name(thread: Thread, data: lms.NewReply, context: ApplyContext) -> b
 
 def _add_class_reply(thread: Thread, data: lms.NewReply, context: ApplyContext, *, shows_name: bool) -> None:
     row = thread.row
-    state = _admit(context, shows_name=shows_name, is_private=row.state == HIDDEN)
+    if data.private and not (context.author.is_staff or context.author.username == row.asker_id):
+        raise invalid_field("private", "UNKNOWN_THREAD_OPTION")
+    state = _admit(context, shows_name=shows_name, is_private=data.private or row.state == HIDDEN)
     if not may_reply(thread, context.author, forum_mode()):
         raise lms_error("THREAD_CLOSED", question=thread.id)
     _require_room(thread, posts=1, characters=len(data.text))

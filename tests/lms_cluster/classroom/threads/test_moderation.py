@@ -62,8 +62,9 @@ def test_what_is_written_in_a_private_thread_stays_private_when_it_is_shown_agai
     forum.reply("ann", "Done.")
     assert forum.listed("alan", "UNANSWERED") == ["Q1"]
     forum.moderate("SHOW")
+    forum.reply("ann", "Sorry.", private=True)
     assert forum.texts("bob") == [QUESTION, "Nice."]
-    assert forum.texts("ann")[2:] == ["Remove your solution.", "Done."]
+    assert forum.texts("ann")[2:] == ["Remove your solution.", "Done.", "Sorry."]
     assert forum.notified("bob") == forum.listed("bob", words="solution") == forum.quotable() == []
 
 

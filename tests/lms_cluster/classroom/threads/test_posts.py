@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import pytest
 
+from lms_cluster.classroom.chats.recipients import Recipient
+from lms_cluster.classroom.mail.notifications import unseen_events
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import file_of
 from lms_cluster.classroom.threads.writing import POSTS_AN_HOUR, THREAD_CHARACTERS_MAX
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
+from protos.shared.chat_settings import Settings
 from tests.lms_cluster.classroom.threads.conftest import CLASS, INSTRUCTORS, QUESTION, STAFF, Forum
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, token
 
@@ -157,3 +160,15 @@ def test_rates_and_sizes_are_bounded(forum: Forum, course: Course) -> None:
     for _ in range(THREAD_CHARACTERS_MAX // len(long) - 1):
         forum.reply("grace", long)
     assert forum.refusal("grace", "reply_in_thread", text=long) == "THREAD_FULL"
+
+
+@pytest.mark.parametrize(
+    ("who", "digest_at", "count"), [("bob", "", 0), ("bob", "18:00", 1), ("grace", "", 1)]
+)
+def test_a_new_thread_is_mailed_to_students_only_in_a_digest(
+    forum: Forum, who: str, digest_at: str, count: int
+) -> None:
+    forum.start("ann")
+    recipient = Recipient(settings=Settings(digest_at=digest_at))
+    with forum.course.classroom.reading():
+        assert len(list(unseen_events(principal_of(token(who)), recipient, 0))) == count
