@@ -22,8 +22,8 @@ MATERIALS = Topic(
     "materials",
     N_("Materials"),
     (
-        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit", "gaps"),
-        *("answergap", "dismissgap", "scheduled", "sync"),
+        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+        *("scheduled", "sync"),
     ),
 )
 ASSIGNMENTS = Topic(
@@ -48,10 +48,10 @@ GRADES = Topic(
     N_("Grades"),
     (
         *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
-        *("gradebook", "importgrades", "importfeedback", "weights", "letters", "finalgrade", "stats"),
-        "correctgrades",
+        *("gradebook", "importgrades", "importfeedback", "stats", "correctgrades"),
     ),
 )
+TOTAL = Topic("total", N_("Course total"), ("weights", "letters", "finalgrade"))
 QUESTIONS = Topic(
     "questions",
     N_("Questions"),
@@ -91,6 +91,7 @@ TOPICS = (
     ASSIGNMENTS,
     SUBMISSIONS,
     GRADES,
+    TOTAL,
     QUESTIONS,
     TUTOR,
     POLLS,
