@@ -147,6 +147,8 @@ class ChatConversation:
     state: ChatState
     save: Callable[[ChatState], None] = lambda state: None
     passwords: KnownPasswords = field(default_factory=KnownPasswords)
+    invited: str = ""
+    """The Reply.on_reply of the message above this one, if that invites a reply."""
 
     def __post_init__(self) -> None:
         self.sender: Session | None = None
@@ -172,8 +174,6 @@ class ChatConversation:
         self.line_below = ""
         """Added to the next reply."""
         self.dry_run = False
-        self.invited = ""
-        """The Reply.on_reply of the message above this one, if that invites a reply."""
         self.on_reply: dict[str, str] = {}
         """Reply.on_reply by the id of the message that was sent, and Reply.next_message as NEXT_MESSAGE."""
         self.unfinished: dict[tuple[str, ...], Reply] = {}
