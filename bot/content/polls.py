@@ -110,7 +110,11 @@ def poll_text(poll: LivePoll) -> Text:
         return lines(question_text(question), *lettered_choices(question))
     bars = [
         lines(
-            in_a_row(f"{letter})" if question.choices else "", bar.answer, "✓" if bar.is_right else ""),
+            in_a_row(
+                plain(f"{letter})") if question.choices else Text(),
+                bar.answer,
+                *(["✓"] if bar.is_right else []),
+            ),
             _bar_line(bar),
         )
         for letter, bar in zip(ascii_lowercase, shown_bars(poll), strict=False)

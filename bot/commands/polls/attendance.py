@@ -17,6 +17,7 @@ from bot.core.command import MAY_ASSIGN, STAFF, STUDENTS, Arg, BadValue, ButtonO
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
+from bot.core.phrases import item_label
 from bot.replies import PAGE, button, card, paginate, saved_card
 from bot.replies.people_lists import in_name_order
 from protos.limits import FREE_ABSENCES_MAX, POINTS_MAX
@@ -199,6 +200,14 @@ class GradeAttendanceArgs(TypedDict):
 
 async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     column, points = await _column(chat) or AttendanceColumn(), str(values["points"])
+    if column.assignment_id and column.points != values["points"]:
+        raise BadValue(
+            _(
+                "{assignment} has {points} points. Use these, or change the assignment first.",
+                assignment=item_label(column.assignment_id),
+                points=column.points,
+            )
+        )
     free = column.free_absences if values["free"] is None else values["free"]
     return card(
         _("Put the attendance so far into the gradebook?"),
