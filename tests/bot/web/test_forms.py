@@ -83,7 +83,7 @@ WITHOUT_FORM = {
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
     "post regrade resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
-    "They are one line or one tap, in a lecture.": "attendance poll",
+    "They are one line or one tap, in a lecture.": "attendance poll vote",
     "They have a page or a panel.": "feedback grade gradenext quiz",
 }
 """The commands that have many arguments and need no form, by the reason."""
