@@ -23,6 +23,7 @@ FILLED = {
     "/copyassignment": {"assignment": "A1", "title": "Sums again", "due": LATER, "opens": DUE},
     "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
     "/allowattempt": {"assignment": "A1", "student": "linus", "due": LATER},
+    "/submitfor": {"assignment": "A1", "student": "ada", "received": "2020-01-06 09:30", "text": TEXT},
     "/newquiz": {
         "title": "Q",
         "closes": LATER,

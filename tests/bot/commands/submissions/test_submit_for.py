@@ -1,0 +1,23 @@
+"""/submitfor after the due date."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.client import AssignmentRules, LatePolicy, LmsClient
+from tests.bot.commands.conftest import Clock
+
+
+async def test_the_time_of_the_mail_decides_whether_the_work_is_late(chat, clock: Clock, client: LmsClient) -> None:
+    grace, due = await chat("grace"), clock() + timedelta(days=1)
+    rules = AssignmentRules(late=LatePolicy(percent=10, interval_seconds=86_400))
+    await client.as_user(grace.token).add_assignment("0" * 32, "Clocks", "", 10, due, rules)
+    work = {"assignment": "A1", "student": "ada", "text": "Ticks."}
+    known_time = grace.command("submitfor").arg("received").known
+    assert await known_time(grace, work)
+    clock.pass_by(timedelta(days=5))
+    assert await known_time(grace, work) is None
+    late = await grace.card("submitfor", received=due + timedelta(hours=30), **work)
+    assert "up to 20% of the points" in late.text.plain
+    assert "LATE" not in (await grace.card("submitfor", received=due, **work)).text.plain
+    assert "LATE" not in (await grace.run("submitfor", received=due, **work)).text.plain
