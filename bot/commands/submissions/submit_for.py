@@ -30,6 +30,7 @@ from bot.replies.late_day_lines import late_days_spent
 from protos.limits import TEXT_CHARACTERS_MAX
 
 SHOWN_CHARACTERS = 500
+_WORK = N_("Send the student's work.")
 
 
 class WhoseWork(TypedDict):
@@ -67,7 +68,7 @@ def _received(calendar: Calendar) -> Arg:
 
 async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
     if not values["text"] and not values["files"]:
-        raise BadFiles(_("Send the student's work: files or text."))
+        raise BadFiles(str(_WORK))
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     # A text stands for the files, which are not uploaded yet. No effect depends on the content.
     with collecting_previews() as previews:
@@ -116,7 +117,13 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
         rest=True,
         label=N_("Text"),
     ),
-    OptionalFiles("files", N_("Send the student's work: files or text."), label=N_("Files")),
+    OptionalFiles(
+        "files",
+        _WORK,
+        unasked=True,
+        asked_for=lambda words: "" if words.get("text") else _WORK,
+        label=N_("Files"),
+    ),
     confirm=preview_for_student,
     confirm_label=N_("Hand in"),
 )

@@ -8,9 +8,11 @@ from bot.client import AssignmentRules, LatePolicy, LmsClient
 from tests.bot.commands.conftest import Clock
 
 
-async def test_the_time_of_the_mail_decides_whether_the_work_is_late(chat, clock: Clock, client: LmsClient) -> None:
+async def test_the_time_of_the_mail_decides_whether_the_work_is_late(
+    chat, clock: Clock, client: LmsClient
+) -> None:
     grace, due = await chat("grace"), clock() + timedelta(days=1)
-    rules = AssignmentRules(late=LatePolicy(percent=10, interval_seconds=86_400))
+    rules = AssignmentRules(late=LatePolicy(percent=10, interval=timedelta(days=1)))
     await client.as_user(grace.token).add_assignment("0" * 32, "Clocks", "", 10, due, rules)
     work = {"assignment": "A1", "student": "ada", "text": "Ticks."}
     known_time = grace.command("submitfor").arg("received").known

@@ -253,3 +253,19 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
     await ada.say(f"/submissions {work} comments=yes")
     (file,) = (await ada.shows("with comments"))["files"]
     assert (file["name"], await ada.download(file)) == ("Sorting with comments.pdf", content)
+
+
+async def test_staff_hand_in_a_mailed_file_from_the_assignment(site: Site) -> None:
+    task = await Course(site.client).assign()
+    grace, ada = await site.open("grace"), await site.other("ada")
+    await grace.visit(f"/assignments {task}", "Sorting")
+    await grace.button("Hand in for a student").click()
+    form = grace.page.locator("form.form")
+    await form.get_by_label("Student", exact=True).select_option("ada")
+    async with grace.page.expect_response("**/api/uploads?*"):
+        file = {"name": "mailed.txt", "mimeType": "text/plain", "buffer": b"Sorted."}
+        await form.locator("input[type=file]").set_input_files(file)
+    await grace.screenshot("submit-for-form")
+    await grace.press("Continue", "Hand in Sorting for Ada?")
+    await grace.press("Hand in", "Handed in by")
+    await ada.shows("Grace has handed in Sorting for you")
