@@ -77,7 +77,9 @@ SCENES = {
     "newquiz": Scene('grace: quiz.txt /newquiz Terms "2026-11-20 12:00"'),
     "changequiz": Scene("grace: quiz2.txt /changequiz A4", "linus: /quiz A4 | a", "Linus"),
     "submit": Scene("ada: rough.txt /submit A3", TEAM_WORK, "Linus has handed in attempt 1"),
-    "submitfor": Scene("grace: rough.txt /submitfor A3 ada", TEAM_WORK, "Linus has handed in attempt 1"),
+    "submitfor": Scene(
+        "grace: rough.txt /submitfor A3 ada | [Done]", TEAM_WORK, "Linus has handed in attempt 1"
+    ),
     "submit, alone": Scene("ada: /submit A7 Mine.", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"),
     "submit, other team": Scene(
         "ada: /submit A3 Ours.", "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"

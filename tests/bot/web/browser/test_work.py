@@ -261,7 +261,7 @@ async def test_staff_hand_in_a_mailed_file_from_the_assignment(site: Site) -> No
     await grace.visit(f"/assignments {task}", "Sorting")
     await grace.button("Hand in for a student").click()
     form = grace.page.locator("form.form")
-    await form.get_by_label("Student", exact=True).select_option("ada")
+    await form.get_by_label("Student").fill("Ada")
     async with grace.page.expect_response("**/api/uploads?*"):
         file = {"name": "mailed.txt", "mimeType": "text/plain", "buffer": b"Sorted."}
         await form.locator("input[type=file]").set_input_files(file)
