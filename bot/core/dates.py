@@ -70,6 +70,11 @@ class Calendar:
             raise BadValue(_("{when} is in the future.", when=self.absolute(moment)))
         return moment
 
+    def parse_past(self, words: str) -> datetime:
+        """Like `parse_since`, but a day without a time means its end, and today means now."""
+        self.parse_since(words)
+        return min(self.now(), self._parse(words, END_OF_DAY, "", back=True))
+
     def canonical(self, moment: datetime) -> str:
         """A text that the parsers read as this minute, whenever they run. An hour is repeated when summer
         time ends, and its second run names the zone."""

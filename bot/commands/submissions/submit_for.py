@@ -34,11 +34,13 @@ _WORK = N_("Send the student's work.")
 
 
 class WhoseWork(TypedDict):
+    assignment: str | None
+    student: str | None
+
+
+class SubmitForArgs(TypedDict):
     assignment: str
     student: str
-
-
-class SubmitForArgs(WhoseWork):
     received: datetime
     text: str | None
     files: tuple[FileRef, ...]
@@ -53,7 +55,9 @@ async def _check_takes_files(chat: Chat, assignment_id: str) -> None:
 
 
 async def _now_if_in_time(chat: Chat, values: WhoseWork) -> str | None:
-    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    if not values["assignment"]:
+        return None
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"] or "")
     return None if assignment.past_due else chat.calendar.canonical(chat.calendar.now())
 
 
@@ -61,7 +65,7 @@ def _received(calendar: Calendar) -> Arg:
     question = N_("When did the work reach you? For example fri 17:30. This time decides whether it is late.")
     return replace(
         date_arg(calendar, "received", question, label=N_("Received")),
-        parse=calendar.parse_since,
+        parse=calendar.parse_past,
         known=_now_if_in_time,
     )
 

@@ -19,6 +19,8 @@ async def test_the_time_of_the_mail_decides_whether_the_work_is_late(
     assert await known_time(grace, work)
     clock.pass_by(timedelta(days=5))
     assert await known_time(grace, work) is None
+    parse = grace.command("submitfor").arg("received").parse
+    assert (parse("today"), grace.calendar.on_clock(parse("fri"))) == (clock(), "2026-11-06 23:59")
     late = await grace.card("submitfor", received=due + timedelta(hours=30), **work)
     assert "up to 20% of the points" in late.text.plain
     assert "LATE" not in (await grace.card("submitfor", received=due, **work)).text.plain
