@@ -62,7 +62,7 @@ def add_samples(registry: Registry) -> None:
 
 
 _WORDS = ("1", *(f"{letter}1" for letter in "ASMQRNDC"), "ada", "UTC", "a" * 64, "")
-_KNOWN = {"submissionId": "S1", "L1", "assignmentId": "A1", "item": "A1", "part": "", "criterion": ""}
+_KNOWN = {"submissionId": "S1", "assignmentId": "A1", "item": "A1", "part": "", "criterion": ""}
 """With these fields, a request reaches an item of the course."""
 _NEVER_VALID = (1.5, 2**64, "\x00", "\ud800", "x" * (LINE_CHARACTERS_MAX + 1), {"unknown": 1})
 _EXTREMES = (None, True, -1, 0, 2**31 - 1, "", " ", "²", "9" * 30, "x" * LINE_CHARACTERS_MAX, [])
