@@ -17,6 +17,7 @@ TEXT = 'Say "why" \\ and\\\\ so.\n\n  x=1 due=fri points=3 title="no"'
 DUE, LATER = "2037-11-03 18:00", "2037-11-10 09:30"
 RULES = {"opens": "2037-10-01 08:00", "cutoff": LATER, "attempts": "2", "late": "10%/day", "min": "40%"}
 RULES |= {"rubric": "a:8,b:12", "points": "20", "best": "yes", "latedays": "1", "paper": "", "due": DUE}
+RULES |= {"final": "yes"}
 FILLED = {
     "/newassignment": {"title": 'The "x=1" essay', "instructions": TEXT, **RULES},
     "/changeassignment A1": {"assignment": "A1", "title": "none", "instructions": TEXT, **RULES},
