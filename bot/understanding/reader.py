@@ -497,7 +497,7 @@ class _Message:
         place = text_place(self._model, guessed.sentence, intent.name, template)
         source = replace(self._source(guessed), text=place)
         values = with_unused(await find_values(template, source), source, intent)
-        is_search = template is not intent.templates[0]
+        is_search = family(name) == QUESTION and template is not intent.templates[0]
         if is_search and not values.words:
             return None
         label = _("Search the materials") if is_search else _(intent.label)

@@ -171,6 +171,19 @@ async def find_request(source: Source) -> str:
 
 
 @value
+async def find_own_request(source: Source) -> str:
+    """The student's only waiting request for more time that fits the assignment."""
+    assignment = find_assignment(source)
+    fitting = [
+        each.id
+        for each in (await source.chat.lms.queries_part(Part(0, ITEMS_READ, newest_first=True))).items
+        if each.time_request and each.time_request.waits
+        if assignment in {"", each.time_request.assignment_id}
+    ]
+    return fitting[0] if len(fitting) == 1 else ""
+
+
+@value
 async def find_last_question(source: Source) -> str:
     found = await source.chat.lms.queries_part(Part(0, 1, newest_first=True))
     return found.items[0].id if found.items else ""

@@ -113,6 +113,7 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         (ada, "show my submissions", "submissions", "Essay"),
         (grace, "open the gradebook", "gradebook", "Linus"),
         (grace, "show the submissions for Essay", "submissions/A1", "Ada"),
+        (grace, "list the students", "progress", "Linus"),
         (grace, "show the progress of the class", "progress", "Linus"),
         (root, "list all users", "users", "Linus"),
     ):
