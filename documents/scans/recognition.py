@@ -117,7 +117,7 @@ def _in_order(cuts: Sequence[Cut], places: Sequence[int], pages: int) -> list[Cu
     has_backs = len(extras) == pages and all(place == EXTRA for place in places[1::2])
     for cut in extras:
         if cut.exam_page and not paper[cut.exam_page - 1]:
-            paper[cut.exam_page - 1] = replace(cut, finding=Finding.MOVED)
+            paper[cut.exam_page - 1] = replace(cut, finding=Finding.MOVED if len(cuts) > 1 else None)
         else:
             paper.append(replace(cut, finding=None) if has_backs and cut.finding is Finding.BLANK else cut)
     return paper

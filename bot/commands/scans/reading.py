@@ -17,7 +17,6 @@ from documents.errors import ExtractionError
 from documents.large_files import Content
 from documents.scans.drawing import Sketch, page_count, sketches
 from documents.scans.model import Cut
-from documents.scans.recognition import learn_exam, split
 from protos import lms_pb2
 from protos.limits import PAPER_PAGES_MAX, PAPERS_AT_ONCE, STACK_PAGES_MAX
 
@@ -62,6 +61,8 @@ async def _parts(
     lms: LmsClient, assignment_id: str, stack: Stack, content: Content, blank: Content | None
 ) -> AsyncIterator[list[tuple[Sequence[Cut | None], Content]]]:
     """Yields papers with their PDFs."""
+    from documents.scans.recognition import learn_exam, split  # noqa: PLC0415 -- numpy would delay the start
+
     first, pages = stack.pages_read, stack.exam_pages
     end = min(stack.page_count, first + SAMPLE_PAPERS * pages)
     scans, earlier = await _sketches(content, first, end), await _earlier_papers(lms, assignment_id, pages)

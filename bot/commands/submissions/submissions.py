@@ -426,7 +426,10 @@ async def circumstances(
     return [
         *([_("Not handed in here")] if submission.recorded else []),
         facts(
-            (_("Handed in"), None if submission.recorded else when_handed_in(submission, chat.calendar)),
+            (
+                _("Scanned") if submission.scanned else _("Handed in"),
+                None if submission.recorded else when_handed_in(submission, chat.calendar),
+            ),
             (_("Handed in by"), submission.handed_in_by_name or None),
             (_("Late penalty"), await _lateness(chat, submission, assignment)),
             *further,

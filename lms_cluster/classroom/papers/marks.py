@@ -2,28 +2,36 @@
 
 from __future__ import annotations
 
+from peewee import ModelSelect
+
 from lms_cluster.classroom.grading.working_copies import load_copies, store_copies
 from protos import lms_pb2 as lms
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RegradeMark, RubricScore
 from storage.state.models.grading_queue import ChosenComment
+from storage.state.models.papers import Paper
 from storage.state.models.working_copies import GradedPart, WorkingCopy
 
-_GRADING = (GradeMark, RubricScore, FeedbackFile, GradeVersion, WorkingCopy, GradedPart, ChosenComment)
+GRADING = (GradeMark, RubricScore, FeedbackFile, GradeVersion, WorkingCopy, GradedPart, ChosenComment)
 _PAGE_SIZE = 10_000
 
 
+def holding_marks() -> ModelSelect[Paper]:
+    """Selects the submissions of wrong matches whose marks wait for the right student."""
+    return Paper.select(Paper.submission).where(Paper.student.is_null(), Paper.submission.is_null(False))
+
+
 def has_grading(submission: int) -> bool:
-    return any(table.select().where(table.submission == submission).exists() for table in _GRADING)
+    return any(table.select().where(table.submission == submission).exists() for table in GRADING)
 
 
 def move_grading(source: int, target: int) -> None:
-    for table in _GRADING:
+    for table in GRADING:
         table.update(submission=target).where(table.submission == source).execute()
 
 
 def delete_grading(submission: int) -> None:
-    for table in _GRADING:
+    for table in GRADING:
         table.delete().where(table.submission == submission).execute()
 
 

@@ -16,6 +16,7 @@ from lms_cluster.classroom.class_list.renaming import change_usernames
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.grading.comments import erase_personal_comments
 from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.papers.marks import holding_marks
 from lms_cluster.classroom.papers.stacks import delete_nameless_papers
 from lms_cluster.classroom.people.accounts import (
     class_list,
@@ -106,13 +107,14 @@ def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
     eraser = mentions.eraser_of(set(usernames), everybody, context.version)
     mentions.erase_from_audit(names, eraser)
     erased = _replace_users(people, context)
+    if data.past_term:
+        delete_nameless_papers(data.past_term)
     item_ids = []
     if context.version >= MARKS_VERSION:
         # The response to a claim has the comments on a piece of work, but not the student's name.
-        work = values(Submission.select(Submission.number).where(among(Submission.student, erased)))
+        is_own = among(Submission.student, erased) & Submission.number.not_in(holding_marks())
+        work = values(Submission.select(Submission.number).where(is_own))
         item_ids = [*map(ids.SUBMISSION.id, work), *erase_personal_comments(work)]
-    if data.past_term:
-        delete_nameless_papers(data.past_term)
     item_ids += erase_rows(context)
     end_finished_reruns(context)
     mentions.erase_from_texts(eraser)

@@ -9,6 +9,7 @@ from peewee import Expression, ModelSelect, Tuple, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.papers.marks import GRADING, holding_marks
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.privacy.thread_erasure import class_threads, close_class_threads, erase_replies
@@ -88,6 +89,7 @@ def _spared() -> Mapping[type[BaseModel], Expression]:
     in_faq = KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(reworded))
     answers = in_faq.select(KnownAnswer.query, KnownAnswer.answer_place)
     return {
+        **{table: table.submission.in_(holding_marks()) for table in GRADING},
         Submission: Submission.number.in_(shared),
         SubmissionFile: SubmissionFile.submission.in_(shared),
         SubmissionReceipt: SubmissionReceipt.submission.in_(shared),

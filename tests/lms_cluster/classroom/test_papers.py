@@ -160,3 +160,4 @@ def test_an_erasure_deletes_the_students_paper_but_not_one_that_they_had_by_mist
     exam.accepted("root", erase=preview.request)
     with exam.classroom.reading():
         assert [blobs.file_exists(each) for each in files] == [False, True]
+    assert exam.one("grace", lms.KIND_GRADE, match(exam, "X2", "bob")).grade.marks[0].comment.text == "Why?"

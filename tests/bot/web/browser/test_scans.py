@@ -51,7 +51,8 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
         await place.get_by_role("application").press(key)
     await name_paper(grace, 1, "a")
     await grace.check_screen("scans-names")
-    await page.keyboard.type("d\n")
+    async with page.expect_response("**/match_paper"):
+        await page.keyboard.type("d\n")
     await name_paper(grace, 2, "")
     await page.reload()
     await name_paper(grace, 2, "ad1")

@@ -21,6 +21,7 @@ from storage.state.models.autograding import Trial, TrialFile
 from storage.state.models.course import TermStudent
 from storage.state.models.grading import KeptPenalty, MissingWorkZero
 from storage.state.models.grading_queue import Claim, EvenGrader
+from storage.state.models.papers import Paper
 from storage.state.models.questions import Query
 from storage.state.personal import undeclared
 from tests.lms_cluster.classroom.people.test_identities import roster
@@ -73,7 +74,17 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
     with marked.classroom.reading():
         empty = [m for m, _ in owned_models() if not m.select().where(belongs_to(m, [HER])).exists()]
     # Claims, shares and trials are of staff. Only an upgrade leaves a KeptPenalty. She misses no work.
-    assert set(empty) == {TermStudent, Claim, EvenGrader, KeptPenalty, MissingWorkZero, Trial, TrialFile}
+    # test_papers.py erases a paper.
+    assert set(empty) == {
+        Paper,
+        TermStudent,
+        Claim,
+        EvenGrader,
+        KeptPenalty,
+        MissingWorkZero,
+        Trial,
+        TrialFile,
+    }
 
 
 @pytest.mark.slow

@@ -95,7 +95,7 @@ function Matching({ exam, paper, field, onMatch, children }) {
   const [{ words, at, found }, setSearch] = useState(() => search(""));
   const seenStudent = useRef(paper.student);
   const input = useRef(/** @type {HTMLInputElement | null} */ (null));
-  useLayoutEffect(() => input.current?.focus({ preventScroll: true }), []);
+  useLayoutEffect(() => input.current?.focus(), []);
   const choose = (/** @type {Candidate | undefined} */ student) =>
     student && picture && onMatch(student.username, seenStudent.current);
   const picks = (/** @type {string} */ key) =>

@@ -22,6 +22,7 @@ export function Pages({ exam, onName }) {
       ${doubtful.length > 0 && button(showsAll ? _("Only those to check") : _("Show all papers"), () => setShowsAll(!showsAll))}
       ${button(_("Continue to the names"), () => onName(""), doubtful.length ? "" : "primary")}
     </div>
+    ${papers.length - doubtful.length > (exam.state.about?.students.length ?? 0) && html`<p class="scans-warning">${_("There are more papers than students. If a stack was scanned twice, remove its file under Upload.")}</p>`}
     ${doubtful.length > Math.max(5, papers.length / 2) && html`<p class="scans-warning">${_("Most papers do not fit. If the number of pages was wrong, remove the file under Upload, and upload it again with the blank exam.")}</p>`}
     ${(isFiltered ? doubtful : papers).map((each) => html`<${PaperCard} key=${each.id} exam=${exam} paper=${each} onName=${onName} />`)}`;
 }

@@ -100,7 +100,7 @@ export function Dialog({ title, onClose, children }) {
     return () => queueMicrotask(() => opener?.focus());
   }, []);
   return html`<dialog class="scans-dialog" ref=${dialog} tabindex="-1" aria-label=${title} onClose=${onClose}>
-    <div class="scans-row"><h3>${title}</h3><${IconButton} name="close" label=${_("Close")} onClick=${onClose} /></div>
+    <div class="scans-row"><h3>${title}</h3><${IconButton} name="close" label=${_("Back")} onClick=${onClose} /></div>
     ${children}
   </dialog>`;
 }
