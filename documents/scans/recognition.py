@@ -16,7 +16,7 @@ from PIL import Image
 
 from documents.scans.drawing import HEIGHT, WIDTH, Sketch
 from documents.scans.model import Cut, Finding
-from documents.scans.sequence import EXTRA, best_split
+from documents.scans.sequence import EXTRA, MISSING_PAGE_COST, best_split
 
 Array = NDArray[Any]
 
@@ -132,11 +132,14 @@ def _most_regular_paper(sample: Sequence[Sketch], pages: int) -> list[Sketch]:
         likeness[scan, scan] = 0
         likeness[scan, scan, 0] = likeness[scan].max()
 
-    def cost(run: range) -> float:
-        costs = _costs(sample, [sample[each] for each in run], likeness[:, run], likeness.max((1, 2)))
+    def cost(run: Sequence[int], best: Array | None = None) -> float:
+        costs = _costs(sample, [sample[each] for each in run], likeness[:, run], best)
         return best_split(costs, is_whole=False)[0]
 
-    return [sample[each] for each in min(_runs(sample, likeness, pages), key=cost)]
+    run = list(min(_runs(sample, likeness, pages), key=lambda run: cost(run, likeness.max((1, 2)))))
+    # If the first paper is out of order, the run can begin in the middle of a paper.
+    start = min(range(pages), key=lambda at: cost(run[at:] + run[:at]) + bool(at) * MISSING_PAGE_COST)
+    return [sample[each] for each in run[start:] + run[:start]]
 
 
 def _runs(sample: Sequence[Sketch], likeness: Array, pages: int) -> Iterator[range]:

@@ -67,7 +67,7 @@ def test_a_mistake_is_pointed_out_and_changes_no_other_paper(feed: str, at: int,
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("feed", ["1 2 4", "1 2 notes 3 4", "1 2 3@180 4"])
+@pytest.mark.parametrize("feed", ["1 2 4", "1 2 notes 3 4", "1 2 3@180 4", "4 3 2 1", "2 1 3 4"])
 def test_the_exam_is_learnt_despite_a_mistake_in_the_first_paper(feed: str) -> None:
     assert split_of([feed, *["1 2 3 4"] * 5], with_blank=False) == [MISTAKES[feed], *["1 2 3 4"] * 5]
 

@@ -194,6 +194,7 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
     new_request = (
         [] if grade.regrade_closed else [button(_("Request a regrade"), "regrade", grade.assignment_id)]
     )
+    has_paper = assignment.rules.on_paper and not grade.recorded
     return card(
         f"{grade.assignment_label}, {grade_points(grade)}",
         *([Listing(rows)] if rows else []),
@@ -211,6 +212,7 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
         *([] if waiting else regrade_deadline(grade, chat.calendar)),
         buttons=[
             *file_buttons,
+            *([button(_("Your paper"), "submissions", grade.id)] if has_paper else []),
             *commented_pdf_buttons(grade),
             *(_request_buttons(waiting, chat.role) if waiting else new_request),
             menu_button("grades"),

@@ -73,6 +73,10 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     await expect(place).to_contain_text("3 submissions to grade")
     assert [each.student for each in await client.papers("A1")] == ["linus", "ada", "edsger", ""]
     assert await stored_scans(client, scans) == [[*range(at, at + 4)] for at in range(0, 16, 4)]
+    await client.put_grade(uuid4().hex, "S2", 17, "", 0, release=True)
+    ada = await site.other("ada")
+    await ada.say("/grades A1")
+    assert scans[6] in await ada.download((await ada.press("Your paper"))["files"][0])
 
 
 async def test_one_correction_splits_pages_without_print_again(site) -> None:

@@ -78,6 +78,7 @@ function NameField({ exam, onDone }) {
       ${paper.pages.length > 1 && button(_("Next page"), () => setPage((page % paper.pages.length) + 1))}
       ${nameField && button(_("Cancel"), onDone)}
     </div>
+    ${page > 1 && html`<p class="scans-warning">${_("If the name should be on the first page, the split is wrong. Remove the file under Upload, and upload it again with the blank exam.")}</p>`}
     ${picture && html`<${RegionPicker} src=${picture} label=${_("Name field")} box=${nameField?.page === page ? nameField : null} onBox=${save} />`}
   </div>`;
 }
