@@ -69,6 +69,9 @@ def _filters(course: Course, kind: int) -> list[Filter]:
     values: dict[str, list[object]] = {
         "words": list(WORDS),
         "pending": [True],
+        "similar": [True],
+        "subject_id": ["A1"],
+        "threads": ["THREAD_SELECTION_UNANSWERED"],
         "without_counts": [True],
         "sent_earlier": [True],
         "unused_link": [True],

@@ -27,11 +27,11 @@ from tests.solo.classroom import SoloClassroom, seated
 pytestmark = pytest.mark.slow
 
 RUN_AND_BUILT = {
-    "announcement": (14, 0),
-    "hand-in": (65, 0),
-    "quiz answer": (29, 0),
-    "last quiz answer": (61, 0),
-    "grade": (33, 0),
+    "announcement": (15, 0),
+    "hand-in": (66, 0),
+    "quiz answer": (30, 0),
+    "last quiz answer": (62, 0),
+    "grade": (34, 0),
 }
 
 

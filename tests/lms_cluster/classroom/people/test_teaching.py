@@ -69,7 +69,8 @@ def test_both_roles_see_what_either_sees_and_nothing_more(course: Course) -> Non
     for kind in (
         kind for kind in Kind.values() if kind not in (0, KIND_ACCOUNT, KIND_AUDIT, KIND_ERASURE, KIND_USER)
     ):
-        assert course.get("root", kind).items == course.get("alan", kind).items, Kind.Name(kind)
+        seen = str(course.get("root", kind).items).replace('own_name: "Root"', 'own_name: "Alan"')
+        assert seen == str(course.get("alan", kind).items), Kind.Name(kind)
     assert set(of_administrator) < set(course.ids("root", KIND_AUDIT))
     assert course.refusal("grace", KIND_AUDIT).reason == "WRONG_ROLE"
 
