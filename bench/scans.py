@@ -22,9 +22,11 @@ from pypdfium2 import PdfDocument, PdfImage
 
 from bench.cluster import connect, running_cluster
 from bench.copier import Copier, blank_exam, stack_of
+from bench.desk import sign_in_codes
 from bench.downloads import signed_in
 from bench.lecture.report import target
 from bot.client import AssignmentRules
+from demo.classroom import first_account, load_accounts
 
 PAGES = 8
 DPI = 200
@@ -80,7 +82,9 @@ async def measure(path: Path, expected: list[list[bytes]], bare_seconds: float) 
             await teacher.add_assignment(uuid4().hex, "Midterm", "", 20, datetime.now(UTC), rules)
         ).item.id
         web = await asyncio.to_thread(cluster.start_web)
-        http = await signed_in(stack, web.url, (await teacher.own_link(uuid4().hex)).item.code)
+        account = first_account(load_accounts(cluster.folder), "administrator")
+        administrator = teacher.as_user((await teacher.login(account.username, account.password)).token)
+        http = await signed_in(stack, web.url, *await sign_in_codes(administrator, "instructor", 1))
         owner = (await (await http.get("api/chat")).json())["owner"]
 
         async def act(name: str, **data: object) -> Any:

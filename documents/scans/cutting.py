@@ -25,7 +25,7 @@ REDRAWN_PIXELS = 2_400
 
 _PAGE_KEYS = ("/Type", "/MediaBox", "/CropBox", "/Rotate", "/UserUnit", "/Contents", "/Group")
 _NOT_DRAWN = ("/PieceInfo", "/Metadata", "/Alternates", "/AF", "/Parent", "/P", "/Pg")
-_NAME = re.compile(rb"(/[^\s\0/\[\]()<>{}%]*+)((?:[\s\0]|%[^\r\n]{0,200}+){1,200}+Do)?")
+_NAME = re.compile(rb"(/[^\s\0/\[\]()<>{}%]*+)((?:[\s\0]|%[^\r\n]{0,200}[\r\n]){1,200}Do)?")
 
 
 class _NotSeparable(Exception):
