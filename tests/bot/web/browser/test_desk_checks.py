@@ -89,7 +89,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     await page.get_by_label("Grader").select_option("Alan")
     await tab.desk_shows("S2")
     await page.get_by_label("Grader").select_option("")
-    await page.get_by_label("With the comment").select_option("C1")
+    await page.get_by_role("combobox", name="Comment").select_option("C1")
     await tab.desk_shows("S1")
     await keys(tab, "q1", 19)
     await page.keyboard.press("Enter")

@@ -91,7 +91,7 @@ export function CheckBar({ check, hidesNames }) {
     ${choice("grader", _("Grader"), _("All"), distinct(parts.map(({ grader }) => grader).sort()))}
     ${choice(
       "comment",
-      _("With the comment"),
+      _("Comment"),
       _("All"),
       comments.map(({ id, label }) => [id, label]),
     )}
