@@ -20,7 +20,7 @@ async def test_another_command_ends_a_question_for_a_text_and_a_button_continues
         ("amara", "/regrade A1", "Regrade request for Clocks on paper"),
         ("amara", "/ask instructor", "Question for the instructors"),
         ("amara", "/personal", "To the instructors, under your name"),
-        ("amara", "/followup Q2", "To the instructors, about “Is the exam open book?”"),
+        ("amara", "/followup Q2", "Reply to “Is the exam open book?”"),
         ("okonkwo", "/announce", "Announcement"),
         ("okonkwo", "/answer Q1", "Answer to “Are handwritten diagrams accepted?”"),
         ("okonkwo", "/resolve R1 close=no", "Answer to "),
