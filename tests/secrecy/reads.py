@@ -40,6 +40,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         **dict.fromkeys(("student", "state_of", "person", "object"), student),
         **dict.fromkeys(("assignment_id", "without_team", "without_work"), task),
         "comment_id": "C1",
+        "grid": {"sort_by": "total", "row_count": 100},
         "subject_id": task,
         "people": [student],
         "sections": ["North"],
