@@ -93,6 +93,8 @@ def read_everything(story: Story, reader: Person) -> None:
         if "words" in collection.filters and kind != lms.KIND_USER:
             for word in story.random.sample(hidden, min(SAMPLE, len(hidden))):
                 found = _get(story, reader, kind, filter={"words": word}).items
+                if kind == lms.KIND_GRADE_GRID:  # Its only item lists the matches.
+                    found = [each for item in found for each in item.grade_grid.students]
                 assert not found, f"{reader.username} finds {word} ({story.markers[word].origin}) in {found}"
     # Little else is hidden from staff, and their items take longest to read.
     ids = [

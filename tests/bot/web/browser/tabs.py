@@ -77,7 +77,7 @@ class Tab:
         self.password = page.locator("input[type=password]")
         self.history = page.locator("#history")
         self.overview = page.locator("#overview")
-        self.view = page.locator("#place, #gradebook")
+        self.view = page.locator("#place, #grid-place")
         self.reader = self.view.locator(".panel")
         self.panel = page.locator(".side")
         self._devtools = None

@@ -54,7 +54,7 @@ export function Place({ address, isShown }) {
   const showHistory = () => setDialog(html`<${History} onClose=${onClose} />`);
   const isFiltered = shownFilter.words || shownFilter.states || shownFilter.section;
   return html`
-    <section id="gradebook" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
+    <section id="grid-place" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
       <div class="grid-tools">
         <h2 class="visually-hidden">${_("Gradebook")}</h2>
         <${Filters} />
