@@ -49,6 +49,7 @@ def _is_answer(source: Source, dialog: Dialog, likely_intent: str) -> bool:
     if intent is None or (dialog.asking and not any(map(str.isalpha, source.sentence.text))):
         return False
     is_same = likely_intent == intent.name and not source.chat.registry.commands[dialog.command].collects
+    is_same |= (likely_intent, dialog.asking) == ("users", "student")  # it looks up who is asked for
     return _has_only_values(source.sentence) or (is_same and bool(dialog.asking))
 
 

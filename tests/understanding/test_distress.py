@@ -185,7 +185,6 @@ async def test_confusion_about_the_subject_goes_to_the_tutor(course: Course, mes
     assert course.asked == conversation
 
 
-@MISREAD
 async def test_hyperbole_about_the_family_goes_to_the_tutor(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say(FAINT)

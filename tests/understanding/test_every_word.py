@@ -259,9 +259,7 @@ async def test_an_unclear_answer_is_asked_for_again(
         ("amara", "can I have an extension for hw3 to 25 nov? My thesis is due by 20 nov", ""),
         ("amara", "I need more time for hw3, until 25 nov. I am in hospital until 20 nov", ""),
         ("okonkwo", "extend hw3 for bilal until 25 nov, he is away until 20 nov", ""),
-        pytest.param(
-            "amara", "hw3 is due 17 nov, can I have an extension until 25 nov", "2026-11-25", marks=MISREAD
-        ),
+        ("amara", "hw3 is due 17 nov, can I have an extension until 25 nov", "2026-11-25"),
         ("okonkwo", "extend hw3 for bilal from 17 nov to 25 nov", "2026-11-25"),
     ],
 )
