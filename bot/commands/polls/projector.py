@@ -27,7 +27,7 @@ class Room:
 
 
 @dataclass(frozen=True, slots=True)
-class OfferedStep:
+class PollControl:
     step: Step
     label: str
 
@@ -35,7 +35,7 @@ class OfferedStep:
 @dataclass(frozen=True, slots=True)
 class Projection:
     poll: PollView | None
-    steps: Sequence[OfferedStep]
+    steps: Sequence[PollControl]
     code: str
     address: str
     qr_code: str
@@ -49,7 +49,7 @@ def _qr_code(address: str) -> str:
 
 def _projection(chat: Chat, poll: LivePoll | None) -> Projection:
     address, code = page_address(chat), poll.code if poll and chat.calendar.now() < shown_until(poll) else ""
-    steps = [OfferedStep(*each) for each in steps_of(poll).items()] if poll else []
+    steps = [PollControl(*each) for each in steps_of(poll).items()] if poll else []
     qr_code = _qr_code(f"{address}#vote/{code}" if code else address)
     return Projection(poll_view(poll) if poll else None, steps, code, address, qr_code)
 

@@ -10,13 +10,16 @@ export interface Actions {
   adjust_points: { data: AdjustPoints; result: DeskResult };
   answer_regrade: { data: AnswerRegrade; result: DeskResult };
   arrange_papers: { data: PaperArrangement; result: Record<string, never> };
+  change_thread: { data: ChangeThread; result: ChangedThread };
   delete_comment: { data: DeleteComment; result: DeskResult };
   discard_changes: { data: PieceRequest; result: DeskResult };
+  edit_post: { data: EditPost; result: ChangedThread };
   enter_scores: { data: GridEditData; result: GridEdit };
   give_comment: { data: GiveComment; result: DeskResult };
   hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
   mark_pages: { data: MarkPages; result: SheetFiles };
+  mark_threads_read: { data: ReadThreads; result: Record<string, never> };
   match_paper: { data: PaperMatch; result: Matched };
   move_file: { data: MoveFile; result: SheetFiles };
   note_look: { data: Look; result: Record<string, never> };
@@ -26,13 +29,16 @@ export interface Actions {
   poll_step: { data: PollStep; result: Projection };
   remove_file: { data: FileOfDraft; result: SheetFiles };
   remove_stack: { data: OfStack; result: Record<string, never> };
+  reply_in_thread: { data: ReplyInThread; result: ChangedThread };
   reword_comment: { data: RewordComment; result: DeskResult };
   rotate_file: { data: RotateFile; result: SheetFiles };
   save_answer: { data: SaveAnswer; result: SavedAnswer };
   save_piece: { data: SavePiece; result: DeskResult };
   save_quiz: { data: QuizEdits; result: WhichQuiz };
   set_feedback: { data: SetFeedback; result: DeskResult };
+  set_forum_mode: { data: SetForumMode; result: Record<string, never> };
   set_region: { data: SetRegion; result: MarkedRegions };
+  start_thread: { data: StartThread; result: ChangedThread };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   take_over: { data: PieceRequest; result: DeskResult };
   vote: { data: CastVote; result: Ballot };
@@ -40,6 +46,7 @@ export interface Actions {
 }
 
 export interface Queries {
+  advice_for_post: { data: UnsentPost; result: PostAdvice };
   assignments: { data: PlaceRequest; result: PlaceView };
   attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };
@@ -49,11 +56,13 @@ export interface Queries {
   gradebook_rows: { data: WhichRows; result: GridRows };
   grades: { data: PlaceRequest; result: PlaceView };
   materials: { data: PlaceRequest; result: PlaceView };
+  merge_targets: { data: WhichThread; result: MergeTargets };
   paper_exam: { data: OfExam; result: PaperExam };
   paper_pictures: { data: WantedPages; result: PaperPictures };
   pending: { data: PlaceRequest; result: PlaceView };
   people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
+  preview_post: { data: UnsentPost; result: PostPreview };
   preview_quiz: { data: QuizEdits; result: QuizPreview };
   progress: { data: PlaceRequest; result: PlaceView };
   projection: { data: Room; result: Projection };
@@ -62,7 +71,11 @@ export interface Queries {
   quiz_writers: { data: FindWritersData; result: Writers };
   regions: { data: WhichRegions; result: MarkedRegions };
   scans: { data: OfExam; result: Scans };
+  start_of_answer: { data: WhichThread; result: AnswerStart };
   submissions: { data: PlaceRequest; result: PlaceView };
+  thread: { data: WhichThread; result: ThreadView };
+  thread_form: { data: Record<string, never>; result: ThreadForm };
+  threads: { data: WhichThreads; result: ThreadList };
   users: { data: PlaceRequest; result: PlaceView };
   work_to_check: { data: Pile; result: WorkToCheck };
 }
@@ -81,6 +94,11 @@ export interface AnswerRegrade {
   stops?: boolean;
   answer: string;
   messagesRead: number;
+}
+
+export interface AnswerStart {
+  shown: Block[];
+  text: string;
 }
 
 export interface ArrangedPaper {
@@ -141,6 +159,18 @@ export interface CellVersion {
   gradedAt: Milliseconds;
   releasedAt: Milliseconds | null;
   restored: boolean;
+}
+
+export interface ChangeThread {
+  thread: string;
+  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
+  post?: number;
+  text?: string;
+}
+
+export interface ChangedThread {
+  thread: string;
+  outcome: string;
 }
 
 export interface CheckedComment {
@@ -285,6 +315,13 @@ export interface Document {
   atReport: boolean;
   mark: string;
   label: string;
+}
+
+export interface EditPost {
+  thread: string;
+  post: number;
+  text: string;
+  removesFiles?: boolean;
 }
 
 export interface EditedAnswer {
@@ -515,6 +552,12 @@ export interface LeavePiece {
   skips: boolean;
 }
 
+export interface ListedThread {
+  id: string;
+  row: Row;
+  isUnread: boolean;
+}
+
 export interface Listing {
   rows: Row[];
   heading: string;
@@ -568,6 +611,10 @@ export interface Matched {
   isNew: boolean;
 }
 
+export interface MergeTargets {
+  threads: ListedThread[];
+}
+
 export interface MoveFile {
   draft: string;
   file: string;
@@ -592,7 +639,7 @@ export interface OfferedPerson {
 }
 
 export interface OfferedStep {
-  step: "close" | "again" | "answer" | "next" | "code" | "nocode";
+  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
   label: string;
 }
 
@@ -716,6 +763,11 @@ export interface PlaceView {
   notesLook: boolean;
 }
 
+export interface PollControl {
+  step: "close" | "again" | "answer" | "next" | "code" | "nocode";
+  label: string;
+}
+
 export interface PollStep {
   poll: string;
   step: "close" | "again" | "answer" | "next" | "code" | "nocode";
@@ -738,6 +790,28 @@ export interface PollView {
   explanation: Span[];
 }
 
+export interface PostAdvice {
+  shown: Block[];
+}
+
+export interface PostPreview {
+  text: Span[];
+}
+
+export interface PostView {
+  number: number;
+  author: string;
+  postedAt: Milliseconds | null;
+  badges: Badge[];
+  source: string;
+  text: Span[];
+  details: Block[];
+  files: PlaceFile[];
+  isUnread: boolean;
+  isEndorsed: boolean;
+  steps: OfferedStep[];
+}
+
 export interface PreviewedQuestion {
   place: number;
   text: Span[];
@@ -745,7 +819,7 @@ export interface PreviewedQuestion {
 
 export interface Projection {
   poll: PollView | null;
-  steps: OfferedStep[];
+  steps: PollControl[];
   code: string;
   address: string;
   qrCode: string;
@@ -802,6 +876,11 @@ export interface QuizToEdit {
   picturesMax: number;
 }
 
+export interface ReadThreads {
+  thread?: string;
+  until?: Milliseconds | null;
+}
+
 export interface Region {
   page: number;
   x: number;
@@ -816,6 +895,13 @@ export interface RegionData {
   y: number;
   width: number;
   height: number;
+}
+
+export interface ReplyInThread {
+  thread: string;
+  text: string;
+  named?: boolean | null;
+  uploads?: string[];
 }
 
 export interface RescoringChoice {
@@ -901,6 +987,10 @@ export interface SetFeedback {
   replaces?: string[];
 }
 
+export interface SetForumMode {
+  mode: "open" | "held" | "off";
+}
+
 export interface SetRegion {
   assignment: string;
   criterion: string;
@@ -969,6 +1059,14 @@ export interface StackUpload {
   blank?: string;
 }
 
+export interface StartThread {
+  text: string;
+  audience: "class" | "staff" | "instructors" | "asker";
+  named?: boolean;
+  subject?: string;
+  uploads?: string[];
+}
+
 export interface StoredAttempt {
   answers: FieldAnswer[];
   deadlinesMs: number[];
@@ -989,6 +1087,53 @@ export interface TakeBackComment {
   piece: PieceKeyData;
   id: string;
   staysOffered?: boolean;
+}
+
+export interface ThreadForm {
+  subjects: { value: string; label: string }[];
+  mode: "open" | "held" | "off";
+  isStaff: boolean;
+  charactersMax: number;
+}
+
+export interface ThreadList {
+  title: string;
+  view: string;
+  tabs: ThreadsTab[];
+  threads: ListedThread[];
+  hasMore: boolean;
+  notes: string[];
+  isStaff: boolean;
+  mode: "open" | "held" | "off" | null;
+}
+
+export interface ThreadView {
+  title: string;
+  badge: Badge | null;
+  details: Block[];
+  posts: PostView[];
+  steps: OfferedStep[];
+  buttons: Button[];
+  unreadUntil: Milliseconds | null;
+  mayReply: boolean;
+  forClass: boolean;
+  ownName: string;
+  hasPseudonym: boolean;
+  isStaff: boolean;
+  offersPassage: boolean;
+  charactersMax: number;
+}
+
+export interface ThreadsTab {
+  view: string;
+  label: string;
+  count: number;
+}
+
+export interface UnsentPost {
+  text: string;
+  isQuestion?: boolean;
+  uploads?: string[];
 }
 
 export interface WantedPages {
@@ -1030,6 +1175,17 @@ export interface WhichRegions {
 export interface WhichRows {
   students: string[];
   assignment?: string;
+}
+
+export interface WhichThread {
+  thread: string;
+  words?: string;
+}
+
+export interface WhichThreads {
+  view?: string;
+  words?: string;
+  count?: number;
 }
 
 export interface Wording {
