@@ -152,7 +152,7 @@ def visible_parts(content: bytes) -> dict[str, bytes]:
     }
     styles = _Styles(list(parts.values()))
     for root in parts.values():
-        etree.strip_elements(root, f"{_TEXT}tracked-changes", f"{_OFFICE}annotation", with_tail=False)
+        etree.strip_elements(root, f"{_TEXT}tracked-changes", with_tail=False)
         for shown in list(root.iter(f"{_OFFICE}body", f"{_OFFICE}master-styles")):
             _remove_hidden(shown, styles)
         for emptied in [each for each in root.iter(f"{_DRAW}page") if not (each.attrib or len(each))]:

@@ -2,33 +2,29 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import PurePosixPath
 
+from lxml import etree
+
 from documents.addresses import recording_type
-from documents.archives import emptied, sizes_in
+from documents.archives import emptied
 from documents.extraction import in_memory
-from documents.formats import OLE_SIGNATURE, ZIP_SIGNATURE, Format, format_of, reader_of
+from documents.formats import OLE_SIGNATURE, ZIP_SIGNATURE, format_of, reader_of
+from documents.formats.powerpoint import parts_with_written_formulas
 from documents.hidden.findings import Unseen
 from documents.large_files import Content, whole
-from documents.office import UNPACKED_BYTES_MAX, open_archive
+from documents.office import UNPACKED_BYTES_MAX, open_archive, parsed_xml
 
-ENDINGS = (
-    ".docx",
-    ".docm",
-    ".doc",
-    ".odt",
-    ".rtf",
-    ".pptx",
-    ".ppsx",
-    ".ppt",
-    ".odp",
-    ".xlsx",
-    ".xls",
-    ".ods",
+ENDINGS = (".docx", ".docm", ".doc", ".odt", ".rtf", ".pptx", ".ppsx", ".ppt", ".odp")
+"""Workbooks stay tables: pages would cut them up, and Debian's Calc without windows fails as a library."""
+_COMMENTS = (
+    "{*}commentReference",
+    "{*}commentRangeStart",
+    "{*}commentRangeEnd",
+    "{*}annotation",
+    "{*}annotation-end",
 )
 _RTF_SIGNATURE = rb"{\rtf"
-_DRAWN_IN_WORKBOOK = re.compile("xl/(?:charts|media)/")
 
 
 def ending_of(name: str) -> str:
@@ -42,24 +38,30 @@ def can_have_pages(name: str, *, is_work: bool) -> bool:
     return bool((format_ := format_of(name)) and reader_of(format_).visible_parts)
 
 
-def source_of(name: str, content: Content, *, is_work: bool) -> bytes | None:
-    """Returns None for a workbook without charts and pictures, which is easier to read as a table. For a
-    broken file it may raise anything."""
+def source_of(name: str, content: Content, *, is_work: bool) -> bytes:
+    """For a broken file it may raise anything."""
     format_ = format_of(name)
     if is_work and any(map(content.startswith, (OLE_SIGNATURE, _RTF_SIGNATURE))):
         return whole(content, UNPACKED_BYTES_MAX)
     if not content.startswith(ZIP_SIGNATURE):
         raise ValueError("LibreOffice would print the bytes as text")
-    if format_ is Format.WORKBOOK and not has_drawings(content):
-        return None
     source = emptied(content, UNPACKED_BYTES_MAX, lambda path, _size: not recording_type(path))
+    source = _without_comments(source)
+    if ending_of(name) in {".pptx", ".ppsx"} and (written := parts_with_written_formulas(source)):
+        source = open_archive(source).copy_with(written)
     if not is_work and format_ and (visible_parts := reader_of(format_).visible_parts):
         return open_archive(source).copy_with(visible_parts(source))
     return source
 
 
-def has_drawings(workbook: Content) -> bool:
-    return any(map(_DRAWN_IN_WORKBOOK.match, sizes_in(workbook)))
+def _without_comments(source: bytes) -> bytes:
+    """Pages have no comments, and Debian's Writer without windows fails on one."""
+    archive, changed = open_archive(source), {}
+    for path, part in archive.xml_parts():
+        if b"commentReference" in part or b"office:annotation" in part:
+            etree.strip_elements(root := parsed_xml(part), *_COMMENTS, with_tail=False)
+            changed[path] = etree.tostring(root)
+    return archive.copy_with(changed) if changed else source
 
 
 def has_unprinted_parts(format_: str, content: Content) -> bool:

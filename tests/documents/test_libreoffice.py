@@ -15,6 +15,7 @@ import pytest
 from documents import libreoffice
 from documents.errors import ExtractionError
 from documents.formats.pdf.page_picture import page_texts
+from documents.formulas.markup import OFFICE_MATH
 from documents.libreoffice.sources import can_have_pages, source_of
 from tests.documents.sample_files import SAMPLES, zipped
 from tests.libreoffice import use_libreoffice
@@ -68,7 +69,8 @@ MATERIALS = {
         "text",
         """<text:tracked-changes><text:changed-region text:id="a"><text:deletion><office:change-info/>
         <text:p>GONE</text:p></text:deletion></text:changed-region></text:tracked-changes>
-        <text:p>SEEN<text:change text:change-id="a"/></text:p>
+        <text:p>SEEN<text:change text:change-id="a"/>
+        <office:annotation><text:p>GONE</text:p></office:annotation></text:p>
         <text:p><text:hidden-paragraph/>GONE</text:p>""",
     ),
     "a.odp": lambda: whole_open_document(
@@ -85,8 +87,17 @@ async def test_the_pages_of_a_material_lack_its_hidden_parts(name: str, tmp_path
     assert "GONE" not in words
 
 
+async def test_a_slide_keeps_a_formula_within_its_text(tmp_path: Path) -> None:
+    parts, path = parts_of(SAMPLES["pptx"][0](["nothing Choose"])), "ppt/slides/slide1.xml"
+    formula = f"""</a:r><m xmlns="http://schemas.microsoft.com/office/drawing/2010/main">
+        <oMath xmlns="{OFFICE_MATH[1:-1]}"><r><t>pq</t></r></oMath></m>"""
+    parts[path] = parts[path].replace(b"</a:r>", formula.encode())
+    (source := tmp_path / "a.pptx").write_bytes(source_of("a.pptx", zipped(parts), is_work=True))
+    assert page_texts((await libreoffice.convert(source)).read_bytes()) == ["Choosepq"]
+
+
 def test_a_material_whose_hidden_parts_cannot_be_removed_has_no_pages() -> None:
-    for name in ("a.doc", "a.ppt", "a.rtf", "a.xlsx"):
+    for name in ("a.doc", "a.ppt", "a.rtf"):
         assert (can_have_pages(name, is_work=True), can_have_pages(name, is_work=False)) == (True, False)
 
 

@@ -20,7 +20,6 @@ from bot.content.files.previews import by_path, own_work_in
 from bot.core.i18n import N_
 from documents import libreoffice, worker
 from documents.errors import ExtractionError
-from documents.formats import PDF_SIGNATURE
 from documents.large_files import Content, LargeFile, Output, on_disk
 from documents.libreoffice.sources import can_have_pages, ending_of, source_of
 from protos.shared.text_caches import text_cache
@@ -68,9 +67,7 @@ def pages_of(chat: Chat, file: OfficeFile, stack: ExitStack) -> LargeFile | NoPa
         return NoPages.NOT_INSTALLED
     key = hashlib.sha256(repr((file.sha256, file.member, ending_of(name), file.is_work)).encode()).hexdigest()
     if stored := chat.converted.open(key):
-        if not (pdf := on_disk(stack.enter_context(stored))):
-            return NoPages.FAILED
-        return pdf if pdf.startswith(PDF_SIGNATURE) else NoPages.NOT_NEEDED
+        return on_disk(stack.enter_context(stored)) or NoPages.FAILED
     if task := chat.converted.start(key, chat.username, partial(_convert, file)):
         raise Converting(task)
     return NoPages.FAILED
@@ -97,27 +94,21 @@ def _paths_in(name: str, content: Content) -> list[str]:
 async def _convert(file: OfficeFile, folder: Path) -> Path:
     # The document can print its file's name, which may have the student's.
     source = folder / f"document{ending_of(file.member or file.name)}"
-    outcome = b""
     try:
         with source.open("wb") as output:
-            is_needed = await worker.run_async(partial(_write_source, file, Output(output.write)))
-        if is_needed:
-            return await libreoffice.convert(source)
-        outcome = NoPages.NOT_NEEDED.name.encode()
+            await worker.run_async(partial(_write_source, file, Output(output.write)))
+        return await libreoffice.convert(source)
     except (ExtractionError, OSError) as error:
         log.warning("an office file has no pages: %s", getattr(error, "reason", type(error).__name__))
     except LmsError as error:
         raise FileNotFoundError from error  # it says nothing about the file, so the next reader tries again
-    with (result := folder / "outcome").open("xb") as output:
-        output.write(outcome)
+    (result := folder / "failure").touch(exist_ok=False)
     return result
 
 
-def _write_source(file: OfficeFile, output: Output) -> bool:
+def _write_source(file: OfficeFile, output: Output) -> None:
     content = file.content
     if file.member:
         archive, _notes = own_work_in(file.name, content)
         content = archive.read(by_path(archive)[file.member])
-    if source := source_of(file.member or file.name, content, is_work=file.is_work):
-        output.write(source)
-    return source is not None
+    output.write(source_of(file.member or file.name, content, is_work=file.is_work))

@@ -134,6 +134,33 @@ def visible_parts(content: bytes) -> dict[str, bytes]:
     }
 
 
+def parts_with_written_formulas(content: bytes) -> dict[str, bytes]:
+    """LibreOffice silently drops a formula that is not alone in its shape, so these become text."""
+    changed = {}
+    for path, part in open_archive(content).xml_parts():
+        if b"oMath" not in part:
+            continue
+        root = parsed_xml(part)
+        for body in list(root.iter("{*}txBody")):
+            formulas, has_text = body.findall("{*}p/{*}m"), body.find("{*}p/{*}r") is not None
+            if has_text or len(body.findall(".//{*}oMath")) > 1 or name_of(body.getparent()) == "tc":
+                for formula in formulas:
+                    formula.getparent().replace(formula, _as_run(formula))
+        changed[path] = etree.tostring(root)
+    return changed
+
+
+def _as_run(formula: etree._Element) -> etree._Element:
+    """It keeps the size and the colour."""
+    drawing = formula.getparent().tag.removesuffix("p")
+    text = "  ".join(map(formula_text, formula.iter("{*}oMath")))
+    run = etree.Element(f"{drawing}r")
+    run.extend(formula.findall(f".//{drawing}rPr")[:1])
+    etree.strip_elements(run, f"{drawing}latin")
+    etree.SubElement(run, f"{drawing}t").text = text
+    return run
+
+
 SLIDES = Reader(
     Format.SLIDES,
     (".pptx",),

@@ -74,6 +74,7 @@ def report() -> bytes:
     document.add_paragraph("Count the herons").add_run("Seventeen").font.hidden = True
     plot = document.add_picture(io.BytesIO(png()))._inline.find(".//{*}blip")
     plot.addnext(plot.makeelement(plot.tag.replace("blip", "srcRect"), {"r": "50000"}))
+    document.add_comment(document.paragraphs[0].runs[0], "Ask Linus")
     document.add_page_break()
     document.add_table(1, 1).cell(0, 0).text = "Herons nest in colonies."
     document.save(saved := io.BytesIO())

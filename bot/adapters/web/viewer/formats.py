@@ -23,6 +23,7 @@ from bot.core.command import BadFiles
 from bot.core.i18n import _, ngettext
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
+from documents.archives import sizes_in
 from documents.errors import ExtractionError
 from documents.extraction import in_memory, read_for_students
 from documents.formats import ZIP_SIGNATURE, Format, format_of, reader_of
@@ -32,7 +33,7 @@ from documents.formats.pdf.page_picture import page_texts
 from documents.formats.word import read_word
 from documents.large_files import TEXT_FILE_BYTES_MAX, Content, opened
 from documents.layout import arrange
-from documents.libreoffice.sources import has_drawings, has_unprinted_parts
+from documents.libreoffice.sources import has_unprinted_parts
 from documents.model import Block, Element, element
 from documents.text import clean
 from documents.text_files import decoded
@@ -138,8 +139,8 @@ class _View:
         if format_ is Format.WORKBOOK:
             table, self.is_cut, self.choices["sheets"] = workbook_table(content, job.place.sheet)
             self.is_only_text = True
-            if has_drawings(content):
-                self._note_left_out(_("Charts and pictures are left out."))
+            if any(path.startswith(("xl/charts/", "xl/media/")) for path in sizes_in(content)):
+                self.notes.append(_("Charts and pictures are left out."))
             return table
         if text_in(content) is not None:
             return self._text(decoded(content))
