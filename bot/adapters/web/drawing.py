@@ -17,7 +17,7 @@ from bot.core.messages import Button, Reply, Weight
 from bot.core.references import plain_titles
 from bot.core.richtext import Block, Span, Style, Text
 from bot.state.history import Json
-from documents.formulas import typed_formulas
+from documents.formulas.typed import typed_formulas
 
 _BREAK = Span("\n")
 _NEXT_WORD = re.compile("_(.)")

@@ -10,11 +10,12 @@ from dataclasses import dataclass
 from functools import cache
 from xml.etree.ElementTree import Element
 
-import ziamath
 from fontTools.pens.basePen import BasePen
 from fontTools.svgLib.path import parse_path
 from reportlab.lib.colors import toColor
 from reportlab.pdfgen.canvas import FILL_NON_ZERO, Canvas
+from ziamath.config import config
+from ziamath.zmath import Latex
 
 ENLARGEMENT = 1.15
 """The letters of the mathematical font are smaller than those of the text."""
@@ -30,7 +31,7 @@ _SPELLINGS = {
 
 Point = tuple[float, float]
 
-ziamath.config.svg2 = False  # each glyph is then a path, and no reference to one
+config.svg2 = False  # each glyph is then a path, and no reference to one
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +74,7 @@ def typeset(source: str, size: float, width_max: float) -> Formula | None:
     for pattern, spelling in _SPELLINGS.items():
         latex = re.sub(pattern, spelling, latex)
     try:
-        math = ziamath.Latex(latex, size * ENLARGEMENT, inline=not source.startswith("$$"))
+        math = Latex(latex, size * ENLARGEMENT, inline=not source.startswith("$$"))
         words = [each.strip() for each in math.mathml.itertext()]
         if any(each.startswith("\\") and each[1:] for each in words):
             return None

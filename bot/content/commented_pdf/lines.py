@@ -11,7 +11,7 @@ from pathlib import Path
 
 from bot.content.commented_pdf import fonts
 from bot.content.commented_pdf.formulas import Formula, typeset
-from documents.formulas import typed_formulas
+from documents.formulas.typed import typed_formulas
 
 LEADING = 1.4
 _MIRRORED = str.maketrans("()[]{}<>«»≤≥", ")(][}{><»«≥≤")

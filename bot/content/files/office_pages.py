@@ -77,7 +77,8 @@ async def member_paths(name: str, content: Content, sha256: str) -> list[str]:
     """Returns the paths in an archive in the order of `by_path`; none if it cannot be read."""
     if not (kept := _kept_paths(sha256)):
         with suppress(ExtractionError):
-            kept[:] = await worker.run_async(partial(_paths_in, name, content))
+            paths = await worker.run_async(partial(_paths_in, name, content))
+            kept[:] = paths
     return kept
 
 
