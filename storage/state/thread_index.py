@@ -63,22 +63,28 @@ def create(database: Database) -> None:
 
 def update(database: Database) -> None:
     """Indexes the marked threads again."""
-    run = database.execute_sql
-    for number, question, asked_ms, state, is_listed in run(
-        _QUESTIONS, (lms.RECIPIENT_TUTOR, _STALE)
-    ).fetchall():
+    marked = database.execute_sql(_QUESTIONS, (lms.RECIPIENT_TUTOR, _STALE)).fetchall()
+    for number, question, asked_ms, state, is_listed in marked:
         seen = {lms.POST_STATE_SHOWN}
         if state == lms.POST_STATE_HIDDEN:
             seen.add(lms.POST_STATE_PRIVATE)
-        replies = [(text, at_ms) for text, at_ms, its in run(_REPLIES, (number, number)) if its in seen]
-        run("DELETE FROM thread_index WHERE rowid = ?", (number,))
+        replies = [
+            (text, at_ms)
+            for text, at_ms, its in database.execute_sql(_REPLIES, (number, number))
+            if its in seen
+        ]
+        database.execute_sql("DELETE FROM thread_index WHERE rowid = ?", (number,))
         if is_listed or replies:
             active_ms = max([asked_ms, *(at_ms for _, at_ms in replies)])
             texts = spaced(question), spaced("\n".join(text for text, _ in replies))
-            run("UPDATE listed_thread SET active_ms = ? WHERE number = ?", (active_ms, number))
-            run("INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", (number, *texts))
+            database.execute_sql(
+                "UPDATE listed_thread SET active_ms = ? WHERE number = ?", (active_ms, number)
+            )
+            database.execute_sql(
+                "INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", (number, *texts)
+            )
         else:
-            run("DELETE FROM listed_thread WHERE number = ?", (number,))
+            database.execute_sql("DELETE FROM listed_thread WHERE number = ?", (number,))
 
 
 def rebuild(database: Database) -> None:

@@ -148,14 +148,14 @@ def _has_excerpts(search: Search) -> bool:
 
 def _is_excerpt(search: Search) -> Expression:
     """A condition on KnownAnswer and Query. The subject of a thread for the staff is not published."""
-    condition = reads_entry(search.principal) & ~_reads_whole(search)
+    condition: Expression = reads_entry(search.principal) & ~_reads_whole(search)
     return condition & Query.for_class if search.filter.subject_id else condition
 
 
 def _selected(search: Search) -> Sequence[Expression]:
     """The filter as conditions on Query and ListedThread. Raises LmsError INVALID_FIELD."""
     reader, subject_id = search.principal, search.filter.subject_id
-    conditions = (
+    conditions: list[Any] = (
         [Query.subject_id == fixed_unicode.upper(subject_id)] if subject_id else [Query.number.is_null(False)]
     )
     match search.filter.threads:
@@ -190,7 +190,8 @@ def is_unread(reader: Principal) -> Expression:
     )
     is_readers_turn = ~Query.resolved & (Query.answered != reader.is_staff)
     is_new: Expression = (ListedThread.active_ms > all_read_ms(reader)) & ~fn.EXISTS(read)
-    return is_new & (Query.past_term == 0) & (Query.for_class | is_readers_turn)
+    is_new &= (Query.past_term == 0) & (Query.for_class | is_readers_turn)
+    return is_new
 
 
 def _needs_review(reader: Principal) -> Expression:

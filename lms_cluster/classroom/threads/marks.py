@@ -35,7 +35,8 @@ def mark_thread(data: lms.NewThreadMark, context: ApplyContext) -> lms.PostRespo
     reader = context.author
     read_ms = min(instant_ms(data.read_until) or context.now_ms, context.now_ms)
     if data.read and not data.thread_id:
-        AllThreadsRead.replace(user=reader.username, read_ms=max(read_ms, 0)).execute()
+        AllThreadsRead.delete().where(AllThreadsRead.user == reader.username).execute()
+        AllThreadsRead.create(user=reader.username, read_ms=max(read_ms, 0))
         return context.accepted()
     thread = readable_thread(data.thread_id, context)
     mark = own_mark(thread.row.number, context)

@@ -64,13 +64,14 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
             raise lms_error("TOO_MANY_REPORTS", max=REPORTS_AN_HOUR)
         if not PostReport.select().where(of_post, PostReport.is_open).exists():
             context.notify(lms.EVENT_KIND_THREAD_NEEDS_REVIEW, thread.id, Audience.INSTRUCTORS, reporter)
-        PostReport.replace(
+        PostReport.delete().where(of_post, PostReport.reporter == reporter).execute()
+        PostReport.create(
             query=thread.row,
             post=post.number,
             reporter=reporter,
             reason=data.reason,
             reported_ms=context.now_ms,
-        ).execute()
+        )
     return context.accepted(lms.Item(id=thread.id))
 
 
