@@ -99,6 +99,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "total_question": [TotalQuestion(percent_hundredths=5_000)],
         "below_percent": [50],
         "quiet_days": [1, 30],
+        "grid": [Filter().grid],
     }
     assert known <= set(values), "a filter that nobody tries"
     names = [*sorted(known), min(values.keys() - known)]
@@ -109,7 +110,7 @@ def _filter(name: str, value: object) -> Filter:
     wanted = Filter()
     if isinstance(value, Timestamp):
         wanted.since.CopyFrom(value)
-    elif isinstance(value, TotalQuestion | TotalProposal):
+    elif isinstance(value, Message):
         getattr(wanted, name).CopyFrom(value)
     elif isinstance(value, list):
         getattr(wanted, name).extend(value)
