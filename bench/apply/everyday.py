@@ -59,6 +59,9 @@ def _polls(course: LocalCourse, size: Size) -> None:
     )
     course.send(INSTRUCTOR, correct_attendance=absent)
     course.send(INSTRUCTOR, grade_attendance=lms.NewAttendanceGrades(title="Attendance", points=10))
+    (item,) = course.get(INSTRUCTOR, "", lms.GetRequest(kind=lms.KIND_LECTURE)).items
+    column = lms.NewAssignmentWithdrawal(assignment_id=item.lecture.column.assignment_id)
+    course.send(INSTRUCTOR, None, withdraw_assignment=column)
 
 
 def _papers(course: LocalCourse, size: Size) -> None:
