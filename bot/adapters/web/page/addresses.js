@@ -64,7 +64,13 @@ export function isScans(address) {
 
 /** @param {string} address */
 export function isPlace(address) {
-  return address === GRADEBOOK || Boolean(placeAt(address)) || isEditor(address) || isScans(address) || isThreads(address);
+  return (
+    address === GRADEBOOK ||
+    Boolean(placeAt(address)) ||
+    isEditor(address) ||
+    isScans(address) ||
+    isThreads(address)
+  );
 }
 
 /**
