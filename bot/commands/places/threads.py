@@ -18,7 +18,7 @@ from bot.commands.questions.class_threads import merge_targets
 from bot.commands.questions.personal_threads import message_lines
 from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.questions.thread_steps import (
-    OfferedStep,
+    StepOffer,
     ThreadStep,
     outcome_of,
     steps_of_post,
@@ -133,7 +133,7 @@ class PostView:
     files: Sequence[PlaceFile]
     is_unread: bool
     is_endorsed: bool
-    steps: Sequence[OfferedStep]
+    steps: Sequence[StepOffer]
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,7 +142,7 @@ class ThreadView:
     badge: Badge | None
     details: Blocks
     posts: Sequence[PostView]
-    steps: Sequence[OfferedStep]
+    steps: Sequence[StepOffer]
     buttons: Sequence[Button]
     unread_until: datetime | None
     may_reply: bool

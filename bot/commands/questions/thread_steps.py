@@ -34,7 +34,7 @@ VOUCHING = frozenset({ThreadStep.ENDORSE, ThreadStep.SHOW})
 
 
 @dataclass(frozen=True, slots=True)
-class OfferedStep:
+class StepOffer:
     step: ThreadStep
     label: str
 
@@ -47,7 +47,7 @@ def text_digest(post: ThreadPost) -> str:
     return sha256(post.text.encode()).hexdigest()[:16]
 
 
-def steps_of_thread(role: Role, thread: Thread) -> list[OfferedStep]:
+def steps_of_thread(role: Role, thread: Thread) -> list[StepOffer]:
     if thread.excerpt:
         return []
     is_staff, is_public = role is Role.INSTRUCTOR, thread.audience is ThreadAudience.CLASS
@@ -67,7 +67,7 @@ def steps_of_thread(role: Role, thread: Thread) -> list[OfferedStep]:
     )
 
 
-def steps_of_post(role: Role, thread: Thread, post: ThreadPost) -> list[OfferedStep]:
+def steps_of_post(role: Role, thread: Thread, post: ThreadPost) -> list[StepOffer]:
     edit = (post.may_edit, ThreadStep.EDIT, _("Edit"))
     if thread.excerpt or not thread.started_for_class:
         return _offered(edit)
@@ -86,8 +86,8 @@ def steps_of_post(role: Role, thread: Thread, post: ThreadPost) -> list[OfferedS
     )
 
 
-def _offered(*steps: tuple[bool, ThreadStep, str]) -> list[OfferedStep]:
-    return [OfferedStep(step, label) for applies, step, label in steps if applies]
+def _offered(*steps: tuple[bool, ThreadStep, str]) -> list[StepOffer]:
+    return [StepOffer(step, label) for applies, step, label in steps if applies]
 
 
 async def take_step(chat: Chat, thread_id: str, step: ThreadStep, post: int, text: str) -> Receipt[str]:

@@ -638,11 +638,6 @@ export interface OfferedPerson {
   label: string;
 }
 
-export interface OfferedStep {
-  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
-  label: string;
-}
-
 export interface OpenPiece {
   piece: PieceKeyData;
   hidesNames?: boolean | null;
@@ -809,7 +804,7 @@ export interface PostView {
   files: PlaceFile[];
   isUnread: boolean;
   isEndorsed: boolean;
-  steps: OfferedStep[];
+  steps: StepOffer[];
 }
 
 export interface PreviewedQuestion {
@@ -1067,6 +1062,11 @@ export interface StartThread {
   uploads?: string[];
 }
 
+export interface StepOffer {
+  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
+  label: string;
+}
+
 export interface StoredAttempt {
   answers: FieldAnswer[];
   deadlinesMs: number[];
@@ -1112,7 +1112,7 @@ export interface ThreadView {
   badge: Badge | null;
   details: Block[];
   posts: PostView[];
-  steps: OfferedStep[];
+  steps: StepOffer[];
   buttons: Button[];
   unreadUntil: Milliseconds | null;
   mayReply: boolean;

@@ -14,7 +14,7 @@ import { BackToList, badge, button, Rows, SearchField } from "./list.js";
 import { Progress, useQuery, useSettled } from "./reading.js";
 import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
 
-/** @import { OfferedStep, PostView, ThreadView } from "../action_types.js" */
+/** @import { StepOffer, PostView, ThreadView } from "../action_types.js" */
 /** @import { Props } from "./writing.js" */
 /** @typedef {import("../actions.js").Outcome<{outcome: string}>} Outcome */
 
@@ -22,7 +22,7 @@ import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
  * @typedef {object} Opened
  * @property {string} thread its id
  * @property {ThreadView} view
- * @property {(step: OfferedStep["step"], post?: number, text?: string) => Promise<boolean>} take
+ * @property {(step: StepOffer["step"], post?: number, text?: string) => Promise<boolean>} take
  * @property {(outcome: Outcome) => Outcome} announce
  */
 
@@ -78,7 +78,7 @@ export function Thread({ item: thread, isShown }) {
       <${Blocks} blocks=${view.details} controls=${CONTROLS} />
       <div class="buttons">
         <${Steps} steps=${view.steps} class="button"
-          onStep=${(/** @type {OfferedStep["step"]} */ step) => (step === "merge" ? setMerging(!isMerging) : opened.take(step))} />
+          onStep=${(/** @type {StepOffer["step"]} */ step) => (step === "merge" ? setMerging(!isMerging) : opened.take(step))} />
         ${view.buttons.map((each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`)}
       </div>
     </div>
@@ -95,7 +95,7 @@ export function Thread({ item: thread, isShown }) {
 
 /**
  * A button that turns into its opposite keeps the focus. A double click would undo its own step.
- * @param {{steps: OfferedStep[], class: string, onStep: (step: OfferedStep["step"]) => void}} props
+ * @param {{steps: StepOffer[], class: string, onStep: (step: StepOffer["step"]) => void}} props
  */
 function Steps({ steps, class: name, onStep }) {
   return steps.map(
@@ -122,7 +122,7 @@ function Post({ post, opened, isNew }) {
     setOpen("");
     frame.current?.focus({ preventScroll: true });
   }
-  /** @param {OfferedStep["step"]} step */
+  /** @param {StepOffer["step"]} step */
   function onStep(step) {
     if (step === "edit") draft.change({ text: post.source });
     if (step === "edit" || step === "report") setOpen(step);
