@@ -100,6 +100,8 @@ class Course:
         kind = command.WhichOneof("data")
         if command.submit.only_time:
             return  # the nodes refuse it, and note only when the work was there
+        if kind == "mark_thread" and not command.mark_thread.HasField("follow"):
+            return  # opening a thread marks it as read, as with a material
         if kind == "ask" and command.ask.recipient == RECIPIENT_TUTOR:
             self.asked.append(command.ask.text)
         elif kind not in _WITHOUT_TAP and not getattr(getattr(command, kind), "dry_run", False):
