@@ -191,8 +191,14 @@ def _end(course: Course, size: Size) -> None:
     )
     course.send(ADMINISTRATOR, "new usernames", import_roster=roster)
     erase("one person", lms.Filter(person=second))
-    copies = [lms.CopiedAssignment(assignment_id=f"A{number}", due=on_day(200)) for number in range(1, 24)]
-    copies[int(QUIZ[1:]) - 1].cutoff.CopyFrom(on_day(200))
+    listed = lms.GetRequest(kind=lms.KIND_ASSIGNMENT, filter=lms.Filter(without_counts=True), page_size=100)
+    copies = [
+        lms.CopiedAssignment(
+            assignment_id=each.id, due=on_day(200), cutoff=on_day(200) if each.assignment.questions else None
+        )
+        for each in course.get(INSTRUCTOR, "", listed).items
+        if not each.assignment.withdrawn
+    ]
     course.send(INSTRUCTOR, start_term=lms.NewTerm(name="Spring", starts=on_day(100), assignments=copies))
     roster = size.roster()
     for row in roster.rows:
