@@ -79,6 +79,7 @@ def _papers(course: LocalCourse, size: Size) -> None:
     )
     change = lms.NewPaper(id="X1", seen_sha256=files[0], sha256=turned, pages=pages)
     course.send(ASSISTANT, change_papers=lms.NewPaperChange(papers=[change]))
+    course.send(INSTRUCTOR, None, withdraw_assignment=lms.NewAssignmentWithdrawal(assignment_id=exam))
 
 
 def _time_limits(course: LocalCourse, size: Size) -> None:

@@ -21,7 +21,7 @@ class PaperCalls(Calls):
         return sorted(found, key=lambda each: (int(each.stack_id), each.position))
 
     async def paper(self, paper_id: str) -> Paper:
-        return await self._one(Paper, lms_pb2.KIND_PAPER, paper_id)
+        return await self._one(Paper, lms_pb2.KIND_PAPER, paper_id or "X0")  # no id would mean all
 
     async def candidates(self) -> list[User]:
         """The students who can get a paper."""

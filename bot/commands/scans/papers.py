@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Annotated
 
+from bot.arguments import item_id
 from bot.chat import Chat
 from bot.client import Paper, Stack
 from bot.commands.scans import router
@@ -28,7 +29,7 @@ PAGE_PIXELS = 1_600
 
 @dataclass(frozen=True, slots=True)
 class OfExam:
-    assignment: str
+    assignment: Annotated[str, item_id("A")]
 
 
 @dataclass(frozen=True, slots=True)

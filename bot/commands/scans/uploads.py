@@ -7,9 +7,11 @@ import logging
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
+from typing import Annotated
 
 from cachetools import TTLCache
 
+from bot.arguments import item_id
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.scans import router
@@ -107,7 +109,7 @@ def _unreadable(name: str, error: ExtractionError) -> str:
 
 @dataclass(frozen=True, slots=True)
 class StackUpload:
-    assignment: str
+    assignment: Annotated[str, item_id("A")]
     upload: str
     exam_pages: int = 0
     blank: str = ""
