@@ -32,7 +32,6 @@ Files = Mapping[str, str | bytes]
 SETTINGS = """start = 2026-11-02
 late_days = 5
 late_days_per_assignment = 2
-regrade_days = 7
 letters = "A 90, B 79.5, F"
 round = true
 [[group]]
@@ -132,7 +131,6 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
 
     assert (second.rules.best_attempt, second.rules.late_days_max) == (True, 0)
     assert (await ada.lms.course_rules()).late_days.days == 5
-    assert (await ada.lms.course_rules()).regrade_days == 7
 
     exported = (await grace.run("sync", export=True)).files[0].content
     shown, basis = await plan(grace, exported)
@@ -274,3 +272,11 @@ async def test_a_changed_score_is_listed_once_before_and_once_after(
     with collecting_scores() as found:
         await confirm(grace, basis)
     assert [each.count for each in found] == [1]
+
+
+async def test_the_regrade_window_is_set_and_removed(chat: Chats) -> None:
+    grace = await chat("grace")
+    for days in (7, 0):
+        files = {"course.toml": f"start = 2026-11-02\nregrade_days = {days}\n"}
+        assert "Regrade window" in await sync(grace, files)
+        assert (await grace.lms.course_rules()).regrade_days == days
