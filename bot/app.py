@@ -133,9 +133,8 @@ async def run_adapter(
             DraftReminders(client, store, engine, calendar).run(),
             WeeklyOverview(client, engine, store, calendar).run(),
         )
-    work.append(approvals.run(chats))
     resumes = not (active_only or adapter.capabilities.draws_forms)
-    work.append(TimeWarnings(client, store, engine).run(resumes=resumes))
+    work += approvals.run(chats), TimeWarnings(client, store, engine).run(resumes=resumes)
     if engine.attempts:
         work.append(engine.attempts.run())
     if with_alerts:

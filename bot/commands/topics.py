@@ -40,9 +40,10 @@ SUBMISSIONS = Topic(
     (
         *("submit", "submitfor"),
         *("submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
-        *("setteams", "tests", "deductions", "addtime", "extratime"),
+        *("setteams", "tests", "deductions"),
     ),
 )
+LIMITS = Topic("limits", N_("Time limits"), ("addtime", "extratime", "regradewindow"))
 GRADES = Topic(
     "grades",
     N_("Grades"),
@@ -90,6 +91,7 @@ TOPICS = (
     MATERIALS,
     ASSIGNMENTS,
     SUBMISSIONS,
+    LIMITS,
     GRADES,
     TOTAL,
     QUESTIONS,

@@ -136,7 +136,7 @@ def _most_regular_paper(sample: Sequence[Sketch], pages: int) -> list[Sketch]:
         costs = _costs(sample, [sample[each] for each in run], likeness[:, run], best)
         return best_split(costs, is_whole=False)[0]
 
-    run = list(min(_runs(sample, likeness, pages), key=lambda run: cost(run, likeness.max((1, 2)))))
+    run = min(map(list, _runs(sample, likeness, pages)), key=lambda run: cost(run, likeness.max((1, 2))))
     # If the first paper is out of order, the run can begin in the middle of a paper.
     start = min(range(pages), key=lambda at: cost(run[at:] + run[:at]) + bool(at) * MISSING_PAGE_COST)
     return [sample[each] for each in run[start:] + run[:start]]

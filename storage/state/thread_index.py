@@ -6,11 +6,13 @@ readers of the thread see, so a held or hidden reply changes neither a list nor 
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import Final
 
 from peewee import Database
 
 from protos import lms_pb2 as lms
+from storage.sqlite import execute_many
 from storage.state.unspaced_index import spaced
 
 _STALE: Final = -1
@@ -41,8 +43,9 @@ SELECT number, text, asked_ms, state, recipient != ?
 FROM listed_thread JOIN query USING (number) WHERE active_ms = ?
 """
 _REPLIES: Final = """
-SELECT text, asked_ms, state FROM follow_up WHERE query = ?
-UNION ALL SELECT text, answered_ms, state FROM answer WHERE query = ? AND author IS NOT NULL
+WITH marked AS (SELECT number FROM listed_thread WHERE active_ms = ?)
+SELECT query, text, asked_ms, state FROM follow_up WHERE query IN marked
+UNION ALL SELECT query, text, answered_ms, state FROM answer WHERE query IN marked AND author IS NOT NULL
 """
 
 
@@ -64,27 +67,23 @@ def create(database: Database) -> None:
 def update(database: Database) -> None:
     """Indexes the marked threads again."""
     marked = database.execute_sql(_QUESTIONS, (lms.RECIPIENT_TUTOR, _STALE)).fetchall()
+    if not marked:
+        return
+    posts, times, words = defaultdict(list), [], []
+    for number, *post in database.execute_sql(_REPLIES, (_STALE,)):
+        posts[number].append(post)
     for number, question, asked_ms, state, is_listed in marked:
         seen = {lms.POST_STATE_SHOWN}
         if state == lms.POST_STATE_HIDDEN:
             seen.add(lms.POST_STATE_PRIVATE)
-        replies = [
-            (text, at_ms)
-            for text, at_ms, its in database.execute_sql(_REPLIES, (number, number))
-            if its in seen
-        ]
-        database.execute_sql("DELETE FROM thread_index WHERE rowid = ?", (number,))
+        replies = [(text, at_ms) for text, at_ms, its in posts[number] if its in seen]
         if is_listed or replies:
-            active_ms = max([asked_ms, *(at_ms for _, at_ms in replies)])
-            texts = spaced(question), spaced("\n".join(text for text, _ in replies))
-            database.execute_sql(
-                "UPDATE listed_thread SET active_ms = ? WHERE number = ?", (active_ms, number)
-            )
-            database.execute_sql(
-                "INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", (number, *texts)
-            )
-        else:
-            database.execute_sql("DELETE FROM listed_thread WHERE number = ?", (number,))
+            times.append((max([asked_ms, *(at_ms for _, at_ms in replies)]), number))
+            words.append((number, spaced(question), spaced("\n".join(text for text, _ in replies))))
+    execute_many(database, "DELETE FROM thread_index WHERE rowid = ?", [each[:1] for each in marked])
+    execute_many(database, "INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", words)
+    execute_many(database, "UPDATE listed_thread SET active_ms = ? WHERE number = ?", times)
+    database.execute_sql("DELETE FROM listed_thread WHERE active_ms = ?", (_STALE,))
 
 
 def rebuild(database: Database) -> None:

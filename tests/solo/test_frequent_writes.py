@@ -29,8 +29,8 @@ pytestmark = pytest.mark.slow
 RUN_AND_BUILT = {
     "announcement": (15, 0),
     "hand-in": (66, 0),
-    "quiz answer": (30, 0),
-    "last quiz answer": (62, 0),
+    "quiz answer": (37, 0),
+    "last quiz answer": (69, 0),
     "grade": (34, 0),
 }
 

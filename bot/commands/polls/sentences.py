@@ -8,6 +8,7 @@ from string import ascii_lowercase
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from protos.limits import QUIZ_CHOICE_CHARACTERS_MAX, QUIZ_CHOICES_MAX, QUIZ_CHOICES_MIN
+from protos.shared.fences import has_fence
 
 _SEPARATORS = ("\n", " / ", " | ", "; ")
 _QUESTION_END = re.compile(r"\?\s")
@@ -52,7 +53,7 @@ def _without_labels(choices: list[str]) -> list[str]:
 def split_sentence(sentence: str) -> tuple[str, tuple[str, ...]]:
     """Returns the whole sentence and no choices, unless a list follows its last question mark."""
     ends = [each.end() for each in _QUESTION_END.finditer(sentence.strip())]
-    if not ends or "```" in sentence.strip()[ends[-1] :]:
+    if not ends or has_fence(sentence.strip()[ends[-1] :]):
         return sentence, ()
     question, rest = sentence.strip()[: ends[-1] - 1], sentence.strip()[ends[-1] :]
     try:

@@ -20,6 +20,7 @@ from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Th
 from lms_cluster.classroom.threads.visibility import SeenPost, seen_posts
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
+from protos.shared.fences import starts_with_fence
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
@@ -61,7 +62,7 @@ _files = CompiledSelect(
 
 
 def title_of(question: str) -> str:
-    lines = (" ".join(line.split()) for line in question.splitlines() if not line.startswith(("```", "~~~")))
+    lines = (" ".join(line.split()) for line in question.splitlines() if not starts_with_fence(line))
     title = " ".join(filter(None, lines)) or " ".join(question.split())
     return title if len(title) <= TITLE_CHARACTERS else f"{title[: TITLE_CHARACTERS - 1]}…"
 
