@@ -53,7 +53,9 @@ def _texts(story: Story, content: Content, author: Person | None) -> dict[str, A
         ]
         questions = [{"text": asked, "points": 1, "explanation": right, **kind} for kind in kinds]
         new["points"] = sum(question["points"] for question in questions)
-        return new | {"quiz": {"questions": questions}}
+        questions[0]["group"] = group = story.mark(is_staff, was_open)
+        questions.insert(1, questions[0] | {"text": f"{asked} again"})
+        return new | {"quiz": {"questions": questions, "groups": [{"name": group, "draw": 1}]}}
     content.criterion = story.mark(runs_course, was_open)
     rubric = [{"criterion": content.criterion, "points": 3}]
     return new | {"rubric": rubric, "files": [story.file(author, runs_course, is_open)]}
@@ -275,8 +277,12 @@ def _course_rule(story: Story) -> str:
 
 @move()
 def set_grade_weights(story: Story) -> None:
+    _send_weights(story, kind=lms.RULE_KIND_EQUAL)
+
+
+def _send_weights(story: Story, **rule: Any) -> None:
     group = {"name": _course_rule(story), "weight": 100, "assignment_ids": [story.pick(running(story)).id]}
-    rule = {"kind": lms.RULE_KIND_EQUAL, "work": {"group_names": [group["name"]]}}
+    rule["work"] = {"group_names": [group["name"]]}
     story.send("set_grade_weights", groups=[group], rules={"rules": [rule]})
 
 
@@ -289,6 +295,28 @@ def set_final_grade(story: Story) -> None:
 
 
 @move()
+def set_region(story: Story) -> None:
+    task, place = _open_task(story), {"page": 1, "width": 500, "height": 500}
+    story.send("set_region", assignment_id=task.id, criterion=task.content.criterion, place=place)
+
+
+@move()
+def add_papers(story: Story) -> None:
+    author, due = story.author_for("add_papers"), at(story.course.now_ms - MINUTE_MS)
+    exam = story.send("create_assignment", title=story.new_username(), points=3, due=due, on_paper=True).item
+    story.tasks.append(Task(exam.id, story.term, Content(is_quiz=False), 0, 0, is_running=False))
+    try:
+        file = story.file(author, is_staff)
+        stack = {"sha256": file.sha256, "name": file.name, "page_count": 1, "exam_pages": 1}
+        papers = [{"sha256": file.sha256, "pages": [{"scan": 1}]}]
+        story.send("add_papers", author, assignment_id=exam.id, stack=stack, papers=papers)
+    finally:
+        story.course.accepted("grace", withdraw_assignment={"assignment_id": exam.id})
+
+
+@move()
 def set_course_rules(story: Story) -> None:
+    set_grade_weights(story)  # without the rule that names an earlier letter
     letters = [{"name": _course_rule(story), "from_hundredths": 5_000}, {"name": "F"}]
     story.send("set_course_rules", letters={"letters": letters}, late_days={"days": 2})
+    _send_weights(story, kind=lms.RULE_KIND_MINIMUM, amount=5_000, letter=letters[0]["name"])

@@ -15,7 +15,7 @@ WITHOUT_TEXT = (
     "accept_sent_time", "add_first_administrator", "allow_attempt", "announce_opening", "change_schedule",
     "close_quiz", "correct_grades", "enter_scores",
     "create_link_codes", "create_session", "decide_join_requests",
-    "delete_uploads", "divide_grading", "set_region", "expire_join_requests",
+    "delete_uploads", "divide_grading", "expire_join_requests",
     "grant_extension", "grant_late_days", "hand_in_quiz", "start_quiz", "add_time", "set_extra_time",
     "mark_uptime",
     "put_chunk", "put_file", "read_material", "record_backup", "record_transfer", "remind_of_due",
@@ -34,7 +34,7 @@ ABOUT_OWN_ACCOUNT = (
     "start_teaching",
 )
 """A new administrator sends each, so that the readers keep their sessions and roles."""
-NOT_PLAYED = ("revoke_secrets", "add_papers", "change_papers", "match_paper")
+NOT_PLAYED = ("revoke_secrets", "change_papers", "match_paper")
 """The first signs out all readers; tests/accounts covers it. test_papers.py checks who gets a paper."""
 _LETTERS = {
     "assignment_id": "A",
