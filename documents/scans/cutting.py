@@ -6,13 +6,16 @@ The pages of a copier's file can share one dictionary with the pictures of all, 
 from __future__ import annotations
 
 import re
+import zlib
 from collections.abc import Sequence
+from contextlib import closing
 from io import BytesIO
 from typing import Any
 
 from PIL import Image
 from pypdf import PageObject, PdfReader, PdfWriter
-from pypdf.generic import DictionaryObject, NameObject, StreamObject
+from pypdf.generic import ArrayObject, ContentStream, DictionaryObject, NameObject, NumberObject, StreamObject
+from pypdfium2 import PdfDocument
 from reportlab.pdfgen.canvas import Canvas
 
 from documents.errors import ExtractionError
@@ -24,6 +27,12 @@ from documents.scans.model import Cut
 REDRAWN_PIXELS = 2_400
 
 _PAGE_KEYS = ("/Type", "/MediaBox", "/CropBox", "/Rotate", "/UserUnit", "/Contents", "/Group")
+_ANNOTATION_KEYS = (
+    *("/Subtype", "/Rect", "/F", "/AP", "/AS"),
+    *("/C", "/IC", "/CA", "/BS", "/Border", "/InkList", "/QuadPoints"),
+)
+"""They say how an annotation looks. Its other keys can lead to other pages."""
+_HIDDEN = 0b100010
 _NOT_DRAWN = ("/PieceInfo", "/Metadata", "/Alternates", "/AF", "/Parent", "/P", "/Pg")
 _NAME = re.compile(rb"(/[^\s\0/\[\]()<>{}%]*+)((?:[\s\0]|%[^\r\n]{0,200}[\r\n]){1,200}Do)?")
 
@@ -46,7 +55,7 @@ def write_papers(
                 continue
             try:
                 page = _alone(readers[cut.source].pages[cut.index])
-            except _NotSeparable:
+            except Exception:  # one damaged page must not stop the stack
                 page = _redrawn(sources[cut.source], cut.index)
             added = writer.add_page(page)
             added.rotation += 90 * cut.turns
@@ -74,14 +83,25 @@ def _forget_streams(reader: PdfReader) -> None:
 
 
 def _alone(source: PageObject) -> PageObject:
-    """Raises _NotSeparable, also for annotations that draw something: they refer to other pages."""
-    if any(_entry(each.get_object(), "/Subtype") != "/Link" for each in _entry(source, "/Annots") or ()):
-        raise _NotSeparable
+    """Raises _NotSeparable. For a damaged page it may raise anything."""
     page, contents = PageObject(), source.get_contents()
-    page.update({NameObject(key): source.raw_get(key) for key in _PAGE_KEYS if key in source})
+    page.update(_only(source, _PAGE_KEYS))
     drawing = b"" if contents is None else contents.get_data()
     page[NameObject("/Resources")] = _used(_entry(source, "/Resources"), drawing, set())
+    annotations = ArrayObject(
+        _only(each, _ANNOTATION_KEYS)
+        for each in (reference.get_object() for reference in _entry(source, "/Annots") or ())
+        if _entry(each, "/Subtype") not in {None, "/Link", "/Popup"}
+        and not (_entry(each, "/F") or 0) & _HIDDEN
+    )
+    if annotations:
+        _prune(annotations, _entry(source, "/Resources"), set())
+        page[NameObject("/Annots")] = annotations
     return page
+
+
+def _only(dictionary: DictionaryObject, keys: Sequence[str]) -> DictionaryObject:
+    return DictionaryObject({NameObject(key): dictionary.raw_get(key) for key in keys if key in dictionary})
 
 
 def _entry(dictionary: Any, key: str) -> Any:
@@ -109,6 +129,8 @@ def _prune(value: Any, inherited: Any, seen: set[int]) -> None:
     seen.add(id(value))
     children = list(value)
     if isinstance(value, dict):
+        if isinstance(value, StreamObject) and _has_shared_symbols(value):
+            _unpack_symbols(value)
         if "/JBIG2Globals" in value or _entry(value, "/Type") in ("/Page", "/Pages", "/Catalog"):
             raise _NotSeparable
         for key in _NOT_DRAWN:
@@ -121,6 +143,32 @@ def _prune(value: Any, inherited: Any, seen: set[int]) -> None:
             value[NameObject("/Resources")] = _used(_entry(value, "/Resources") or inherited, drawing, seen)
     for child in children:
         _prune(child.get_object(), inherited, seen)
+
+
+def _has_shared_symbols(picture: StreamObject) -> bool:
+    settings = _entry(picture, "/DecodeParms")
+    of_last_filter = settings[-1].get_object() if isinstance(settings, list) and settings else settings
+    return _entry(of_last_filter, "/JBIG2Globals") is not None
+
+
+def _unpack_symbols(picture: StreamObject) -> None:
+    """A JBIG2 dictionary has the handwriting of all pages. The picture keeps its pixels without it."""
+    plain = StreamObject()
+    plain.update(_only(picture, ("/Subtype", "/Width", "/Height", "/Filter", "/DecodeParms")))
+    plain[NameObject("/ColorSpace")] = NameObject("/DeviceGray")
+    plain[NameObject("/BitsPerComponent")] = NumberObject(1)
+    plain.set_data(StreamObject.get_data(picture))
+    page = (writer := PdfWriter()).add_blank_page(1, 1)
+    pictures = DictionaryObject({NameObject("/I"): writer._add_object(plain.clone(writer))})
+    page[NameObject("/Resources")] = DictionaryObject({NameObject("/XObject"): pictures})
+    (drawing := ContentStream(None, writer)).set_data(b"/I Do")
+    page.replace_contents(drawing)
+    writer.write(pdf := BytesIO())
+    with closing(PdfDocument(pdf)) as document:
+        pixels = next(document[0].get_objects()).get_bitmap().to_pil().convert("1", dither=Image.Dither.NONE)
+    StreamObject.set_data(picture, zlib.compress(pixels.tobytes()))
+    picture[NameObject("/Filter")] = NameObject("/FlateDecode")
+    del picture["/DecodeParms"]
 
 
 def _redrawn(content: Content, index: int) -> PageObject:

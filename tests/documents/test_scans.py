@@ -2,12 +2,21 @@
 
 from __future__ import annotations
 
+import struct
 from functools import cache
 from io import BytesIO
 
 import pytest
+from PIL import Image
 from pypdf import PdfReader, PdfWriter
-from pypdf.generic import ArrayObject, DecodedStreamObject, DictionaryObject, NameObject
+from pypdf.generic import (
+    ArrayObject,
+    DecodedStreamObject,
+    DictionaryObject,
+    NameObject,
+    NumberObject,
+    StreamObject,
+)
 from pypdfium2 import PdfDocument
 
 from bench.copier import Copier, blank_exam, stack_of
@@ -108,25 +117,28 @@ def entangled(jpegs: list[bytes], way: str) -> bytes:
         if way == "inherited":
             page["/Parent"].update(dictionary(Resources=page.pop("/Resources")))
         elif way in {"/Link", "/Ink"}:
-            page.update(dictionary(Annots=ArrayObject([dictionary(Subtype=way, P=other.indirect_reference)])))
+            look = stream(b"0 0 90 90 re f", Subtype="/Form", BBox=page.mediabox, Resources=shared)
+            own = {"AP": dictionary(N=look), "Rect": page.mediabox} if way == "/Ink" else {}
+            note = dictionary(Subtype=way, P=other.indirect_reference, **own)
+            page.update(dictionary(Annots=ArrayObject([note])))
+        elif way == "damaged":
+            page.update(dictionary(Contents=ArrayObject([stream(drawing), stream(b" ", Filter="/Broken")])))
         elif way == "private data":
             for each in (page, photo.get_object()):
                 each.update(dictionary(PieceInfo=shared))
-        elif way == "symbols":
-            photo.get_object().update(dictionary(DecodeParms=dictionary(JBIG2Globals=stream(jpegs[0]))))
     writer.write(pdf := BytesIO())
     return pdf.getvalue()
 
 
 @pytest.mark.parametrize(
-    "way", ["shared", "inherited", "form", "form that inherits", "/Link", "private data", "/Ink", "symbols"]
+    "way", ["shared", "inherited", "form", "form that inherits", "/Link", "private data", "/Ink", "damaged"]
 )
 def test_a_paper_has_no_object_of_another(way: str) -> None:
     copier = Copier(EXAM, 20)
     jpegs = [copier.scan(each) for each in copier.printed]
     stack, papers = entangled(jpegs, way), []
     cut_papers([stack], [[Cut(0)], [Cut(1), None], [Cut(1), None]], "Missing", Output(papers.append))
-    is_redrawn = way in {"/Ink", "symbols"}
+    is_redrawn = way == "damaged"
     assert [each in papers[1] for each in jpegs] == [False, not is_redrawn, False, False]
     assert papers[1].count(b"/DCTDecode") == 1
     assert papers[1] == papers[2]
@@ -134,3 +146,25 @@ def test_a_paper_has_no_object_of_another(way: str) -> None:
     before, after = (PdfDocument(pdf)[at].render(0.2).to_pil() for pdf, at in ((stack, 1), (papers[1], 0)))
     assert after.convert("L").getextrema()[0] < 220
     assert is_redrawn or before == after
+
+
+def test_a_picture_with_shared_symbols_keeps_its_pixels_without_them() -> None:
+    def segment(number: int, kind: int, data: bytes) -> bytes:
+        return struct.pack(">IBBBI", number, kind, 0, bool(number), len(data)) + data
+
+    copier = Copier(EXAM, 20)
+    (sheet := copier.printed[0]).convert("1").save(tiff := BytesIO(), "TIFF", compression="group4")
+    (start,), (length,) = (Image.open(tiff).tag_v2[each] for each in (273, 279))
+    box, fax = struct.pack(">4IB", *sheet.size, 0, 0, 0), tiff.getvalue()[start : start + length]
+    writer, symbols = PdfWriter(BytesIO(stack_of([copier.scan(sheet)]))), StreamObject()
+    symbols.set_data(segment(0, 62, b"\x20\0\0\0Of another paper\0\0\0"))
+    picture = writer.pages[0]["/Resources"]["/XObject"]["/Photo"]
+    StreamObject.set_data(picture, segment(1, 48, box + bytes(2)) + segment(2, 38, box + b"\1" + fax))
+    settings = dictionary(JBIG2Globals=writer._add_object(symbols))
+    picture.update(dictionary(Filter="/JBIG2Decode", BitsPerComponent=NumberObject(1), DecodeParms=settings))
+    writer.write(stack := BytesIO())
+    cut_papers([stack.getvalue()], [[Cut(0)]], "", Output((paper := BytesIO()).write))
+    assert b"Of another paper" not in paper.getvalue()
+    before, after = (PdfDocument(each)[0].render().to_pil() for each in (stack, paper))
+    assert before == after
+    assert len(after.getcolors()) > 1
