@@ -70,7 +70,11 @@ def change_papers(data: lms.NewPaperChange, context: ApplyContext) -> lms.PostRe
     if data.stack_id:
         stack = STACK.existing(Stack, data.stack_id)
         Paper.delete().where(Paper.stack == stack, Paper.submission.is_null()).execute()
-        if not Paper.select().where(Paper.stack == stack).exists():
+        if Paper.select().where(Paper.stack == stack).exists():
+            # The same file can then bring the deleted papers back.
+            stack.sha256, stack.page_count = "", stack.pages_read
+            stack.save()
+        else:
             stack.delete_instance()
     for sent in () if data.stack_id else data.papers:
         is_new = stack is not None and not sent.id

@@ -161,3 +161,34 @@ def test_an_erasure_deletes_the_students_paper_but_not_one_that_they_had_by_mist
     with exam.classroom.reading():
         assert [blobs.file_exists(each) for each in files] == [False, True]
     assert exam.one("grace", lms.KIND_GRADE, match(exam, "X2", "bob")).grade.marks[0].comment.text == "Why?"
+
+
+def test_no_release_gives_a_student_the_marks_of_a_paper_that_they_had_by_mistake(exam: Course) -> None:
+    mark(exam, wrong := match(exam, "X1", "ann"))
+    exam.accepted("grace", match_paper=matching(exam, "X1", ""))
+    mark(exam, match(exam, "X2", "bob"))
+    exam.release("A1")
+    for late in ({"release": {}}, {"claim": {"reopen": True}}, {"grade": {"points": 3}}):
+        exam.refused("grace", **{name: {"submission_id": wrong, **data} for name, data in late.items()})
+    with exam.classroom.reading():
+        assert b"Why?" not in own_data(principal_of(token("ann")), exam.now_ms)
+    assert not exam.ids("ann", lms.KIND_GRADE)
+
+
+def test_a_removed_stack_can_be_uploaded_again_and_adds_only_the_deleted_papers(exam: Course) -> None:
+    match(exam, "X2", "ann")
+    files = [paper(exam, each).file for each in ("X2", "X1")]
+    exam.accepted("grace", change_papers={"stack_id": "1"})
+    exam.accepted("grace", add_papers=stack(exam, "a", b"first", b"second"))
+    assert [each.paper.file for each in exam.get("grace", lms.KIND_PAPER).items] == files
+
+
+def test_an_erasure_deletes_the_file_that_a_paper_had_before_a_correction(exam: Course) -> None:
+    match(exam, "X1", "ann")
+    before, after = paper(exam, "X1").file.sha256, exam.upload("grace", b"new").sha256
+    change = {"id": "X1", "seen_sha256": before, "sha256": after, "pages": [{"scan": 2}]}
+    exam.accepted("grace", change_papers={"papers": [change]})
+    preview = exam.get("root", lms.KIND_ERASURE, filter={"person": "ann"}).items[0].erasure
+    exam.accepted("root", erase=preview.request)
+    with exam.classroom.reading():
+        assert not any(map(blobs.file_exists, (before, after)))
