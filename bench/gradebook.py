@@ -32,10 +32,11 @@ RATIO_MAX = 2
 WAIT_SECONDS_MAX = 60
 TIME_UNTIL_DRAWN = """(type) => { window.waited = new Promise((resolve) => {
     const shown = () => document.querySelector(".grid-body [aria-colindex='2']")?.textContent
-        + document.querySelector(".grid [aria-sort]")?.title;
+        + document.querySelector(".score-grid [aria-sort]")?.title;
     const before = shown();
     addEventListener(type, async ({ timeStamp }) => {
-        const isDrawn = () => document.querySelector(".grid[aria-busy=false]:not(:has([aria-label^=Load]))");
+        const isDrawn = () => document.querySelector(
+            ".score-grid[aria-busy=false]:not(:has([aria-label^=Load]))");
         while (!isDrawn() || shown() === before) await new Promise(requestAnimationFrame);
         await new Promise(requestAnimationFrame);
         resolve(performance.now() - timeStamp);

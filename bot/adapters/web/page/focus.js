@@ -11,7 +11,9 @@ export function input() {
 export function focusChat() {
   const shown = /** @type {HTMLElement | null} */ (document.querySelector(".behind > .pane, #history"));
   // The gradebook covers the chat, and a score must not become a message.
-  const cell = /** @type {HTMLElement | null} */ (document.querySelector(".behind .grid [aria-selected]"));
+  const cell = /** @type {HTMLElement | null} */ (
+    document.querySelector(".behind .score-grid [aria-selected]")
+  );
   (cell ?? (isTouch() ? shown : input()))?.focus({ preventScroll: true });
 }
 

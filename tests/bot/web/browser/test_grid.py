@@ -139,3 +139,16 @@ async def test_a_large_class_is_read_near_the_screen_and_an_edit_outlasts_an_out
     assert max(len(each["data"]["students"]) for each in reads) < 50
     await grace.view.get_by_label("State").select_option("no grade")
     await expect(grace.view).to_contain_text("No student matches")
+
+
+async def test_the_grid_and_a_form_with_rows_keep_their_layouts_side_by_side(site) -> None:
+    await Course(site.client).assign()
+    grace = await open_grid(site)
+    await grace.say("/weights", "Add a group")
+    for _row in range(2):
+        await grace.button("Add a group").click()
+    await grace.screenshot("grid-beside-form")
+    first, second = [await grace.page.get_by_role("group", name=f"Row {at}").bounding_box() for at in (1, 2)]
+    assert first["y"] + first["height"] <= second["y"]
+    name, total = [await grace.view.get_by_role("columnheader").nth(at).bounding_box() for at in (0, 1)]
+    assert name["x"] + name["width"] == total["x"]

@@ -55,7 +55,7 @@ export function Place({ address, isShown }) {
   const isFiltered = shownFilter.words || shownFilter.states || shownFilter.section;
   return html`
     <section id="grid-place" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
-      <div class="grid-tools">
+      <div class="score-tools">
         <h2 class="visually-hidden">${_("Gradebook")}</h2>
         <${Filters} />
         <div class="buttons">

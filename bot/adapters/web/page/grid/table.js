@@ -40,7 +40,7 @@ function nearScreen() {
 }
 
 export function focusCursor() {
-  const cell = document.querySelector(".grid [aria-selected=true]");
+  const cell = document.querySelector(".score-grid [aria-selected=true]");
   /** @type {HTMLElement | null} */ (cell?.querySelector("input") ?? cell)?.focus({ preventScroll: true });
 }
 
@@ -112,10 +112,10 @@ export function Table({ showHistory }) {
   const direction = shownFilter.descending ? "descending" : "ascending";
   const waiting = unsaved();
   return html`
-    <div class="grid" ref=${frame} role="grid" aria-label=${_("Scores")} aria-busy=${!view || filter !== shownFilter}
+    <div class="score-grid" ref=${frame} role="grid" aria-label=${_("Scores")} aria-busy=${!view || filter !== shownFilter}
       aria-rowcount=${students.length + 1} aria-colcount=${headings.length} style=${{ "--columns": Math.max(1, columns.length) }}
       onScroll=${measure} onClick=${onClick} onKeyDown=${onKeyDown}>
-      <div class="grid-row grid-head" role="row" aria-rowindex="1">
+      <div class="score-row grid-head" role="row" aria-rowindex="1">
         ${headings.map(
           ({ key, title, detail }, at) => html`
           <div key=${key} role="columnheader" title=${title} ...${placed(at, here.row < 0 ? here.at : -1)}
@@ -203,7 +203,7 @@ function Row({ number, student: { name, username }, scores, waiting, columns: ne
   }
   return useMemo(
     () => html`
-      <div class="grid-row ${cursor < 0 ? "" : "has-cursor"}" role="row" aria-rowindex=${number + 2} style=${{ top: `${number * ROW_REM}rem` }}>
+      <div class="score-row ${cursor < 0 ? "" : "has-cursor"}" role="row" aria-rowindex=${number + 2} style=${{ top: `${number * ROW_REM}rem` }}>
         <div role="rowheader" title=${name} aria-readonly="true" ...${placed(0, cursor)}>
           <span>${name.replace(` (${username})`, "")}${" "}<small>${username}</small></span>
         </div>
