@@ -32,6 +32,7 @@ VALUES = {
     "opens": "-1d",
     "attempts": "2",
     "best": "yes",
+    "final": "yes",
     "latedays": "0",
     "paper": "yes",
 }
