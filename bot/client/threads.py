@@ -72,10 +72,13 @@ class ThreadCalls(Calls):
         text: str,
         *,
         named: bool | None = None,
+        private: bool = False,
         files: Sequence[File] = (),
     ) -> Receipt[str]:
         """Without `named`, a student keeps their name in this thread, or else gets a pseudonym."""
-        new = lms.NewReply(thread_id=thread_id, text=text, named=named, files=map(to_file, files))
+        new = lms.NewReply(
+            thread_id=thread_id, text=text, named=named, private=private, files=map(to_file, files)
+        )
         return await self._write_thread(request_id, new)
 
     async def edit_post(

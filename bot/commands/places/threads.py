@@ -330,6 +330,7 @@ class ReplyInThread:
     thread: ThreadId
     text: str
     named: bool | None = None
+    is_private: bool = False
     uploads: tuple[str, ...] = ()
 
 
@@ -337,7 +338,12 @@ class ReplyInThread:
 async def reply_in_thread(chat: ChatConversation, request: ReplyInThread) -> ChangedThread:
     files = await _uploaded(chat, request.uploads)
     await chat.lms.reply_in_thread(
-        chat.request_id, request.thread, request.text, named=request.named, files=files
+        chat.request_id,
+        request.thread,
+        request.text,
+        named=request.named,
+        private=request.is_private,
+        files=files,
     )
     chat.on_reply[INVITED_REPLY] = ""
     return ChangedThread(request.thread, _("Your reply is posted."))

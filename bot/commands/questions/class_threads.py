@@ -36,6 +36,7 @@ from bot.core.command import (
     ButtonOption,
     Card,
     Choice,
+    NoCard,
     Option,
     Part,
     Prepared,
@@ -47,8 +48,8 @@ from bot.core.richtext import Content, bold
 from bot.replies import PAGE_ITEMS, button, card, saved_card
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
-_NAMED, _UNNAMED = "named", "unnamed"
-"""The prepared input of a student's first post in a thread."""
+_NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
+"""The prepared input of a post. It keeps what the card has promised, also if the thread changes."""
 _FILES_MAY_NAME = N_("Attachments may show who you are. Only their file names are removed.")
 _MODE_LABELS = {
     ForumMode.OPEN: N_("Allow posts"),
@@ -63,8 +64,11 @@ class Posting(Prepared):
     files: tuple[FileRef, ...]
 
 
-async def _post_card(chat: Chat, headline: str, values: Posting, own_name: str, *below: Content) -> Card:
+async def _post_card(
+    chat: Chat, headline: str, values: Posting, thread: Thread | None, *below: Content
+) -> Card:
     """A student without a name in the thread chooses one here."""
+    own_name = thread.own_name if thread else ""
     files, is_student = values["files"], chat.role is Role.STUDENT
     notes: list[Content] = [*file_lines(files)]
     if is_student:
@@ -76,8 +80,19 @@ async def _post_card(chat: Chat, headline: str, values: Posting, own_name: str, 
         )
     else:
         notes += map(bold, await hidden_in_attachments(chat, files, is_feedback=False))
-    named = [chat.again(_("Send under my name"), _NAMED)] if is_student and not own_name else []
-    return Card(card(headline, typed_text(values["text"]), *notes, *below, buttons=named), _UNNAMED)
+    others = [chat.again(_("Send under my name"), _NAMED)] if is_student and not own_name else []
+    if thread and _was_private(thread):
+        others.append(chat.again(_("Reply privately"), _PRIVATE))
+    shown = card(headline, typed_text(values["text"]), *notes, *below, buttons=others)
+    if thread and thread.audience is not ThreadAudience.CLASS:
+        return Card(shown, _PRIVATE)
+    return Card(shown, _AS_BEFORE if own_name else _UNNAMED)
+
+
+def _was_private(thread: Thread) -> bool:
+    """Whether the class reads the thread again, and the user has not written since its last private reply."""
+    states = [each.state for each in thread.posts if each.own or each.state is PostState.PRIVATE]
+    return thread.audience is ThreadAudience.CLASS and states[-1:] == [PostState.PRIVATE]
 
 
 def _open_button(thread_id: str) -> Button:
@@ -106,7 +121,7 @@ class PostArgs(Posting):
 
 async def preview_post(chat: Chat, values: PostArgs) -> Card:
     found = await suggestions(chat, values["text"]) if chat.role is Role.STUDENT else []
-    return await _post_card(chat, _("Post this to the class?"), values, "", *found)
+    return await _post_card(chat, _("Post this to the class?"), values, None, *found)
 
 
 @router.command(
@@ -139,23 +154,24 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
     return await _receipt(chat, receipt, values["text"])
 
 
-async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | None:
-    if not (values["files"] or chat.began_plainly) and (thread.own_name or chat.role is not Role.STUDENT):
-        return None
+async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | NoCard:
+    if thread.own_name and not (values["files"] or chat.began_plainly or _was_private(thread)):
+        return NoCard(_AS_BEFORE if thread.audience is ThreadAudience.CLASS else _PRIVATE)
     headline = _("Send this as a reply to {thread}?", thread=label_of(thread))
-    return await _post_card(chat, headline, values, thread.own_name, readers_of(thread))
+    return await _post_card(chat, headline, values, thread, readers_of(thread))
 
 
 async def send_reply(chat: Chat, thread_id: str, values: Posting, *, endorses: bool = False) -> Reply:
-    files, named = await upload_for_post(chat, values["files"]), values.get(PREPARED) == _NAMED or None
+    files, chosen = await upload_for_post(chat, values["files"]), values.get(PREPARED)
+    named = chosen == _NAMED if chosen in {_NAMED, _UNNAMED} else None
     receipt = await asking(chat).reply_in_thread(
-        chat.request_id, thread_id, values["text"], named=named, files=files
+        chat.request_id, thread_id, values["text"], named=named, private=chosen == _PRIVATE, files=files
     )
     reply = await _receipt(chat, receipt, values["text"])
     if not endorses:
         return reply
     thread = await chat.lms.thread(thread_id)
-    if thread.audience is not ThreadAudience.CLASS:
+    if chosen == _PRIVATE or thread.posts[0].state is not PostState.SHOWN:
         return reply.with_line(_("The question is private, so nobody else sees the answer."))
     number = max(each.number for each in thread.posts if each.own)
     await chat.lms.moderate(f"{chat.request_id}-faq", thread_id, ThreadStep.ENDORSE.value, number)

@@ -34,7 +34,7 @@ from bot.commands.questions.questions import (
 )
 from bot.commands.questions.threads import class_thread
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -85,7 +85,7 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     return files[max(0, excess) :]
 
 
-async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | None:
+async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard | Reply | None:
     """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
     that the tutor was sent."""
     if (query := await own_question(chat, values["question"])) is None:

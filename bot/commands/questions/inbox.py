@@ -30,7 +30,7 @@ from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Card, Choice, Prepared, with_item
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply
@@ -115,7 +115,7 @@ class AnswerArgs(Prepared):
     files: tuple[FileRef, ...]
 
 
-async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | Reply | None:
+async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Reply | None:
     if thread := await class_thread(chat, values["question"]):
         return await preview_reply(chat, thread, values)
     if values["text"] != DRAFT:
@@ -161,7 +161,7 @@ async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
     if not (waiting or of_class):
         raise BadValue(_("No questions are waiting for an answer."))
     return as_choices(sorted(waiting, key=_waiting_since)) + [
-        Choice(each.id, label_of(each)) for each in of_class
+        Choice(each.id, _("In the class: {thread}", thread=label_of(each))) for each in of_class
     ]
 
 

@@ -8,7 +8,7 @@ from io import BytesIO
 import pytest
 from PIL import ExifTags, Image
 
-from tests.bot.web.client import text_of
+from tests.bot.web.client import buttons_of, text_of
 
 pytestmark = pytest.mark.slow
 
@@ -103,3 +103,44 @@ async def test_a_duplicate_is_merged_and_released_commands_reach_a_class_thread(
     assert "1 answered question" in text_of(await ada.say("/faq"))
     await grace.say("/resolve Q1")
     assert not (await result(ada, "thread", thread="Q1"))["mayReply"]
+
+
+async def test_no_private_reply_reaches_the_class_because_its_thread_is_shown_again(room) -> None:
+    ada, grace = await answered(room, "class")
+    linus = await room.open("linus")
+    await grace.say("/thread Q1 hide")
+    await grace.say("/answer Q1 Did you copy it?")
+    notice = await ada.shows("Did you copy it?")
+    assert "Only the asker and the staff" in text_of(await ada.say(LINE, blocks=True))
+    await grace.say("/thread Q1 show")
+    await ada.shows("The post is shown.")
+    await ada.press("Send")
+    assert "The class can read" in text_of(await ada.say("From my brother.", replyTo=notice["id"]))
+    await ada.press("Reply privately")
+    assert "The class can read" in text_of(await grace.say("/answer Q1 Use 3.12."))
+    await grace.press("Confirm")
+    await grace.say("/answer Q1 Or newer.")
+    assert (await posts(grace))[3:5] == [LINE, "From my brother."]
+    assert (await posts(linus))[2:] == ["Use 3.12.", "Or newer."]
+
+
+async def test_a_card_that_promises_a_pseudonym_never_posts_under_the_name(room) -> None:
+    ada, _grace = await answered(room, "class")
+    linus = await room.open("linus")
+    card = await linus.say("/followup Q1 I failed too.")
+    assert "see a pseudonym" in text_of(card)
+    await result(linus, "reply_in_thread", thread="Q1", text="Try 3.12.", named=True)
+    (send,) = (each for each in buttons_of(card) if each["label"] == "Send")
+    await linus.post(press=send["data"], pressedOn=card["id"])
+    await linus.shows("you write as Linus")
+    assert "I failed too." not in await posts(ada)
+
+
+async def test_staff_see_which_waiting_question_was_asked_in_the_class(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await grace.say("/forum held")
+    for audience in ("class", "staff"):
+        await result(ada, "start_thread", text="Why?", audience=audience)
+    await grace.say("/answer")
+    await grace.press("In the class: “Why?”")
+    assert "nobody else sees" in text_of(await grace.say("/answer Q1 faq=yes Because."))

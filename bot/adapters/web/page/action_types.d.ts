@@ -896,6 +896,7 @@ export interface ReplyInThread {
   thread: string;
   text: string;
   named?: boolean | null;
+  isPrivate?: boolean;
   uploads?: string[];
 }
 

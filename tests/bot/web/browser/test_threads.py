@@ -58,7 +58,16 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await ada.check_screen("threads-phone")
     await grace.button("Make private").click()
     await expect(grace.view).to_contain_text("The thread is private.")
+    await expect(grace.button("Reply privately")).to_be_visible()
     assert (await result(linus, "threads"))["threads"] == []
+
+    await grace.view.get_by_label("Your reply").fill("Did you copy it?")
+    await grace.button("Show to the class").click()
+    await expect(grace.view.get_by_role("checkbox", name="Reply privately")).to_be_checked()
+    await grace.button("Reply privately").click()
+    await expect(grace.view.locator(".post").last).to_contain_text("Did you copy it?")
+    await expect(grace.button("Reply to the class")).to_be_visible()
+    assert (await posts(linus))[1:] == ["Two majorities overlap."]
 
 
 async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site) -> None:

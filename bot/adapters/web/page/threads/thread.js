@@ -201,20 +201,25 @@ function Reply({ opened: { thread, view, announce } }) {
   const start = useQuery("start_of_answer", view.offersPassage ? { thread } : null).result;
   const chooses = !view.isStaff && !view.ownName;
   const named = chooses ? Boolean(draft.choices.named) : null;
+  // A text that was written in private stays so if the staff show the thread again meanwhile.
+  const isPrivate = !view.forClass || (draft.exists && Boolean(draft.choices.isPrivate));
+  /** @type {typeof draft.change} */
+  const change = (changes) => draft.change({ ...changes, choices: { isPrivate, ...changes.choices } });
   /** @type {Props["send"]} */
-  const send = (post, options) => act("reply_in_thread", { ...post, thread, named }, options).then(announce);
+  const send = (post, options) =>
+    act("reply_in_thread", { ...post, thread, named, isPrivate }, options).then(announce);
   function addPassage() {
     const field = /** @type {HTMLTextAreaElement} */ (document.getElementById(`thread-${thread}-reply`));
-    if (!field.readOnly)
-      draft.change({ text: [draft.text.trimEnd(), start?.text].filter(Boolean).join("\n\n") });
+    if (!field.readOnly) change({ text: [draft.text.trimEnd(), start?.text].filter(Boolean).join("\n\n") });
     field.focus();
   }
   const label =
     view.isStaff || chooses ? _("Your reply") : _("Your reply, as {name}", { name: view.ownName });
   return html`
-    <${PostForm} draft=${draft} label=${label} submit=${view.forClass ? _("Reply to the class") : _("Reply privately")}
+    <${PostForm} draft=${{ ...draft, change }} label=${label} submit=${isPrivate ? _("Reply privately") : _("Reply to the class")}
       limit=${view.charactersMax} send=${send} isAnonymous=${chooses ? !named : view.hasPseudonym}>
       ${chooses && html`<${NameChoice} draft=${draft} />`}
+      ${isPrivate && view.forClass && html`<${Tick} draft=${draft} name="isPrivate" label=${_("Reply privately")} />`}
     <//>
     ${
       view.offersPassage &&
