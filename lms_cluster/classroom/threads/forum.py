@@ -64,8 +64,9 @@ def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:
         return post.shows_name
     if row.for_class:
         return post.state != SHOWN or (mode == lms.FORUM_MODE_OPEN and not row.resolved)
-    if post.table is not Query:
-        return True
+    is_answered = any(later.is_staff_reply for later in thread.posts[post.number :])
+    if is_answered or post.table is not Query:
+        return not is_answered
     if row.recipient == lms.RECIPIENT_TUTOR or row.opened_id or thread.entry is not None:
         return False
     return not (row.named and TimeRequest.get_or_none(TimeRequest.query == row.number))

@@ -140,12 +140,22 @@ def test_a_file_has_a_neutral_name_and_the_audience_of_its_post(forum: Forum, co
 @pytest.mark.parametrize("audience", [CLASS, STAFF])
 def test_only_its_author_edits_a_post(forum: Forum, audience: int) -> None:
     forum.start("ann", audience=audience)
+    forum.write("ann", "edit_post", text="Why leaders?")
     forum.reply("grace", "Yes.")
     assert forum.refusal("ann", "edit_post", post=1, text="No.") == "POST_NOT_EDITABLE"
-    forum.write("ann", "edit_post", text="Why leaders?")
     forum.write("grace", "edit_post", post=1, text="No.")
     assert [post.text for post in forum.read("alan").posts if post.edited] == ["Why leaders?", "No."]
     assert (forum.listed("alan", words="quorum"), forum.listed("alan", words="leader")) == ([], ["Q1"])
+
+
+@pytest.mark.parametrize("audience", [STAFF, INSTRUCTORS])
+def test_a_student_cannot_change_what_the_staff_have_answered_in_private(forum: Forum, audience: int) -> None:
+    forum.start("ann", "May I use notes?", audience)
+    forum.reply("ann", "And a ruler?")
+    forum.reply("grace", "Yes.")
+    forum.reply("ann", "And a pen?")
+    refusals = [forum.refusal("ann", "edit_post", post=post, text="May I copy?") for post in (0, 1, 3)]
+    assert refusals == ["POST_NOT_EDITABLE", "POST_NOT_EDITABLE", ""]
 
 
 def test_rates_and_sizes_are_bounded(forum: Forum, course: Course) -> None:
