@@ -52,7 +52,8 @@ class Passages:
         policy = await self._read(partial(passage_policy, search))
         if policy == lms.TUTOR_POLICY_OFF:
             return lms.Answer()
-        if (from_classroom := await self._read(partial(answer_logistics, question, now_ms))) is not None:
+        from_classroom = await self._read(partial(answer_logistics, question, now_ms, search.principal))
+        if from_classroom is not None:
             return from_classroom
         meaning = WORDS_ALONE
         if self._search.is_available:

@@ -254,9 +254,9 @@ class LogisticsAnswers:
         return sorted(statements, key=lambda each: each.made_ms, reverse=True)
 
 
-def answer_logistics(question: str, now_ms: int) -> lms.Answer | None:
-    """The answer for everybody, as far as the tutor's policy allows."""
-    answer = LogisticsAnswers(now_ms).answer(question)
+def answer_logistics(question: str, now_ms: int, reader: Principal | None = None) -> lms.Answer | None:
+    """The answer for the reader, or else for everybody, as far as the tutor's policy allows."""
+    answer = LogisticsAnswers(now_ms, reader).answer(question)
     return _as_hint(answer) if answer is not None and tutor_policy() == lms.TUTOR_POLICY_HINT else answer
 
 

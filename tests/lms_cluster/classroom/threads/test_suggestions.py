@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.times import written
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client import meaning_search, servers
+from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.threads.conftest import CLASS, STAFF, Forum
 from tests.lms_cluster.cluster import Person, RunningCluster
+from tests.lms_cluster.course import Course, at, token
 from tests.lms_cluster.test_meaning_search import PARKING, QUESTION, until
 from tests.lms_cluster.tutor import SmallTutor
 
@@ -26,6 +32,27 @@ def test_without_the_tutor_the_words_find_threads_that_the_class_reads(forum: Fo
     assert forum.listed("bob", similar=True, words="?") == []
     forum.moderate("MERGE", merge_into=other)
     assert forum.listed("bob", similar=True, words="Is a majority a quorum?") == [other]
+
+
+async def test_the_passage_has_the_readers_own_due_date(course: Course) -> None:
+    async def read(view: Callable[[], Any]) -> Any:
+        with course.classroom.reading():
+            return view()
+
+    async def quote(who: str) -> str:
+        reader = await read(lambda: principal_of(token(who)))
+        search = Search(reader, False, course.now_ms, filter=lms.Filter(words="When is A1 due?"))
+        no_tutor: Any = None
+        passage = (await Passages(read, no_tutor, no_tutor).find(search, 60)).passage
+        assert passage is not None
+        return passage.citations[0].quote
+
+    due = at(course.now_ms + 7 * 86_400_000)
+    course.accepted(
+        "grace", grant_extension={"assignment_id": course.assignment(), "student": "ann", "due": due}
+    )
+    extended = written(due.ToMilliseconds())
+    assert [extended in await quote(who) for who in ("ann", "bob")] == [True, False]
 
 
 @pytest.mark.slow
