@@ -12,7 +12,7 @@ from lms_cluster.classroom.grading.comments import essay_maximums
 from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
 from lms_cluster.classroom.grading.working_copies import load_copies, store_copies
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
-from lms_cluster.classroom.standing.mark_points import Start
+from lms_cluster.classroom.standing.mark_points import Start, tally
 from lms_cluster.classroom.standing.markings import Marking, markings, maximums, starts
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -50,7 +50,7 @@ class Scale(NamedTuple):
         """No amount becomes 0, so a deduction remains one."""
         name = part if part in self.old and part in self.new else WHOLE
         old, new = self.old[name], self.new[name]
-        if not (amount and old):
+        if not (amount and old and new):
             return amount
         size = min(max(1, (2 * abs(amount) * new + old) // (2 * old)), 100 * POINTS_MAX)
         return size if amount > 0 else -size
@@ -99,7 +99,12 @@ class Rescoring:
         )
         self._parts = grouped((row.submission_id, row) for row in records(parts))
         is_marked = bool(marked or saved_part_names(assignment))
-        self._has_work = is_marked or any(each.earned for each in grades)
+        # A draft that only the tests have written follows the maximum with every method.
+        self._has_work = is_marked or any(
+            each.earned
+            for each in grades
+            if not each.by_tests or each.released_ms or self._scores[each.submission, each.version]
+        )
         self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
         self.submissions: set[int] = set()
         """Those whose grades `follow` has brought up to date."""
@@ -113,8 +118,18 @@ class Rescoring:
         scale = Scale(self._maximums, _maximums(assignment))
         if not (scale.changes and self._has_work):
             return lms.AssignmentEffects()
+        start_of = starts(dict.fromkeys(self._work, assignment.number))
+        if self._is_quiz:
+            start_of = {
+                number: start
+                for number, start in start_of.items()
+                if _has_repriced_essay(self._work[number][-1], start, scale)
+            }
+            parts = (row for rows in self._parts.values() for row in rows if not row.in_grade)
+            if not start_of and all(scale.new.get(row.part) == row.maximum for row in parts):
+                return lms.AssignmentEffects()
         if self.moves_points:
-            adjustments = self._write_grades(assignment, scale, context)
+            adjustments = self._write_grades(assignment, start_of, scale, context)
             self._write_parts(scale, adjustments)
             if self.method == lms.RESCORING_SCALE:
                 self._scale_comments_and_copies(scale, adjustments)
@@ -137,17 +152,14 @@ class Rescoring:
         )
 
     def _write_grades(
-        self, assignment: Assignment, scale: Scale, context: ApplyContext
+        self, assignment: Assignment, start_of: Mapping[int, Start], scale: Scale, context: ApplyContext
     ) -> dict[tuple[int, int], int]:
         """Returns the new adjustment of each grade, by its submission and its old adjustment."""
-        start_of, penalties = (
-            starts(dict.fromkeys(self._work, assignment.number)),
-            Penalties([assignment.number]),
-        )
+        penalties = Penalties([assignment.number])
         tested = tests.settings.criterion if (tests := autograder_of(assignment)) else WHOLE
         written, adjustments, released = [], {}, {}
         for number, versions in self._work.items():
-            if self._is_quiz and not _has_repriced_essay(versions[-1], start_of[number]):
+            if number not in start_of:
                 continue
             self.submissions.add(number)
             version = newest = versions[-1].grade.version
@@ -195,6 +207,9 @@ class Rescoring:
     ) -> tuple[Marking, list[tuple[int, int]]]:
         """Returns the version for the new maximums, and its scores of the rubric."""
         grade, scores = old.grade, self._scores[old.grade.submission, old.grade.version]
+        # An essay without points is no part, but its deductions must not fall on the others.
+        voided = _voided(old.start, scale)
+        stored_parts, start = start.parts, start._replace(parts={**start.parts, **voided})
         entries = self._sheet(old, start).entries()
         if self._is_quiz:  # A student may have drawn or answered only some of the essays.
             scale = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old.start, start)))
@@ -205,17 +220,30 @@ class Rescoring:
         elif grade.by_tests:
             scale.change(each for each in entries if each.adjustment and each.part in (tested, WHOLE))
         new = Marking(grade, [each.mark for each in entries if each.HasField("mark")], start)
-        if grade.excused or (not grade.earned and (old.tally().earned or not old.marks)):
-            return new, scores
-        points = Sheet.of(entries).points(start)
+        stored = new._replace(start=start._replace(parts=stored_parts))
+        if grade.excused or grade.earned < (old.start.automatic or 0):
+            return stored, scores
+        if not grade.earned and (old.tally().earned or not old.marks):
+            return stored._replace(grade=grade._replace(earned=start.automatic or 0)), scores
+        sheet = Sheet.of(entries)
+        if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
+            # An adjustment cannot give back what a comment no longer deducts.
+            before = _deducted(old)
+            for part, deducted in _deducted(new).items():
+                sheet.adjust(
+                    part, -max(0, min(sheet.adjustments.get(part, 0), before.get(part, 0) - deducted))
+                )
+        sheet.fit(start, voided)
+        points = sheet.points(start)
         # An adjustment creates no extra credit: it may have made up for the wrong maximum.
         most = (
             100 * POINTS_MAX if grade.earned > old.start.maximum else max(start.maximum, new.tally().earned)
         )
         earned = max(start.automatic or 0, min(points.earned, most))
-        return new._replace(grade=grade._replace(earned=earned)), list(
-            enumerate(points.parts.values())
-        ) if scores else []
+        scores = list(enumerate(points.parts.values())) if scores else []
+        if scores and sum(points.parts.values()) == points.earned:
+            earned = points.earned
+        return stored._replace(grade=grade._replace(earned=earned)), scores
 
     def _sheet(self, old: Marking, new: Start) -> Sheet:
         grade, sheet = old.grade, Sheet({(WHOLE, mark.id): mark for mark in old.marks})
@@ -262,7 +290,22 @@ class Rescoring:
         store_copies(copies)
 
 
-def _has_repriced_essay(old: Marking, new: Start) -> bool:
+def _deducted(marking: Marking) -> dict[str, int]:
+    """Returns what the comments cost in each part, or in a whole that has no parts."""
+    full, left = tally((), marking.start), marking.tally()
+    parts = {name: points - left.parts[name] for name, points in full.parts.items()}
+    return parts or {WHOLE: full.earned - left.earned}
+
+
+def _voided(old: Start, scale: Scale) -> dict[str, int]:
+    return {name: 0 for name, most in old.parts.items() if most and scale.new.get(name) == 0}
+
+
+def _has_repriced_essay(old: Marking, new: Start, scale: Scale) -> bool:
     """Any other attempt at a quiz is left to `regrade_quiz`, and so is a grade below the automatic points."""
-    is_repriced = old.start.parts.keys() == new.parts.keys() and old.start.parts != new.parts
-    return is_repriced and old.grade.earned >= (old.start.automatic or 0)
+    before, after = old.start.parts, {**_voided(old.start, scale), **new.parts}
+    if before.keys() == after.keys():
+        is_repriced = before != after
+    else:  # The essays have other numbers, so nothing on the work names them.
+        is_repriced = len(before) == len(new.parts) and sum(before.values()) != sum(after.values())
+    return is_repriced and bool(new.parts) and old.grade.earned >= (old.start.automatic or 0)

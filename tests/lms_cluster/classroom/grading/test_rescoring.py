@@ -140,3 +140,64 @@ def test_points_from_tests_are_scaled_while_deductions_stay(course: Course) -> N
     assert summary(seen(course, "ann")) == (13, [6, 7], "Odd. (style −1)\nGraded automatically (−6)")
     assert summary(seen(course, "bob", "S2")) == (14, [6, 8], "")
     assert seen(course).released
+
+
+def change_quiz(course: Course, method: int, *questions: lms.QuizQuestion) -> lms.AssignmentEffects:
+    new = {"assignment_id": "A1", "assignment": quiz(*questions), "rescoring": method}
+    return course.accepted("grace", change_assignment=new).effects
+
+
+@pytest.mark.parametrize(
+    ("choice", "given", "questions", "points"),
+    [
+        (1, 0, (like(LEADER, right=[1]), like(ESSAY, points=10)), (1, 10)),
+        (0, 5, (like(ESSAY, points=10), LEADER), (9, 11)),
+    ],
+)
+def test_an_essay_is_scaled_while_the_key_or_the_order_changes(
+    course: Course, choice: int, given: int, questions: Any, points: tuple[int, int]
+) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY))
+    take(course, [choice], "Overlap.")
+    take(course, [0], "Overlap.", student="bob")
+    course.grade("S1", given)
+    course.grade("S2", 6)
+    change_quiz(course, SCALE, *questions)
+    assert (seen(course).points, seen(course, id_="S2").points) == points
+
+
+def test_no_method_is_named_for_answers_that_are_marked_automatically(course: Course) -> None:
+    short = lms.QuizQuestion(text="Who?", points=1, short_text=True, texts=["leader"])
+    course.accepted("grace", create_assignment=quiz(short))
+    take(course, "leader")
+    assert (change_quiz(course, 0, like(short, points=3)).rescoring, seen(course).points) == (0, 3)
+
+
+def test_no_method_is_named_for_drafts_that_follow_the_tests(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 5)
+    assert (lab.change(points=20).effects.rescoring, lab.points()) == (0, {"S1": 1000})
+
+
+@pytest.mark.parametrize(("most", "proof"), [(11, 9), (6, 4), (1, 0)])
+def test_a_deduction_that_was_partly_given_back_costs_the_same(
+    handed_in: Course, most: int, proof: int
+) -> None:
+    edit(handed_in, "alan", part="proof", new_comment=comment("Wrong.", -1000, "proof"))
+    save(handed_in, "alan", edit(handed_in, "alan", part="proof", adjustment=800), stop=True)
+    save(handed_in, "alan", edit(handed_in, "alan", part="clarity"), stop=True)
+    change(handed_in, KEEP, 8, most)
+    assert summary(seen(handed_in))[:2] == (8 + proof, [8, proof])
+    assert edit(handed_in, "alan").earned == 100 * (8 + proof)
+
+
+@pytest.mark.parametrize("method", [KEEP, SCALE])
+def test_an_essay_that_loses_all_its_points_no_longer_counts(course: Course, method: int) -> None:
+    other = like(ESSAY, text="Why terms?")
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, other))
+    take(course, [0], "Overlap.", "Order.")
+    for part, lost in (("2", -300), ("3", -400)):
+        save(course, "alan", edit(course, "alan", part=part, new_comment=comment("Why?", lost)))
+    change_quiz(course, method, LEADER, like(ESSAY, points=0), other)
+    assert summary(seen(course))[0] == 2
