@@ -199,8 +199,11 @@ class TelegramAdapter:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         await self._is_initialized.wait()  # a notification can be due at the start
         pressed = PRESSED.get()
-        if pressed is not None and reply.notice and await pressed.notify(reply.text.plain):
-            return ()
+        if pressed is not None and reply.notice:
+            # A notice can have a vote. If it comes too late for its button, a group must not get it.
+            stays_at_button = int(chat) < 0 and not reply.refused
+            if await pressed.notify(reply.text.plain) or stays_at_button:
+                return ()
         with _final_refusals(), using(PLACE, PLACE.get()):  # a topic is entered for this reply only
             if reply.topic is not None:
                 await self._groups.enter(chat, reply.topic)

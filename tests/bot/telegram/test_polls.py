@@ -149,7 +149,12 @@ async def test_in_a_group_a_practice_quiz_is_asked_anonymously(
     in_group.say("/groupquiz A1")
     await in_group.hears("Nobody sees who chose what")
     said = in_group.messages()
-    Person(server, ada.chat, group=-77).tap(next(each for each in said if "Who elects" in each.text), "a")
+    voter, asked = (
+        Person(server, ada.chat, group=-77),
+        next(each for each in said if "Who elects" in each.text),
+    )
+    voter.tap(asked, "b", expired=True)
+    voter.tap(asked, "a")
     await toast(server, "Your vote: a\na 100% · b 0% ✓")
     assert in_group.messages() == said
     assert not any("Who elects" in each.text for each in ada.messages())
