@@ -155,6 +155,8 @@ class QuizPreview:
     questions: Sequence[PreviewedQuestion] = ()
     """Those that change."""
     effects: str = "0"
+    rescoring: Rescoring | None = None
+    """The method that the text names, which Save has to send."""
     rescorings: Sequence[RescoringChoice] = ()
     """What else can happen to graded essays whose maximum changes."""
 
@@ -201,7 +203,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
     if reader.problems:
         return QuizPreview(reader.problems, Text())
     said: list[Content]
-    choices = []
+    method, choices = None, []
     with collecting_previews() as previews:
         if plan:
             said = [*describe_new(chat, after, plan), *await new_in_no_group(chat)]
@@ -209,6 +211,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
             effects = (await _change(chat, request, after, dry_run=True)).effects
             said = [f"{before.title} → {after.title}"] if before.title != after.title else []
             said += describe_correction(before, after, effects)
+            method = effects.rescoring
             choices = [
                 RescoringChoice(str(rescoring.LABELS[each]), each) for each in effects.other_rescorings
             ]
@@ -222,7 +225,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
         for place, question in enumerate(after.questions)
         if question not in before.questions[place : place + 1]
     ]
-    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}", choices)
+    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}", method, choices)
 
 
 @router.action("save_quiz", MAY_ASSIGN)
@@ -248,6 +251,9 @@ async def _change(chat: Chat, request: QuizEdits, after: Quiz, *, dry_run: bool)
     except LmsError as error:
         if error.reason == "ASSIGNMENT_CHANGED":
             raise BadValue(str(error.message)) from error
+        if dry_run and "points" in error.violations and request.rescoring is None:
+            # If the points that were given exceed the new maximum, the preview offers to scale them.
+            return await _change(chat, replace(request, rescoring=Rescoring.SCALE), after, dry_run=dry_run)
         if why := error.violations.get("quiz"):
             raise BadValue(_("The quiz {why}.", why=why)) from error
         raise

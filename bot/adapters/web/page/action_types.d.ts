@@ -855,6 +855,7 @@ export interface QuizPreview {
   text: Span[];
   questions: PreviewedQuestion[];
   effects: string;
+  rescoring: "keep_deductions" | "scale" | "keep_points" | null;
   rescorings: RescoringChoice[];
 }
 

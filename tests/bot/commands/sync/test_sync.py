@@ -64,6 +64,7 @@ group = "Homework"
 file = "week2/homework.md"
 due = "fri 18:00 +1w"
 best = true
+final = true
 late_days = 0
 [[quiz]]
 file = "week*/quiz.txt"
@@ -130,6 +131,7 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
     ]
 
     assert (second.rules.best_attempt, second.rules.late_days_max) == (True, 0)
+    assert (first.rules.final_grade, second.rules.final_grade) == (False, True)
     assert (await ada.lms.course_rules()).late_days.days == 5
 
     exported = (await grace.run("sync", export=True)).files[0].content

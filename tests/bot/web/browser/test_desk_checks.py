@@ -9,6 +9,7 @@ from pypdfium2 import PdfDocument
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import DESKTOP, PHONE
 from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
+from tests.bot.web.browser.test_grid import open_grid, scores
 from tests.bot.web.documents import Course
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import pdf
@@ -127,3 +128,14 @@ async def test_one_key_takes_over_the_earlier_grading_and_a_new_maximum_scales_i
     await tab.button("Confirm").click()
     await tab.shows("Changed Sorting")
     assert await points(site.client) == {"ada": 26}
+
+
+async def test_work_that_is_opened_from_the_gradebook_leads_back_to_it(site: Site) -> None:
+    await pile(site)
+    tab = await open_grid(site)
+    for label, cell in (("Back to the gradebook", "to grade"), ("Save 20 / 20", "20*")):
+        await tab.page.keyboard.press("Control+Enter")
+        await tab.desk_shows("S1")
+        await tab.button(label).click()
+        await expect(scores(tab).first).to_have_text(cell)
+        await expect(scores(tab).first).to_be_focused()

@@ -10,6 +10,7 @@ from playwright.async_api import expect
 from tests.bot.course_folder.test_contents import zipped
 from tests.bot.quiz_formats.test_limits_groups_pictures import RED
 from tests.bot.web.browser.tabs import PHONE
+from tests.bot.work_to_grade import points
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -131,3 +132,31 @@ async def test_the_student_view_and_the_desk_show_the_picture_of_an_essay(site) 
     await expect(grace.page.locator("[data-ready=S1]")).to_be_visible()
     await expect(grace.page.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
     await grace.check_screen("desk-picture")
+
+
+async def test_a_graded_essay_follows_its_new_points_as_chosen(site) -> None:
+    other, ada = await site.other("grace"), await site.other("ada")
+    await other.say("/newquiz Flags +7d\nWhy? (10 points)\n[essay]")
+    await other.press("Confirm")
+    for line in ("/quiz Flags", "Because."):
+        await ada.say(line)
+    await ada.press("Save")
+    await other.say("/grade S1 8")
+    await other.say("/changequiz Flags\nWhy? (20 points)\n[essay]")
+    await other.press("Scale instead")
+    await other.press("Confirm")
+    assert await points(site.client) == {"ada": 16}
+    grace = await site.open("grace")
+    await grace.visit("/assignments A1", "Flags")
+    editor = Editor(grace)
+    for most, choice, expected in ((10, "", 8), (5, "Keep the deductions instead", 3)):
+        await editor.press("Change", "Students have answered.")
+        if not await editor.field("Points").is_visible():
+            await editor.press("Question 1")
+        await editor.field("Points").fill(str(most))
+        await editor.press("Continue", "Graded work is scaled")
+        if choice:
+            await editor.press(choice, "8 / 10 → 3 / 5")
+        await grace.screenshot("editor-rescoring")
+        await editor.press("Save the changes", "Grant an extension")
+        assert await points(site.client) == {"ada": expected}

@@ -145,6 +145,7 @@ export class Editing extends Store {
     const setsSettings = !isSame({ ...content.settings, title: "" }, { ...stored.quiz.settings, title: "" });
     const request = { assignment, version: stored.version, quiz: quizOf(content), setsSettings, rescoring };
     const preview = await query("preview_quiz", request);
+    request.rescoring = preview.rescoring;
     if (preview.problems.length === 0) return this.set({ preview: { ...preview, request } });
     const named = preview.problems.map(({ field, text }) => {
       const [name, at] = field.split("-");
