@@ -11,6 +11,8 @@ from pathlib import Path
 
 import docx
 import pytest
+from PIL import Image
+from pypdf import PdfReader
 
 from documents import libreoffice
 from documents.errors import ExtractionError
@@ -94,6 +96,51 @@ async def test_a_slide_keeps_a_formula_within_its_text(tmp_path: Path) -> None:
     parts[path] = parts[path].replace(b"</a:r>", formula.encode())
     (source := tmp_path / "a.pptx").write_bytes(source_of("a.pptx", zipped(parts), is_work=True))
     assert page_texts((await libreoffice.convert(source)).read_bytes()) == ["Choosepq"]
+
+
+def with_macro(pictures: list[Path]) -> bytes:
+    """When the document is opened or exported, its macro adds a sentence. The pictures are links."""
+    link = 'xmlns:xlink="http://www.w3.org/1999/xlink" xlink:type="simple" xlink:href'
+    frames = (f'<draw:frame><draw:image {link}="{each.as_uri()}"/></draw:frame>' for each in pictures)
+    body = f"<text:p>Written{''.join(frames)}</text:p>"
+    parts = parts_of(whole_open_document("text", body))
+    listener = f"""<script:event-listener
+        xmlns:script="urn:oasis:names:tc:opendocument:xmlns:script:1.0" script:language="ooo:script"
+        xmlns:ooo="http://openoffice.org/2004/office" xmlns:dom="http://www.w3.org/2001/xml-events"
+        {link}="vnd.sun.star.script:Standard.Own.Main?language=Basic&amp;location=document"
+        script:event-name="EVENT"/>"""
+    events = ("dom:load", "office:load-finished", "office:view-created", "office:copy-to")
+    listeners = "".join(listener.replace("EVENT", each) for each in events)
+    scripts = (
+        f"><office:scripts><office:event-listeners>{listeners}</office:event-listeners></office:scripts>"
+    )
+    parts["content.xml"] = parts["content.xml"].replace(b">", scripts.encode(), 1)
+    library = 'xmlns:l="http://openoffice.org/2000/library"'
+    basic = {
+        "script-lc": f'<l:libraries {library}><l:library l:name="Standard" l:link="false"/></l:libraries>',
+        "Standard/script-lb": f'<l:library {library} l:name="Standard"><l:element l:name="Own"/></l:library>',
+        "Standard/Own": """<s:module xmlns:s="http://openoffice.org/2000/script" s:name="Own">Sub Main
+            ThisComponent.Text.Start.String = "The macro ran"
+            End Sub</s:module>""",
+    }
+    for name, text in basic.items():
+        entry = (
+            f'><manifest:file-entry manifest:full-path="Basic/{name}.xml" manifest:media-type="text/xml"/>'
+        )
+        parts["META-INF/manifest.xml"] = parts["META-INF/manifest.xml"].replace(b">", entry.encode(), 1)
+        parts[f"Basic/{name}.xml"] = text.encode()
+    return zipped(parts)
+
+
+async def test_a_document_neither_runs_its_macro_nor_includes_another_file(tmp_path: Path) -> None:
+    (source := tmp_path / "own" / "a.odt").parent.mkdir()
+    pictures = {source.with_name("a.png"): (3, 3), tmp_path / "other.png": (2, 2)}
+    for path, size in pictures.items():
+        Image.new("RGB", size, "red").save(path)
+    source.write_bytes(with_macro(list(pictures)))
+    pdf = await libreoffice.convert(source)
+    assert page_texts(pdf.read_bytes()) == ["Written"]
+    assert [each.image.size for each in PdfReader(pdf).pages[0].images] == [(3, 3)]
 
 
 def test_a_material_whose_hidden_parts_cannot_be_removed_has_no_pages() -> None:
