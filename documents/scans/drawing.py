@@ -6,20 +6,21 @@ from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from io import BytesIO
-from itertools import islice, pairwise
+from itertools import islice
+from math import dist
 
 from PIL import Image, ImageOps
 from pypdfium2 import PdfImage, PdfiumError, PdfPage, raw
 
 from documents.formats.pdf.reader import opened_pdf
-from documents.large_files import Content
+from documents.large_files import MB, Content
 from documents.photo_pages import UNREADABLE
 
 WIDTH, HEIGHT = 144, 192
 """Of a sketch. Words are still apart."""
 SKEW_DEGREES_MAX = 4
-PAGES_AT_ONCE = 40
-"""pdfium keeps all that it has read until the document is closed."""
+BYTES_AT_ONCE = 64 * MB
+"""pdfium keeps all that it has read until the document is closed. Reopening passes all earlier pages."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,10 +39,10 @@ def page_count(content: Content) -> int:
 
 def sketches(content: Content, start: int, end: int) -> list[Sketch]:
     """Raises ExtractionError."""
-    found = []
-    for first in range(start, end, PAGES_AT_ONCE):
+    found, at_once = [], max(1, page_count(content) * BYTES_AT_ONCE // len(content))
+    for first in range(start, end, at_once):
         with closing(opened_pdf(content)) as document:
-            for index in range(first, min(end, first + PAGES_AT_ONCE)):
+            for index in range(first, min(end, first + at_once)):
                 try:
                     with closing(document[index]) as page:
                         found.append(_sketch(_drawn(page, 2 * HEIGHT, "L")))
@@ -103,9 +104,9 @@ def _sketch(page: Image.Image) -> Sketch:
 def _skew(ink: Image.Image) -> float:
     """The angle at which lines and the gaps between them differ most."""
 
-    def contrast(degrees: float) -> int:
+    def contrast(degrees: float) -> float:
         rows = ink.rotate(degrees).reduce((WIDTH, 1)).tobytes()
-        return sum((a - b) ** 2 for a, b in pairwise(rows))
+        return dist(rows[1:], rows[:-1])
 
     rough = max(sorted(range(-SKEW_DEGREES_MAX, SKEW_DEGREES_MAX + 1), key=abs), key=contrast)
     return max((rough, rough - 0.5, rough + 0.5), key=contrast)

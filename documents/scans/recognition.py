@@ -37,6 +37,8 @@ _DOWN, _ACROSS = np.fft.fftfreq(HEIGHT)[:, None], np.fft.rfftfreq(WIDTH)[None, :
 # Keeps words. Blocks of text and whole lines are on every page, and letters do not survive the skew.
 _BAND = (np.exp(-8 * (_DOWN**2 + _ACROSS**2)) * (1 - 0.85 * np.exp(-150 * _ACROSS**2))).astype(np.float32)
 _BAND *= 1 - np.exp(-200 * (_DOWN**2 + _ACROSS**2))
+# With the conjugate, it turns a spectrum upside down.
+_HALF_TURN = np.exp(2j * np.pi * (_DOWN + _ACROSS)).astype(np.complex64)
 # The inverse Fourier transform, only for the possible shifts.
 _TO_ROWS = np.exp(2j * np.pi * _DOWN * _SHIFTS).T.astype(np.complex64)
 _TO_COLUMNS = np.exp(2j * np.pi * _ACROSS.T * _SHIFTS).astype(np.complex64)
@@ -173,7 +175,7 @@ def _compare(scans: Sequence[Sketch], pages: Sequence[Sketch]) -> tuple[Array, A
     wanted = np.conj([_spectrum(_ink(each)) for each in pages])[:, None]
     likeness, shifts = [], []
     for scan in scans:
-        both = np.array([_spectrum(np.rot90(_ink(scan), turns)) for turns in (0, 2)])
+        both = np.array([upright := _spectrum(_ink(scan)), upright.conj() * _HALF_TURN])
         found = (_TO_ROWS @ (wanted * both) @ _TO_COLUMNS).real.reshape(len(pages), 2, -1)
         likeness.append(found.max(2))
         shifts.append(np.stack(np.divmod(found.argmax(2), len(_SHIFTS)), 2) - SHIFT_MAX)
