@@ -36,6 +36,10 @@ LISTED: Mapping[str, str] = {
         "{student} may have seen the paper and its grade, and loses both. Release the grade again for the "
         "right student."
     ),
+    "RELEASES_UNCHECKED_PAPER": (
+        "Nobody has checked the scan of {student}, which may have a page of another student. "
+        "Look at it under Scans first."
+    ),
     "DELETES_MARKED_PAPER": "The paper that is deleted has marks, which are deleted too.",
     "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
     "CHANGES_UNIT": (

@@ -43,6 +43,8 @@ T = TypeVar("T")
 
 _VERSION = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
+_UNCHECKED = "RELEASES_UNCHECKED_PAPER"
+
 
 async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
     if chat.incoming.may_be_program or not (await chat.lms.assignment(assignment_id)).autograded:
@@ -70,7 +72,9 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | None:
             shown += await work_after_solution(chat.lms, one.item.assignment_id, item)
         if _unsaved(chat, effects):
             return card(_("Release the grade as it was last saved?"), *map(bold, shown))
-        return card(_("Release the grade?"), *map(bold, shown)) if shown else None
+        return (
+            card(_("Release the grade?"), *map(bold, shown)) if shown or effects.effect(_UNCHECKED) else None
+        )
     assignment = await find_assignment(chat, item)
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:
@@ -81,7 +85,12 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | None:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
     after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
-    has_doubt = warnings or unsaved or (after_solution and not chat.incoming.may_be_program)
+    has_doubt = (
+        warnings
+        or unsaved
+        or effects.effect(_UNCHECKED)
+        or (after_solution and not chat.incoming.may_be_program)
+    )
     if not count or (count == values["count"] and not has_doubt):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):

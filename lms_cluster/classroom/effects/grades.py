@@ -17,6 +17,7 @@ from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of
 from lms_cluster.classroom.grading.piece_regrades import effects_of_release
 from lms_cluster.classroom.grading.pieces import piece_to_save
 from lms_cluster.classroom.grading.working_copies import students_with_marks, with_unsaved_changes
+from lms_cluster.classroom.papers.stacks import students_with_doubtful_pages
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
@@ -133,6 +134,9 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
             students |= {number: student for number, _, student in released}
         for student in sorted({students[number] for number in with_unsaved_changes(students)}):
             yield Effect("LEAVES_OUT_CHANGES", student=student)
+    unreleased = [number for number, each in grades.items() if each.released_ms is None]
+    doubtful = students_with_doubtful_pages(unreleased) if assignment.on_paper else []
+    yield from (Effect("RELEASES_UNCHECKED_PAPER", student=student) for student in doubtful)
     scores = parts_by_version(grades, RubricScore.place, LINE_SCORE)
     files = parts_by_version(grades, FeedbackFile.place, FeedbackFile.file)
     parts = {key: scores[key, each.version] + files[key, each.version] for key, each in grades.items()}

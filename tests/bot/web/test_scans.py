@@ -11,9 +11,10 @@ import pytest
 from pypdf import PdfWriter
 
 from bench.copier import Copier, blank_exam, stack_of
-from bot.client import AssignmentRules
+from bot.client import AssignmentRules, Stack
 from bot.commands.scans import reading
 from bot.state.erased_people import ErasedPeople
+from protos.lms_pb2 import NewPaper
 from tests.bot.web.client import text_of
 
 pytestmark = pytest.mark.slow
@@ -110,3 +111,20 @@ async def test_an_interrupted_stack_continues_and_an_erasure_leaves_no_copy_of_i
     ).check_briefly()
     assert not is_kept()
     assert (await stored_scans(grace, scans))[0] == [2, 3]
+
+
+async def test_a_release_asks_about_a_paper_with_an_extra_page_until_it_is_checked(room) -> None:
+    grace, page = await with_exam(room.classroom), await room.open("grace")
+    sha256 = await reading.upload(grace, blank_exam(2))
+    paper = {"sha256": sha256, "pages": [{"scan": 1}, {"scan": 2, "finding": "PAGE_FINDING_EXTRA"}]}
+    stack = Stack(id="", sha256=sha256, name="a.pdf", page_count=2, exam_pages=1)
+    await grace.add_papers(uuid4().hex, "A1", stack, [NewPaper(**paper)])
+    await grace.match_paper(uuid4().hex, "X1", sha256, "ada")
+    await grace.put_grade(uuid4().hex, "S1", 17, "", 0)
+    for command in ("/release A1", "/release A1 count=1", "/release S1"):
+        assert "Nobody has checked the scan of Ada" in text_of(await page.say(command))
+        await page.say("/cancel")
+    await grace.change_papers(uuid4().hex, [NewPaper(id="X1", seen_sha256=sha256, checked=True, **paper)])
+    card = text_of(await page.say("/release A1"))
+    assert "Release 1 grade" in card
+    assert "Nobody has checked" not in card
