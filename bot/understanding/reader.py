@@ -10,6 +10,7 @@ from itertools import islice, pairwise, takewhile
 from bot.arguments.assignment_rules import corrections_to_offer
 from bot.arguments.titles import id_of
 from bot.chat import Chat
+from bot.commands.polls.sentences import requested_poll
 from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
 from bot.core.i18n import _
@@ -47,6 +48,7 @@ SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
 WHEN_DUE = "assignments.due"
 MATERIALS = "materials"
+POLL = "poll"
 REGRADE = "regrade"
 CORRECTION = "correction"
 ANONYMOUSLY = "ask_instructor.private"
@@ -132,7 +134,7 @@ class _Message:
             return Reading(Sense.SECRET, 1.0)
         if _LATE_ANSWER.fullmatch(line):
             return None
-        if quoting := await self._about_comment(whole):
+        if quoting := self._poll(line) or await self._about_comment(whole):
             return quoting
         material = "" if whole.is_request else id_of(line, self._course.materials)
         if material:
@@ -162,6 +164,11 @@ class _Message:
         question = await self._reading(whole, QUESTION, FLOOR)
         has_own_buttons = study.kind is StudyKind.TROUBLE
         return question and replace(question, others=() if has_own_buttons else await self._offers(whole))
+
+    def _poll(self, line: str) -> Reading | None:
+        """The question of a poll can have any words, so only the words before it give the intent."""
+        words = requested_poll(line) if POLL in self._allowed else {}
+        return Reading(Sense.COMMAND, 1.0, POLL, _(intents()[POLL].label), POLL, words) if words else None
 
     async def _about_comment(self, whole: Guess) -> Reading | None:
         """Reads a message of the staff again, with placeholders for the comments that it names."""

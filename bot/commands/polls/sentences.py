@@ -14,6 +14,14 @@ _SEPARATORS = ("\n", " / ", " | ", "; ")
 _QUESTION_END = re.compile(r"\?\s")
 _LAST = re.compile(r"(?:^| )(?:or|oder) ")
 _WORDS_WITH_SLASHES = re.compile(r"[^\W\d]{2,40}(?:/[^\W\d]{2,40})+")
+_OPENING = re.compile(r"[,:] ")
+_REQUEST = re.compile(
+    r"(?:(?:please|start|open|run|launch|create|make|a|new|quick|live"
+    r"|bitte|starte|öffne|mach|eine|neue) ){0,5}"
+    r"(?:(?P<poll>poll|umfrage|abstimmung)|ask|frage?)"
+    r"(?P<whom> the (?:class|room|students)| den (?:kurs|hörsaal))?[:\n]",
+    re.IGNORECASE,
+)
 
 
 def parse_choices(words: str) -> tuple[str, ...]:
@@ -61,6 +69,30 @@ def split_sentence(sentence: str) -> tuple[str, tuple[str, ...]]:
         return (sentence, ()) if _is_remark(rest) else (question, parse_choices(rest))
     except BadValue:
         return sentence, ()
+
+
+def _choices_inside(question: str) -> tuple[str, ...]:
+    """The list that ends a question such as "Which is older, Raft or Paxos?". A card confirms this guess."""
+    _opening, *rest = _OPENING.split(question.strip(), maxsplit=1)
+    if not (rest and rest[0].endswith("?") and _LAST.search(rest[0])):
+        return ()
+    try:
+        return parse_choices(rest[0].rstrip("?"))
+    except BadValue:
+        return ()
+
+
+def requested_poll(message: str) -> dict[str, str]:
+    """The arguments of /poll in a message such as "start a poll: …". Empty for any other message, and for
+    "ask the class: …" without choices, which is an announcement."""
+    request = _REQUEST.match(message)
+    if not (request and (sentence := message[request.end() :].strip())):
+        return {}
+    question, choices = split_sentence(sentence)
+    choices = choices or _choices_inside(question)
+    if not (request["poll"] or (request["whom"] and choices)):
+        return {}
+    return {"question": question} | ({"choices": "\n".join(choices)} if choices else {})
 
 
 def _is_remark(words: str) -> bool:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.polls.sentences import split_sentence
+from bot.commands.polls.sentences import requested_poll, split_sentence
 
 
 @pytest.mark.parametrize(
@@ -22,3 +22,20 @@ from bot.commands.polls.sentences import split_sentence
 )
 def test_only_a_list_after_the_question_becomes_its_choices(rest: str, choices: tuple[str, ...]) -> None:
     assert split_sentence(f"Which?{rest}") == ("Which?" if choices else f"Which?{rest}", choices)
+
+
+@pytest.mark.parametrize(
+    ("message", "words"),
+    [
+        ("Poll: Who leads? one / all", ["Who leads?", "one\nall"]),
+        ("Ask the class: Who leads, one, two or all?", ["Who leads, one, two or all?", "one\ntwo\nall"]),
+        ("Starte eine Umfrage: Alles klar?", ["Alles klar?"]),
+        ("start a quick poll: If one fails, who leads?", ["If one fails, who leads?"]),
+        ("Ask the class: has anybody found my keys?", []),
+        ("Frage: Was ist älter, Raft oder Paxos?", []),
+        ("close the poll: time is up", []),
+        ("start a poll:", []),
+    ],
+)
+def test_a_plain_request_for_a_poll_keeps_its_question(message: str, words: list[str]) -> None:
+    assert list(requested_poll(message).values()) == words
