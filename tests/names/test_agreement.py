@@ -74,6 +74,7 @@ def accept_everything(course: Course) -> None:
 def line_before(command: Command, arg: Arg) -> str:
     earlier = command.args[: command.args.index(arg)]
     words = ["A1 " for each in earlier if each.required and item_letter(each)]
+    words += ["5 " for each in earlier if each.required and each.name == "minutes"]
     is_skipping = any(not (each.required or each.named) for each in earlier)
     return f"/{command.name} {''.join(words)}" + (f"{arg.name}=" if arg.named or is_skipping else "")
 
