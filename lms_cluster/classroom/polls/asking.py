@@ -20,7 +20,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.polls import Lecture, Poll
+from storage.state.models.polls import Attendance, Lecture, Poll, Vote
 
 OPEN_MS = HOUR_MS
 """A forgotten poll closes by itself."""
@@ -57,12 +57,12 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
     else:
         _require_audience(section, context)
         lecture = running_lecture(section, context)
-        _switch_code(lecture, data)
         same = Lecture.select(Lecture.number).where(Lecture.section == section)
         closing = Poll.update(is_closed=True, closes_ms=context.now_ms)
         closing.where(Poll.lecture.in_(same), Poll.closes_ms > context.now_ms).execute()
         poll.lecture_id, poll.closes_ms = lecture.number, context.now_ms + OPEN_MS
         poll.save()
+        _switch_code(lecture, poll, data)
         _notify(lms.EVENT_KIND_POLL_OPENED, poll, section, context)
     return context.accepted(poll_item(poll, context.author, context.now_ms))
 
@@ -121,7 +121,7 @@ def change_poll(data: lms.NewPollChange, context: ApplyContext) -> lms.PostRespo
     poll.save()
     if data.has_code and not poll.is_open(context.now_ms):
         raise lms_error("POLL_CLOSED")  # those who have voted may have left
-    _switch_code(lecture, data)
+    _switch_code(lecture, poll, data)
     _notify(lms.EVENT_KIND_POLL_CHANGED, poll, lecture.section, context)
     return context.accepted(poll_item(poll, context.author, context.now_ms))
 
@@ -142,7 +142,13 @@ def _require_audience(section: str, context: ApplyContext) -> None:
         raise lms_error("NOT_OWN_SECTIONS")
 
 
-def _switch_code(lecture: Lecture, data: lms.NewPoll | lms.NewPollChange) -> None:
+def _switch_code(lecture: Lecture, poll: Poll, data: lms.NewPoll | lms.NewPollChange) -> None:
+    """Students who are present by an earlier poll need no code, because they may have left."""
+    if data.has_code and not lecture.has_code:
+        earlier = Poll.select(Poll.number).where(Poll.lecture == lecture.number, Poll.number < poll.number)
+        voters = Vote.select(Vote.student).where(Vote.poll.in_(earlier))
+        exempting = Attendance.update(knows_code=True)
+        exempting.where(Attendance.lecture == lecture.number, Attendance.student.in_(voters)).execute()
     if data.HasField("has_code"):
         lecture.has_code = data.has_code
         lecture.save()

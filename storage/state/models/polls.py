@@ -85,6 +85,7 @@ class Attendance(BaseModel):
     student = ForeignKeyField(User, column_name="student")
     has_voted = BooleanField(default=False)
     knows_code = BooleanField(default=False)
+    """Also true for a student who voted in a poll before the one that first required the code."""
     wrong_codes = IntegerField(default=0)
     correction = IntegerField(default=0)
     """The lms.v1.Presence that staff have set, or 0."""

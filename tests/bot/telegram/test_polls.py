@@ -127,10 +127,18 @@ async def test_the_polls_of_a_lecture_share_one_message_and_a_tap_adds_none(
     ada.tap(message, "b")
     await toast(server, "Your vote: b\nYou are marked present.")
     grace.say("/poll Who follows? one / all code=yes")
-    code = (await grace.hears("Room code")).text[-4:]
     await server.until(lambda: "Who follows?" in message.text)
     assert ada.messages()[-1] is message
     ada.tap(message, "a")
+    await toast(server, "Your vote: a\nYou are marked present.")
+
+
+async def test_a_tap_asks_for_the_room_code(ada: Person, grace: Person) -> None:
+    await enter(ada, "ada")
+    await enter(grace, "grace")
+    grace.say("/poll Who leads? one / all code=yes")
+    code = (await grace.hears("Room code")).text[-4:]
+    ada.tap(await ada.hears("Who leads?"), "a")
     await ada.hears("type the room code")
     ada.say("0000")
     await ada.hears("That is not the room code.")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from lms_cluster.classroom.chats.recipients import Recipient
 from lms_cluster.classroom.mail.notifications import unseen_events
 from lms_cluster.classroom.permissions import principal_of
@@ -118,6 +120,17 @@ def test_the_code_is_needed_once_in_a_lecture_and_cannot_be_found_by_trial(cours
     course.now_ms += 24 * HOUR
     assert vote(course, "ann", "L2", 0) == vote(course, "bob", "L2", code=code) == "POLL_CLOSED"
     assert not vote(course, "ann", ask(course), 0, code=code).present
+
+
+@pytest.mark.parametrize("from_the_start", [True, False])
+def test_the_code_of_a_later_poll_leaves_earlier_voters_present(course: Course, from_the_start: bool) -> None:
+    assert vote(course, "ann", ask(course), 0).present
+    later = ask(course, **CLEAR, has_code=from_the_start)
+    vote(course, "bob", later, 0)
+    course.accepted("grace", change_poll={"poll_id": later, "has_code": True})
+    ask(course, **CLEAR, has_code=True)
+    grades = graded(course)
+    assert (grades["ann"], grades["bob"]) == (10, 0)
 
 
 def test_the_poll_of_a_section_concerns_only_its_students(course: Course) -> None:
