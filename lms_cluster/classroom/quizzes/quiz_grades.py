@@ -34,6 +34,8 @@ from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     counting_grades,
     newest_grades,
+    parts_by_version,
+    stored_marks,
     write_versions,
 )
 from lms_cluster.classroom.submissions.stored_work import RECEIPT_COLUMNS, NewWork, add_work
@@ -45,7 +47,7 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledStatemen
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import LateAnswer
-from storage.state.models.grading import GradeVersion
+from storage.state.models.grading import FeedbackFile, GradeVersion
 from storage.state.models.questions import Query
 from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission
@@ -265,8 +267,11 @@ def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
     sheets = sheets_of(assignment, among(QuizAnswer.submission, held), QuizAnswer.submission)
     marker, blank = Marker(assignment, quiz), Sheet("", {}, Times(0, 0))
     for_staff = set(values(HeldScore.select(HeldScore.submission).where(HeldScore.needs_staff)))
+    grades, files = newest_grades(among(Submission.number, held)), parts_by_version(held, FeedbackFile.place)
+    newest = {(number, each.version) for number, each in grades.items()}
+    for_staff.update(number for number, _ in newest & {*files, *stored_marks(newest)})
     released, previous = [], dict[str, int]()
-    for number, grade in newest_grades(among(Submission.number, held)).items():
+    for number, grade in grades.items():
         sheet = sheets.get(number, blank)
         own = marker.total(sheet)
         least = previous.get(grade.student, 0) if sheet.is_unfinished(quiz) else 0

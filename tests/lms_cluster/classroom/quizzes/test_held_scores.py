@@ -9,6 +9,7 @@ import pytest
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.grading.marking import comment, mark
 from tests.lms_cluster.classroom.quizzes.test_draws import change, exported
 from tests.lms_cluster.classroom.quizzes.test_held_answers import extend, notices
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, points, quiz, take
@@ -112,6 +113,20 @@ def test_the_close_releases_no_draft_of_a_grader(course: Course) -> None:
     course.accepted("grace", grade={"submission_id": "S1", "version": 1, "points": 0})
     after_close(course)
     assert (points(course), scheduled(course)) == ([], [])
+
+
+@pytest.mark.parametrize("with_file", [False, True])
+def test_a_comment_or_a_file_keeps_only_its_own_score_a_draft(course: Course, with_file: bool) -> None:
+    begin(course, limit_minutes=0, hold_scores=True)
+    for student in ("ann", "bob"):
+        take(course, [0], student=student)
+    if with_file:
+        files = [course.upload("grace", b"See me.")]
+        course.accepted("grace", grade={"submission_id": "S1", "feedback_only": True, "files": files})
+    else:
+        mark(course, "S1", comment("See me."))
+    after_close(course)
+    assert (points(course), points(course, "bob"), scheduled(course)) == ([], [1], [])
 
 
 @pytest.mark.parametrize("allowed", [False, True])
