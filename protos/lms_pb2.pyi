@@ -4442,7 +4442,7 @@ class Grade(_message.Message):
     """0 for an excused student, so that the grade counts in no total."""
     feedback: _builtins.str
     version: _builtins.int
-    """Starts at 1 and increases with every change of this submission's grade."""
+    """Starts at 1, or after the versions of a draft that staff have deleted. Increases with every change of this submission's grade."""
     released: _builtins.bool
     grader: _builtins.str
     deducted_hundredths: _builtins.int
@@ -4487,7 +4487,9 @@ class Grade(_message.Message):
     @_builtins.property
     def released_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
-    def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]: ...
+    def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
+        """After NewScores or NewGrade.keep_scores, they need not add up to the points."""
+
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Attached to the feedback."""
@@ -8270,6 +8272,7 @@ class NewGrade(_message.Message):
     EXCUSED_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
     STUDENT_FIELD_NUMBER: _builtins.int
+    KEEP_SCORES_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     points: _builtins.int
     feedback: _builtins.str
@@ -8293,6 +8296,8 @@ class NewGrade(_message.Message):
     assignment_id: _builtins.str
     """Instead of submission_id: the newest attempt of this student. If there is none, a submission is recorded."""
     student: _builtins.str
+    keep_scores: _builtins.bool
+    """Without `rubric`, the earlier scores of the rubric stay; otherwise new points remove them. NewPieceGrade ignores it."""
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
         """One score for each line of the assignment's rubric, or none. They add up to `points`. If the autograder's criterion is left out, the
@@ -8318,10 +8323,11 @@ class NewGrade(_message.Message):
         excused: _builtins.bool = ...,
         assignment_id: _builtins.str = ...,
         student: _builtins.str = ...,
+        keep_scores: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "feedback_only", b"feedback_only", "files", b"files", "hundredths", b"hundredths", "keep_feedback", b"keep_feedback", "points", b"points", "release", b"release", "rubric", b"rubric", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "feedback_only", b"feedback_only", "files", b"files", "hundredths", b"hundredths", "keep_feedback", b"keep_feedback", "keep_scores", b"keep_scores", "points", b"points", "release", b"release", "rubric", b"rubric", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -154,6 +154,7 @@ class GradingCalls(Calls):
             rubric=to_scores(rubric),
             files=[to_file(each) for each in files],
             release=release,
+            keep_scores=not (rubric or excused) and any((version, *(replaced or {}).values())),
         )
         return await self._write_grade(request_id, new, replaced)
 

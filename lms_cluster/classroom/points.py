@@ -60,7 +60,11 @@ def rubric_of(assignment: Assignment) -> list[RubricLine]:
 
 
 def checked_scores(
-    data: lms.NewGrade | lms.ImportedGrade, rubric: Sequence[RubricLine], fields: Fields, row: str = ""
+    data: lms.NewGrade | lms.ImportedGrade,
+    rubric: Sequence[RubricLine],
+    fields: Fields,
+    row: str = "",
+    adjustment: int = 0,
 ) -> Scores:
     """Validates and returns the scores for each line of the rubric. `row` is the prefix of invalid fields."""
     if not rubric:
@@ -79,7 +83,7 @@ def checked_scores(
             f"{row}rubric.{line.criterion}",
             bonus=data.bonus,
         )
-    total, sent = sum(map(hundredths_of, data.rubric)), hundredths_of(data)
+    total, sent = sum(map(hundredths_of, data.rubric)) + adjustment, hundredths_of(data)
     if sent != total:
         fields.wrong(f"{row}points", "NOT_RUBRIC_TOTAL", points=points_text(total), sent=points_text(sent))
     return [(line.place, hundredths_of(given[line.criterion])) for line in rubric]

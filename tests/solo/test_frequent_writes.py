@@ -30,8 +30,8 @@ RUN_AND_BUILT = {
     "announcement": (15, 0),
     "hand-in": (66, 0),
     "quiz answer": (37, 0),
-    "last quiz answer": (69, 0),
-    "grade": (34, 0),
+    "last quiz answer": (70, 0),
+    "grade": (35, 0),
 }
 
 

@@ -166,7 +166,7 @@ class _Check:
             # The lines for marks do not count for the limit.
             self._check_feedback(place, grade)
         grade = self._scores.reconciled(grade, exported)
-        scores = self._scores.checked(place, grade, assignment)
+        scores = self._scores.checked(place, grade, assignment, exported)
         for_student = not grade.submission_id and self._context.version >= STANDING_VERSION
         is_outdone = for_student and assignment.best_attempt and submission.number in self._outdone
         with_same_points = [

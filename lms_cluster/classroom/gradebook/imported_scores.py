@@ -36,13 +36,25 @@ class ImportedScores:
             if list(map(hundredths_of, grade.rubric)) == stored:
                 row.ClearField("rubric")
             elif hundredths_of(grade) == exported.earned:
-                row.points, row.hundredths = divmod(min(total, 2**31), 100)
+                row.points, row.hundredths = divmod(
+                    min(total + self._adjustment(grade, exported), 2**31), 100
+                )
         return row
 
-    def checked(self, place: int, grade: lms.ImportedGrade, assignment: Assignment) -> Scores:
+    def checked(
+        self, place: int, grade: lms.ImportedGrade, assignment: Assignment, exported: StoredGrade | None
+    ) -> Scores:
         if not grade.rubric:
             return []
-        return checked_scores(grade, self._rubric_of(assignment), self._fields, f"grades[{place}].")
+        rubric, adjustment = self._rubric_of(assignment), self._adjustment(grade, exported)
+        return checked_scores(grade, rubric, self._fields, f"grades[{place}].", adjustment)
+
+    def _adjustment(self, grade: lms.ImportedGrade, exported: StoredGrade | None) -> int:
+        """Returns what a typed total has added to the scores. It stays, unless the row adds up without it."""
+        total = sum(map(hundredths_of, grade.rubric))
+        if exported is None or total == hundredths_of(grade) or not (stored := self._stored_scores(exported)):
+            return 0
+        return max(-total, exported.earned - sum(score for _, score in stored))
 
     def are_unchanged(self, scores: Scores, version: StoredGrade) -> bool:
         """Whether a row with these scores leaves those of the grade as they are."""

@@ -20,6 +20,7 @@ from lms_cluster.classroom.gradebook.cells import (
     load_cells,
     value_of,
 )
+from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import enrolled_among
@@ -47,7 +48,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile, GradeVersion, MissingWorkZero, RubricScore
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import GradedPart
-from storage.state.sets import among, delete_rows, grouped, next_number, tuples, update_rows
+from storage.state.sets import among, delete_rows, grouped, next_number, tuples, update_rows, values
 
 
 @command(
@@ -103,9 +104,8 @@ class _Column:
         self._marks = stored_marks((each.submission, each.version) for each in grades)
         self._scores = parts_by_version(numbers, RubricScore.place, LINE_SCORE)
         self._files = parts_by_version(numbers, FeedbackFile.place, FeedbackFile.file)
-        parts = GradedPart.select(GradedPart.submission, GradedPart.part, GradedPart.whole_adjustment)
-        parts = parts.where(among(GradedPart.submission, numbers), GradedPart.in_grade)
-        self._parts = grouped((row[0], row[1:]) for row in sorted(tuples(parts)))
+        parts = GradedPart.select(GradedPart.submission).where(among(GradedPart.submission, numbers))
+        self._with_parts = set(values(parts.where(GradedPart.in_grade)))
         self._is_quiz = bool(quizzes_of([assignment.number]))
         self._essays = essay_attempts(dict.fromkeys(numbers, assignment.number))
         self._penalties = Penalties([assignment.number], students)
@@ -205,10 +205,7 @@ class _Column:
             self._written.append(NewVersion(work.number, 1, scoring))
             return
         newest = versions[-1]
-        # An excuse has no scores of the rubric. They return with the next points.
-        scored = (
-            0 if scoring.excused else max((each.version for each in versions if not each.excused), default=0)
-        )
+        scored = 0 if scoring.excused else version_with_scores(versions)
         row = NewVersion(
             work.number,
             newest.version + 1,
@@ -245,22 +242,25 @@ class _Column:
             each.released_ms is not None or each.by_tests or any(self._content(each, each.version))
             for each in self._versions[work.number]
         )
-        if is_automatic or has_more or self._parts[work.number]:
+        if is_automatic or has_more or work.number in self._with_parts:
             raise _refusal("CELL_NOT_CLEARABLE", edit)
         self._cleared[edit.student] = work
 
     def store(self) -> None:
         add_work(self._recorded)
         write_versions(self._written)
-        # The change belongs to the whole, so each part keeps its share of the adjustment.
-        shares = [
-            (whole + row.scoring.earned - old.earned, row.submission, part)
-            for row in self._written
-            for old in self._versions[row.submission][-1:]
-            for part, whole in self._parts[row.submission]
-        ]
-        update_rows([GradedPart.whole_adjustment], [GradedPart.submission, GradedPart.part], shares)
+        newest = {number: versions[-1] for number, versions in self._versions.items() if versions}
+        in_parts = (row for row in self._written if row.submission in self._with_parts and row.version > 1)
+        adjust_wholes(
+            {row.submission: row.scoring.earned - newest[row.submission].earned for row in in_parts}
+        )
         if self._cleared:
+            last = [
+                (newest[each.number].version, each.number)
+                for each in self._cleared.values()
+                if each.is_graded
+            ]
+            update_rows([Submission.deleted_version], [Submission.number], last)
             _delete_drafts(self._assignment, self._cleared)
 
 

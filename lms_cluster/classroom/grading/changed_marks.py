@@ -103,7 +103,8 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
                     shares[name] = typed[place] - points
             earned, parts = _points(old, shares, before, after)
             has_scores = old.start.automatic is None and sum(parts.values()) == earned
-            scores = list(enumerate(parts.values())) if has_scores else []
+            has_typed_total = bool(typed) and sum(typed.values()) != grade.earned
+            scores = list(enumerate(parts.values())) if has_scores or has_typed_total else []
             for name, *_ in adjusted[grade.submission]:
                 new_shares[name] = parts.get(name, 0) - after.parts.get(name, 0), earned - after.earned
             # A later result of the tests would overwrite a deduction from their criterion or from the total.

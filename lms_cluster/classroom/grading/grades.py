@@ -18,11 +18,12 @@ from lms_cluster.classroom.autograding.points import criterion_points, missed_in
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.files import all_attached, file_message
+from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
-from lms_cluster.classroom.points import checked_points, hundredths_of, points_text
+from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.rules_versions import DRAFTS_DIGEST_VERSION, EFFECTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
@@ -35,6 +36,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
     StoredGrade,
+    grades_of,
     newest_grades,
     outdone_attempts,
     write_versions,
@@ -283,17 +285,20 @@ def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyCo
         "NewGrade.excused": 8,
         "NewGrade.assignment_id": 8,
         "NewGrade.student": 8,
+        "NewGrade.keep_scores": 13,
     },
+    optional="keep_scores",
 )
 def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
     return grade_with_marks(data, None, context)
 
 
 def grade_with_marks(
-    data: lms.NewGrade, marks: Sequence[lms.Mark] | None, context: ApplyContext
+    data: lms.NewGrade, marks: Sequence[lms.Mark] | None, context: ApplyContext, kept_scores: Scores = ()
 ) -> lms.PostResponse:
     """With None, the grade keeps its marks. Otherwise it gets these, and the feedback of `data` even if that
-    is empty. Points that the marks do not explain are the adjustment."""
+    is empty. Points that the marks do not explain are the adjustment. `kept_scores` take the place of the
+    scores in `data`, and need not add up to the points."""
     if data.release:
         require_allowed(context.author, lms.PERMISSION_RELEASE, "release")
     submission = _submission_to_grade(data)
@@ -324,7 +329,11 @@ def grade_with_marks(
         scoring = excused if data.excused else _scoring_now(hundredths_of(data), submission, context)
         scoring = scoring._replace(by_tests=by_tests)
         feedback = new if newest is None else _kept_feedback(newest, new)
-    scores_from = previous if data.feedback_only else 0
+    scores = kept_scores or scores
+    scores_from = previous if data.feedback_only and not scores else 0
+    if data.keep_scores and newest and not (scores or data.feedback_only or data.excused):
+        scores_from = version_with_scores(grades_of([submission.number]))
+        adjust_wholes({submission.number: scoring.earned - newest.earned})
     row = NewVersion(
         submission.number, previous + 1, scoring, feedback.text, scores, feedback.files, scores_from
     )

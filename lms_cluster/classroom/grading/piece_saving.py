@@ -38,10 +38,12 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
     elif is_whole:
         new = only_points(data.grade) if is_typed else _points_of(sheet, piece)
         new.feedback = piece.feedback(sheet)
+        keeps_scores = piece.has_typed_total and not (new.excused or new.rubric)
+        scores = list(enumerate(sheet.points(piece.start).parts.values())) if keeps_scores else []
         for number in piece.members:
             new.submission_id = ids.SUBMISSION.id(number)
             new.version = piece.grades[number].version if piece.grade else 0
-            items.append(grade_with_marks(new, piece.marks_for_grade(sheet), context).item)
+            items.append(grade_with_marks(new, piece.marks_for_grade(sheet), context, scores).item)
     delete_rows([GradedPart.submission], [(number,) for number in piece.members])
     adjustment = sheet.points(piece.start).adjustment
     first = {name: row.first_grader_id for name, row in piece.graded_parts.items()}

@@ -100,6 +100,7 @@ def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
         "NewPieceGrade.version": 12,
         "NewPieceGrade.regrade_reply": 12,
         "NewPieceGrade.stop": 13,
+        "NewGrade.keep_scores": 13,
     },
 )
 def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:

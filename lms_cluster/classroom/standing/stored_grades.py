@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from peewee import Expression
+from peewee import JOIN, Expression
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import Scores
@@ -121,6 +121,13 @@ _versions = (
     .order_by(Submission.number, GradeVersion.version)
 )
 _versions_of = CompiledSelect(_versions.where(Submission.number.in_(LIST_PARAMETER)))
+_own = Submission.alias()
+_deleted_versions = CompiledSelect(
+    Submission.select(Submission.number, _own.deleted_version)
+    .join(_own, JOIN.CROSS)
+    .where(_own.assignment == Submission.assignment, _own.student == Submission.student)
+    .where(Submission.number.in_(LIST_PARAMETER), _own.deleted_version > 0)
+)
 
 
 def stored_grades(condition: Expression) -> list[StoredGrade]:
@@ -149,7 +156,17 @@ def outdone_attempts(newest: Mapping[int, StoredGrade]) -> set[int]:
     return newest.keys() - {each.submission for each in counting_grades(newest, best=True)}
 
 
+def _after_deleted_drafts(rows: Sequence[NewVersion]) -> Sequence[NewVersion]:
+    """A first grade continues the versions of the student's deleted draft for that assignment. Otherwise, a
+    request that names the deleted draft would replace or release the new one."""
+    first = [row.submission for row in rows if row.version == 1]
+    if not first or not (last := dict(sorted(_deleted_versions.tuples(first)))):
+        return rows
+    return [row._replace(version=row.version + last.get(row.submission, 0)) for row in rows]
+
+
 def write_versions(rows: Sequence[NewVersion]) -> None:
+    rows = _after_deleted_drafts(rows)
     old_scores = parts_by_version([row.submission for row in rows if row.scores_from], *_SCORE[2:])
     old_files = parts_by_version([row.submission for row in rows if row.files_from], *_FILE[2:])
     versions, scores, files = [], [], []

@@ -193,6 +193,7 @@ def share_earlier_work(
     action="grade teams",
     label="a team is graded",
     since=8,
+    new_fields={"NewGrade.keep_scores": 13},
 )
 def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:
     """All members get the grade, or none. The penalty for late work depends on the due date of each."""

@@ -51,6 +51,8 @@ class Submission(BaseModel):
     """If students got something that can contain a solution between `sent_ms` and the arrival: when."""
     is_declined = since(11, BooleanField(default=False))
     """An instructor has turned `sent_ms` down. The work no longer waits, but can still be accepted."""
+    deleted_version = since(12, IntegerField(default=0))
+    """The last version of a draft grade that staff have deleted."""
 
     @property
     def is_held(self) -> bool:

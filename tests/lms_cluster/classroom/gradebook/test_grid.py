@@ -8,6 +8,7 @@ import pytest
 
 from lms_cluster.classroom.gradebook.cells import EXCUSED, NO_GRADE
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.grading.marking import change, comment, mark, summary
 from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
@@ -91,6 +92,52 @@ def test_a_typed_total_keeps_the_points_by_question_through_an_excuse_and_an_imp
     assert (typed.points, [each.points for each in typed.rubric], typed.feedback) == (18, [12, 8], "Good.")
     row = {"assignment_id": "A1", "student": "ann", "points": 18, "rubric": RUBRIC, "version": typed.version}
     assert course.accepted("grace", import_grades={"grades": [row]}).unchanged == 1
+
+
+@pytest.mark.parametrize("in_grid", [True, False])
+def test_the_points_by_question_and_the_adjustment_outlast_later_grading(
+    course: Course, in_grid: bool
+) -> None:
+    course.submission("ann", assign(course, rubric=RUBRIC))
+    mark(course, "S1", comment("Gap.", -300, "proof"))
+    if in_grid:
+        enter(course, edit(course, 1500))
+    else:
+        course.accepted(
+            "grace", grade={"submission_id": "S1", "points": 15, "version": 1, "keep_scores": True}
+        )
+    assert summary(grade(course)) == (15, [9, 8], "Gap. (proof −3)\nAdjustment (−2)")
+    change(course, replacement=comment("Gap.", -400, "proof"))
+    assert summary(grade(course))[:2] == (14, [8, 8])
+    assert summary(mark(course, "S1", comment("Long.", -100, "style")))[:2] == (13, [8, 7])
+    moved = mark(course, "S1", comment("Neat.", 100, "proof"), comment("Vague.", -100, "style"))
+    assert summary(moved)[:2] == (13, [9, 6])
+    moved.rubric[1].points -= 1
+    row = {"assignment_id": "A1", "student": "ann", "points": 13, "version": moved.version}
+    course.accepted("grace", import_grades={"grades": [{**row, "rubric": moved.rubric}]})
+    assert summary(grade(course))[:2] == (12, [9, 5])
+    # A program for an earlier release expects scores that add up, or none.
+    course.grade("S1", 10, version=moved.version + 1)
+    assert summary(grade(course))[:2] == (10, [])
+
+
+@pytest.mark.parametrize("is_handed_in", [True, False])
+def test_a_request_for_a_deleted_draft_cannot_touch_a_later_one(course: Course, is_handed_in: bool) -> None:
+    work = {"assignment_id": assign(course), "student": "ann"}
+    if is_handed_in:
+        course.submission("ann", "A1")
+    enter(course, *enter(course, edit(course, 1000)))
+    enter(course, *enter(course, edit(course, 1100)))
+    id_ = course.accepted("alan", grade={**work, "points": 5}).item.id
+    for version in (1, 2):
+        stale = {**work, "points": 12, "version": version}
+        assert course.refused("grace", grade=stale).reason == "GRADE_CHANGED"
+        assert course.refused("grace", import_grades={"grades": [stale]}).reason == "IMPORTED_GRADE_CHANGED"
+        assert (
+            course.refused("grace", release={"submission_id": id_, "version": version}).reason
+            == "GRADE_CHANGED"
+        )
+    assert course.accepted("grace", release={"submission_id": id_, "version": 3}).item.grade.points == 5
 
 
 def test_nothing_is_saved_if_one_cell_is_not_as_it_was_seen(course: Course) -> None:
