@@ -5,6 +5,7 @@ The accepting node adds what apply must not compute: time, password hashes, one-
 
 from __future__ import annotations
 
+import asyncio
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -84,8 +85,10 @@ class Writes:
         if solution and request.preview_effects:
             solution.add_to(response.preview)
         if not (request.preview or request.preview_effects) and any(files_in(request)):
-            with suppress(LmsError):  # the write is stored, and the leader marks it when the bucket is back
-                await Marks(self.reader, self.proposer).add()
+            # The write is stored. If the bucket is down, the leader marks it later.
+            with suppress(LmsError, TimeoutError):
+                async with asyncio.timeout(deadline.remaining() / 2):
+                    await Marks(self.reader, self.proposer).add()
         return response
 
     async def _post(
