@@ -10,7 +10,7 @@ from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
 from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
-from lms_cluster.classroom.grading.working_copies import load_copies, store_copies
+from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import Start, tally
 from lms_cluster.classroom.standing.markings import Marking, markings, maximums, starts
@@ -25,7 +25,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     write_versions,
 )
 from protos import lms_pb2 as lms
-from protos.command_pb2 import SheetEntry
+from protos.command_pb2 import SheetEntry, StoredSheets
 from protos.limits import POINTS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import RubricScore
@@ -116,6 +116,8 @@ class Rescoring:
     def follow(self, assignment: Assignment, context: ApplyContext) -> lms.AssignmentEffects:
         """Returns the method and its alternatives, if there was anything to decide."""
         scale = Scale(self._maximums, _maximums(assignment))
+        if scale.changes:
+            self._follow_in_ungraded_work(scale)
         if not (scale.changes and self._has_work):
             return lms.AssignmentEffects()
         start_of = starts(dict.fromkeys(self._work, assignment.number))
@@ -137,6 +139,28 @@ class Rescoring:
         others += [lms.RESCORING_KEEP_POINTS] if self._points_fit(scale.new) else []
         return lms.AssignmentEffects(
             rescoring=self.method, other_rescorings=[each for each in others if each != self.method]
+        )
+
+    def _follow_in_ungraded_work(self, scale: Scale) -> None:
+        """The comments on an essay that has lost all its points become plain feedback."""
+        old, new = (
+            Start(each[WHOLE], {name: most for name, most in each.items() if name != WHOLE}) for each in scale
+        )
+        voided = _voided(old, scale) if self._is_quiz else {}
+        copies = {key: copy for key, copy in self._copies().items() if not copy.HasField("grade_adjustment")}
+        stored = [entries for copy in copies.values() for entries in (copy.saved, copy.current)]
+        for entries, sheet in zip(stored, current_sheets({*old.parts, *new.parts}, *stored), strict=True):
+            for key in [each for each in sheet.marks if each[0] in voided]:
+                sheet.add_feedback(key[0], sheet.marks.pop(key).comment.text)
+            if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
+                _limit_returned_points(sheet, old, new)
+            del entries[:]
+            entries.extend(sheet.entries())
+        store_copies(copies)
+
+    def _copies(self) -> dict[int, StoredSheets]:
+        return load_copies(
+            values(WorkingCopy.select(WorkingCopy.submission).join(Submission).where(self._of_work))
         )
 
     def _points_fit(self, new: Mapping[str, int]) -> bool:
@@ -227,12 +251,7 @@ class Rescoring:
             return stored._replace(grade=grade._replace(earned=start.automatic or 0)), scores
         sheet = Sheet.of(entries)
         if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
-            # An adjustment cannot give back what a comment no longer deducts.
-            before = _deducted(old)
-            for part, deducted in _deducted(new).items():
-                sheet.adjust(
-                    part, -max(0, min(sheet.adjustments.get(part, 0), before.get(part, 0) - deducted))
-                )
+            _limit_returned_points(sheet, old.start, start)
         sheet.fit(start, voided)
         points = sheet.points(start)
         # An adjustment creates no extra credit: it may have made up for the wrong maximum.
@@ -278,9 +297,7 @@ class Rescoring:
         prices = prices.join(Comment).where(Comment.assignment == self._before.number)
         rows = [(scale.of(amount, part), *key) for amount, part, *key in sorted(tuples(prices))]
         update_rows([Deduction.amount], [Deduction.comment, Deduction.place], rows)
-        copies = load_copies(
-            values(WorkingCopy.select(WorkingCopy.submission).join(Submission).where(self._of_work))
-        )
+        copies = self._copies()
         for number, copy in copies.items():
             scale.change([*copy.saved, *copy.current])
             if copy.HasField("grade_adjustment"):
@@ -290,9 +307,16 @@ class Rescoring:
         store_copies(copies)
 
 
-def _deducted(marking: Marking) -> dict[str, int]:
+def _limit_returned_points(sheet: Sheet, old: Start, new: Start) -> None:
+    """An adjustment cannot give back what a comment no longer deducts."""
+    before = _deducted(sheet, old)
+    for part, deducted in _deducted(sheet, new).items():
+        sheet.adjust(part, -max(0, min(sheet.adjustments.get(part, 0), before.get(part, 0) - deducted)))
+
+
+def _deducted(sheet: Sheet, start: Start) -> dict[str, int]:
     """Returns what the comments cost in each part, or in a whole that has no parts."""
-    full, left = tally((), marking.start), marking.tally()
+    full, left = tally((), start), tally((mark.comment for mark in sheet.all_marks()), start)
     parts = {name: points - left.parts[name] for name, points in full.parts.items()}
     return parts or {WHOLE: full.earned - left.earned}
 

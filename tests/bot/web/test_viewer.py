@@ -506,6 +506,20 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
         "Time",
     }
     desk = {"Adjustment", "Answers", "Comment", "Criterion", "Feedback", "Skip", "Stop", "excused"}
+    actions |= {"Delete", "Done", "Edit", "Rotate", "Save"}
+    states |= {"Private", "Released", "draft", "late", "missing"}
+    labels |= {
+        "Assignments",
+        "Gradebook",
+        "Materials",
+        "Poll",
+        "Progress",
+        "Questions",
+        "Scans",
+        "Submissions",
+    }
+    labels |= {"Attempt", "Attempts", "Closes", "Grader", "Group", "Name", "Names", "Opens", "State"}
+    labels |= {"Student", "Summary", "Title", "Total", "Unit"}
     assert shared == actions | states | labels | desk
 
 

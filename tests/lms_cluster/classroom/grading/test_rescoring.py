@@ -201,3 +201,26 @@ def test_an_essay_that_loses_all_its_points_no_longer_counts(course: Course, met
         save(course, "alan", edit(course, "alan", part=part, new_comment=comment("Why?", lost)))
     change_quiz(course, method, LEADER, like(ESSAY, points=0), other)
     assert summary(seen(course))[0] == 2
+
+
+@pytest.mark.parametrize(("most", "proof"), [(11, 9), (6, 4), (1, 0)])
+def test_a_returned_deduction_costs_the_same_in_partly_graded_work(
+    handed_in: Course, most: int, proof: int
+) -> None:
+    edit(handed_in, "alan", part="proof", new_comment=comment("Wrong.", -1000, "proof"))
+    save(handed_in, "alan", edit(handed_in, "alan", part="proof", adjustment=800), stop=True)
+    change(handed_in, KEEP, 8, most)
+    save(handed_in, "alan", edit(handed_in, "alan", part="clarity"), stop=True)
+    assert summary(seen(handed_in))[:2] == (8 + proof, [8, proof])
+
+
+@pytest.mark.parametrize("method", [KEEP, SCALE, STAY])
+def test_an_essay_without_points_costs_nothing_in_partly_graded_work(course: Course, method: int) -> None:
+    other = like(ESSAY, text="Why terms?")
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, other))
+    take(course, [0], "Overlap.", "Order.")
+    save(course, "alan", edit(course, "alan", part="2", new_comment=comment("Vague.", -300)))
+    change_quiz(course, method, LEADER, like(ESSAY, points=0), other)
+    save(course, "alan", edit(course, "alan", part="3", new_comment=comment("Why?", -100)))
+    points, _, feedback = summary(seen(course))
+    assert points == 5 and "Vague." in feedback
