@@ -52,6 +52,8 @@ from bot.core.richtext import plain
 log = logging.getLogger(__name__)
 
 QUEUE_MAX = 32
+GROUP_PRESSES_MAX = 500
+"""A whole class votes in its group at once."""
 HANDLED_MAX = 64
 
 SessionListener = Callable[[str, Session | None], None]
@@ -105,7 +107,8 @@ class Engine:
             await self._move(incoming.chat, incoming.moved_to)
             return
         queue = self._queues.get(incoming.chat)
-        if queue is not None and queue.length >= QUEUE_MAX:
+        length_max = GROUP_PRESSES_MAX if incoming.press and not incoming.private else QUEUE_MAX
+        if queue is not None and queue.length >= length_max:
             await self._reject(incoming)
             return
         async with self.turn(incoming.chat):

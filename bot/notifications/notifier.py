@@ -279,7 +279,7 @@ class ChatStream:
             if (
                 reply
                 and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED
-                and self._session.role is Role.STUDENT
+                and (self._session.role is Role.STUDENT or self._notifier.adapter.capabilities.draws_forms)
             ):
                 reply = as_message(many_started())
                 is_listed = any(each.reply == reply and each.due == due for each in self._pending)

@@ -177,6 +177,16 @@ async def test_whoever_says_too_much_at_once_is_told_so(tmp_path: Path) -> None:
     assert slow.heard == words
 
 
+async def test_a_whole_class_can_press_in_its_group_at_once(tmp_path: Path) -> None:
+    slow = Slow(tmp_path)
+    presses = [Incoming("place", "group", str(each), press="vote", private=False) for each in range(200)]
+    async with slow.engine.turn("group"):
+        handled = asyncio.gather(*map(slow.engine.handle, presses))
+        await asyncio.sleep(0)
+    await handled
+    assert not any("Too many" in reply.text.plain for _, reply in slow.place.said)
+
+
 async def test_any_press_is_survived(chatting: Chatting) -> None:
     await chatting.sign_in("grace")
     for data in [

@@ -154,7 +154,7 @@ def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
 
 @router.notification(Thread, lms.EVENT_KIND_THREAD_STARTED)
 def started(event: Event, thread: Thread, calendar: Calendar) -> Notice:
-    """Only staff get it. Students get `many_started` in their digest."""
+    """For staff outside the page, which shows a count. Others get `many_started` in their digest."""
     opens = open_item_button("questions", thread.id, thread.title)
     return Notice(_("New thread in the class"), excerpt_of(thread.title), opens, f"answer:{thread.id}")
 

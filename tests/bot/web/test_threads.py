@@ -57,6 +57,14 @@ async def test_staff_reply_to_the_notification_of_a_reply(room) -> None:
     assert (await posts(ada))[-1] == "Then restart it."
 
 
+async def test_staff_get_no_message_for_a_new_class_thread(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await result(ada, "start_thread", text="For everybody.", audience="class")
+    await result(ada, "start_thread", text="For the staff.", audience="staff")
+    await grace.shows("For the staff.")
+    assert "For everybody." not in json.dumps(grace.messages)
+
+
 async def test_an_approval_is_only_for_the_text_that_was_read(room) -> None:
     ada, grace, linus = [await room.open(name) for name in ("ada", "grace", "linus")]
     await grace.say("/forum held")
