@@ -41,6 +41,7 @@ from bot.notifications.alerts import Alerts
 from bot.notifications.approvals import Approvals
 from bot.notifications.draft_reminders import DraftReminders
 from bot.notifications.notifier import Notifier
+from bot.notifications.own_outages import OwnOutages
 from bot.notifications.time_warnings import TimeWarnings
 from bot.notifications.weekly_overview import WeeklyOverview
 from bot.state.attempts import NodeAttempts
@@ -131,6 +132,7 @@ async def run_adapter(
         notifier.start()
         work += (
             DraftReminders(client, store, engine, calendar).run(),
+            OwnOutages(client, store, engine).run(),
             WeeklyOverview(client, engine, store, calendar).run(),
         )
     resumes = not (active_only or adapter.capabilities.draws_forms)

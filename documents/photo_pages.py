@@ -62,7 +62,7 @@ def as_page(content: Content, turns: int = 0) -> bytes:
     Image.MAX_IMAGE_PIXELS = PIXELS_MAX  # only for this job, whose memory is limited
     try:
         photo = opened_picture(whole(content))
-        if photo is None or not (turns or _fits_on_page(photo)):
+        if photo is None or not (turns or fits_on_page(photo)):
             return b""
         page = upright(photo, SIDE_MAX).rotate(-90 * turns, expand=True)
     except UNREADABLE:
@@ -75,7 +75,7 @@ def as_page(content: Content, turns: int = 0) -> bytes:
     return jpeg.getvalue()
 
 
-def _fits_on_page(photo: Image.Image) -> bool:
+def fits_on_page(photo: Image.Image) -> bool:
     """The page replaces the original, and a pasted picture can be anything."""
     short, long = sorted(photo.size)
     is_too_long = long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long

@@ -64,6 +64,8 @@ SECOND_LOOK_MAX_MS: Final = 86_400_000
 """For so long after its effects were refused, the same work counts from its first press."""
 EFFECTS_DESCRIBED_MAX: Final = 1_000
 """A preview has only the digests of further effects."""
+OUTAGE_MIN_MS: Final = 30_000
+"""An election takes far less, and clients repeat their requests meanwhile."""
 ANSWER_DELAY_MAX_MS: Final = 60_000
 """The delay that an answer to a quiz may have, without files to wait for. Right answers are hidden as
 long."""

@@ -128,6 +128,7 @@ ACTIONS = {
     "reply_in_thread": "reply in threads",
     "reply_regrade": "answer regrade requests",
     "report_missing_runner": "report that no runner takes a test run",
+    "report_outage": "report an outage",
     "report_post": "report posts",
     "report_tutor_delay": "report that the tutor is away",
     "request_mail_link": "request a sign-in link",

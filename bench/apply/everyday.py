@@ -101,6 +101,7 @@ def _time_limits(course: LocalCourse, size: Size) -> None:
         )
     course.now_ms += 40_000
     course.send(CLUSTER, "after an outage", mark_uptime=log.MarkUptime())
+    course.send(last, report_outage=lms.NewOutage(seconds=40))
     course.send(INSTRUCTOR, "the whole class", add_time=lms.NewAddedTime(assignment_id=id_, give_back=True))
     for _ in range(8):
         course.now_ms += 20_000

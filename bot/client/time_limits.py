@@ -18,6 +18,14 @@ class TimeLimitCalls(Calls):
         chosen = lms_pb2.Filter(assignment_id=assignment_id)
         return await self._list(TimedAttempt, lms_pb2.KIND_TIMED_ATTEMPT, chosen)
 
+    async def attempts_with_lost_time(self, assignment_id: str) -> list[TimedAttempt]:
+        chosen = lms_pb2.Filter(assignment_id=assignment_id, lost_time=True)
+        return await self._list(TimedAttempt, lms_pb2.KIND_TIMED_ATTEMPT, chosen)
+
+    async def report_outage(self, request_id: str, seconds: float, seconds_ago: float) -> None:
+        new = lms_pb2.NewOutage(seconds=round(seconds), seconds_ago=round(seconds_ago))
+        await self._post(post_request(request_id, new))
+
     async def add_time(
         self,
         request_id: str,

@@ -571,6 +571,7 @@ class DraftEntry:
     service: str = ""
     message_id: str = ""
     handle: str = ""
+    pressed_before_upgrade: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1937,6 +1938,7 @@ class TimedAttempt:
     left_ms: int = 0
     answered: int = 0
     lost_seconds: int = 0
+    has_ended: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -167,6 +167,7 @@ class ChatConversation:
         """What to remember of this message."""
         self.opened_id = ""
         self.time_left_ms = 0
+        self.has_countdown = False
         self.was_held = False
         """The message was held, and the user wants it handled as usual."""
         self.notified_at = 0.0

@@ -83,6 +83,7 @@ class Engine:
         """Called after the replies to a message. It can still change the state."""
         self.on_event: Callable[[str, Any], None] = lambda chat, event: None
         """Called with each event of a chat's stream, also if it is muted or its notification waits."""
+        self.on_writing: Callable[[str, int], None] = lambda chat, left_ms: None
         self.on_time_limit: Callable[[str, int], None] = lambda chat, left_ms: None
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
@@ -228,6 +229,8 @@ class Engine:
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
         if conversation.time_left_ms:
+            self.on_writing(chat, conversation.time_left_ms)
+        if conversation.time_left_ms and not conversation.has_countdown:
             self.on_time_limit(chat, conversation.time_left_ms)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
         await self._follow_drafts(incoming, before, after)

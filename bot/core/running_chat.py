@@ -62,7 +62,9 @@ class Conversation(Protocol[Client_co]):
     line_below: str
     """The offer of help for the next reply, if the message has weak signs of distress."""
     time_left_ms: int
-    """A command that shows a timed attempt without a countdown sets it. The chat then gets warnings."""
+    """A command that shows a timed attempt sets it."""
+    has_countdown: bool
+    """Without one, the chat gets warnings before that time ends."""
     was_held: bool
     """Whether the user has pressed a button to go on with this message."""
     hides_names: bool

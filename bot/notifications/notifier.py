@@ -319,9 +319,11 @@ class ChatStream:
 
     async def _with_losses(self, reply: Reply, quiz: Assignment) -> Reply | None:
         """Adds who has lost how much time. Returns None if that is decided already."""
-        attempts = await unless_failed(self._lms.timed_attempts(quiz.id))
+        attempts = await unless_failed(self._lms.attempts_with_lost_time(quiz.id))
         if attempts is None:
             return reply
+        if all(each.has_ended for each in attempts):
+            reply = replace(reply, buttons=())
         return replace(reply, text=lines(reply.text, *named)) if (named := losses(attempts)) else None
 
     async def _add_short_answers(self, query: Query) -> None:

@@ -194,8 +194,9 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     # The documents also have new fields, which earlier releases cannot read.
     "CREATE TABLE replaced_cluster (address TEXT NOT NULL, number TEXT NOT NULL, proof TEXT NOT NULL);"
     "CREATE TABLE unended_session (adapter TEXT NOT NULL, token TEXT PRIMARY KEY)",
-    # Only the documents change: a chat has `sign_in_until`, and a dialog's question can include its card.
-    "",
+    # The documents change too: a chat has `sign_in_until`, and a dialog's question can include its card.
+    "CREATE TABLE writing (adapter TEXT NOT NULL, chat TEXT NOT NULL, until REAL NOT NULL,"
+    " served_at REAL NOT NULL, PRIMARY KEY (adapter, chat))",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -532,6 +533,21 @@ class BotStore:
     def forget_notified(self, chat: str, username: str) -> None:
         self._delete("told", chat=chat, username=username)
 
+    # --- time limits ---
+
+    def writing_chats(self) -> list[tuple[str, float]]:
+        """The chats that have shown a timed attempt, each with the last time at which the bot was running."""
+        return list(self._rows("writing", "chat, served_at"))
+
+    def mark_writing_chats(self, new: Mapping[str, float], now: float) -> None:
+        """`new` has further chats, each with the time until which it is kept."""
+        if chats := dict(self._rows("writing", "chat, until")) | dict(new):
+            with self.transaction(syncs=False):
+                self._delete("writing")
+                for chat, until in chats.items():
+                    if now < until:
+                        self._put("writing", chat=chat, until=until, served_at=now)
+
     # --- the lease ---
 
     def lease(self) -> tuple[bytes, bool]:
@@ -746,7 +762,8 @@ def _dialog(document: dict[str, Any]) -> Dialog:
         # Up to 0.6.0, their fields were those of the dialog.
         former = {each: document.pop(each) for each in group.__dataclass_fields__ if each in document}
         nested[name] = group(**document.get(name, former))
-    return Dialog(**_with_tuples(document) | nested)
+    dialog = Dialog(**_with_tuples(document) | nested)
+    return dialog if "timing" in document else dialog.upgraded()
 
 
 def _with_tuples(document: dict[str, Any]) -> dict[str, Any]:

@@ -74,6 +74,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "threads": ["THREAD_SELECTION_UNANSWERED"],
         "without_counts": [True],
         "sent_earlier": [True],
+        "lost_time": [True],
         "unused_link": [True],
         "since": [at(course.now_ms - 10_000), at(course.now_ms + 1)],
         "student": ["ann", "bob", "cid"],

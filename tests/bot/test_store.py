@@ -125,7 +125,7 @@ def test_a_chat_of_the_first_release_is_read_whole(tmp_path: Path) -> None:
             "DROP INDEX chat_joining; DROP TABLE download; DROP TABLE erasure; DROP TABLE unfinished; "
             "DROP TABLE message; DROP TABLE kept_file; DROP TABLE browser; DROP TABLE browser_record; "
             "DROP TABLE cluster_number; DROP TABLE replaced_cluster; DROP TABLE unended_session; "
-            "DROP TABLE lease; DROP TABLE identity; PRAGMA user_version=5"
+            "DROP TABLE lease; DROP TABLE identity; DROP TABLE writing; PRAGMA user_version=5"
         )
         row = ("console", "ada", "token", "ada", "student", state)
         database.execute("INSERT INTO chat VALUES (?, ?, ?, ?, ?, ?)", row)
@@ -149,7 +149,8 @@ def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_ag
     )
     with sqlite3.connect(path) as database:
         database.executescript(
-            "DROP TABLE replaced_cluster; DROP TABLE unended_session; PRAGMA user_version=8"
+            "DROP TABLE replaced_cluster; DROP TABLE unended_session; DROP TABLE writing; "
+            "PRAGMA user_version=8"
         )
         database.execute("INSERT INTO chat VALUES ('web', '1', 'token', 'ada', 'student', ?)", (state,))
     store = BotStore(path, "web")

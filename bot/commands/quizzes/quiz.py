@@ -719,7 +719,9 @@ async def _show_attempt(
     unanswered = [place for place in range(len(quiz.questions)) if place not in answered]
     if assignment.past_due and text_answers.is_in_time(quiz) and not _shows_page(chat, quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
+    chat.time_left_ms = quiz.timed_attempt.left_ms if quiz.timed_attempt else 0
     if _shows_page(chat, quiz):
+        chat.has_countdown = True
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
             await undecided_texts.note_shown(chat, assignment, quiz, place)
         return quiz_page.page_card(
@@ -730,7 +732,6 @@ async def _show_attempt(
             [*remarks, *_which_counts(assignment, quiz)],
         )
     if quiz.timed_attempt:
-        chat.time_left_ms = quiz.timed_attempt.left_ms
         remarks = [*remarks, quiz_clock.time_left(quiz.timed_attempt)]
     following = next((each for each in unanswered if after is None or each > after), None)
     if (asked := following if chosen is None else chosen) is None:

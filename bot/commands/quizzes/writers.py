@@ -102,12 +102,19 @@ async def writers_card(chat: Chat, assignment: Assignment, words: str) -> Reply:
 def time_lost(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     return Notice(
         _("The course servers were down during {quiz}", quiz=assignment.label),
-        _("The attempts stay open until you decide, for a day at most."),
+        _("Open attempts wait until you decide, for a day at most."),
         (_decisions(assignment.id), (writers_button(assignment.id),)),
     )
 
 
 def losses(attempts: Sequence[TimedAttempt]) -> list[str]:
     """The lines that the notification of an outage adds. Its event has only the quiz."""
-    hit = sorted((each for each in attempts if each.lost_seconds), key=lambda each: -each.lost_seconds)
-    return phrases.first_lines((f"{each.student_name}: {_loss(each)}" for each in hit), NAMES_IN_NOTIFICATION)
+    hit = sorted(attempts, key=lambda each: -each.lost_seconds)
+
+    def named(have_ended: bool) -> list[str]:
+        found = (f"{each.student_name}: {_loss(each)}" for each in hit if each.has_ended == have_ended)
+        return phrases.first_lines(found, NAMES_IN_NOTIFICATION)
+
+    ended = named(have_ended=True)
+    hint = _("These attempts ran out meanwhile. You can allow another one with /allowattempt.")
+    return [*named(have_ended=False), *([hint, *ended] if ended else [])]

@@ -16,7 +16,7 @@ from bot.client import AnswerPlace, File, MarkPlace
 from bot.client.uploads import described
 from bot.core.file_content import Spool, spooled
 from bot.core.i18n import _, ngettext
-from bot.core.messages import FileRef
+from bot.core.messages import FileRef, FileUnavailable
 from bot.core.phrases import file_line, format_size
 from bot.core.rehearsal import REHEARSING
 from bot.replies import ReadyFile, ready_file, upload_files, upload_ready
@@ -24,6 +24,7 @@ from documents import worker
 from documents.errors import ExtractionError
 from documents.large_files import Content
 from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
+from documents.released_photos import with_page
 from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 
 PDF_NAME = "photos.pdf"
@@ -95,7 +96,7 @@ async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
     """The media type and the content to store. HEIC and huge photos become a JPEG when they arrive, so that
     they delay no hand-in."""
     is_needed = _is_heic(file) or (file.photo and len(content) > PAGE_BYTES_MAX)
-    page = await _page(content) if is_needed else None
+    page = await _page(content) if is_needed and not file.pressed_before_upgrade else None
     return (JPEG, page.jpeg) if page else (file.media_type, content)
 
 
@@ -116,6 +117,8 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
 
 async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
     """The PDF takes the place of the first photo. One that is no good as a page stays a file."""
+    if _is_as_pressed(files):
+        return await _released_work(chat, files)
     pages, work = await _pages(chat, files), Work([], [], [])
     for at, file in enumerate(files):
         if at not in pages:
@@ -140,6 +143,9 @@ async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
 
 async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
     """Describes each file that replaces the PDF if the student removes any one photo, or the last ones."""
+    if _is_as_pressed(files):
+        photos = [file for file in files if file.photo]
+        return [(await _released_work(chat, photos[:count])).files[-1] for count in range(1, len(photos))]
     pages, shorter = await _pages(chat, files), []
     order = tuple(pages)
     remains = {rest for at in range(len(order)) for rest in (order[:at], order[:at] + order[at + 1 :])}
@@ -150,6 +156,38 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
             digest = await asyncio.to_thread(_pdf_digest, [pages[at] for at in rest])
             shorter.append(File(sha256=digest, name=PDF_NAME))
     return shorter
+
+
+def _is_as_pressed(files: Sequence[FileRef]) -> bool:
+    """Whether 0.6.0 has sent all the files, and none was rotated since."""
+    return 0 < len(files) <= FILES_MAX and all(
+        each.pressed_before_upgrade and not each.turns for each in files
+    )
+
+
+async def _released_work(chat: Chat, files: Sequence[FileRef]) -> Work:
+    """In 0.6.0 the PDF came last. If one photo was no good as a page, all stayed as they were."""
+    photos, pdf, resolution = [file for file in files if file.photo], b"", 0.0
+    for photo in photos if len(photos) > 1 else ():
+        job = partial(with_page, (await ready_file(chat, photo)).content, pdf, resolution)
+        try:
+            pdf, resolution = await asyncio.wrap_future(_converting.submit(worker.run, job))
+        except ExtractionError as error:  # other files would lose the time
+            raise FileUnavailable(_("Your photos could not be joined. Please try again.")) from error
+        if not pdf:
+            break
+    singles = [file for file in files if not (pdf and file.photo)]
+    uploads = [await ready_file(chat, file) for file in singles]
+    answers = [list(file.answers) for file in singles]
+    if pdf:
+        uploads.append(ReadyFile(await described(PDF_NAME, "application/pdf", pdf), pdf, None))
+        answers.append([(name, page) for page, each in enumerate(photos, 1) for name, _one in each.answers])
+    places = [
+        AnswerPlace(criterion=name, place=MarkPlace(sha256=each.file.sha256, page=page))
+        for each, marked in zip(uploads, answers, strict=True)
+        for name, page in marked
+    ]
+    return Work([each.file for each in uploads], uploads, places)
 
 
 async def _single(chat: Chat, file: FileRef) -> tuple[File, Content]:

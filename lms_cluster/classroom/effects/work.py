@@ -28,7 +28,7 @@ AFTER_CUTOFF = Effect("HANDS_IN_AFTER_CUTOFF")
 # A time is accepted only for the newest attempt.
 without_effects("answer_quiz", "hand_in_quiz", "accept_sent_time")
 # Who is writing changes by the second, and more time harms none of them.
-without_effects("start_quiz", "add_time", "set_extra_time")
+without_effects("start_quiz", "report_outage", "add_time", "set_extra_time")
 
 
 @effects_of("submit")

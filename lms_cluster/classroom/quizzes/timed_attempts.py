@@ -128,13 +128,16 @@ def _prolong(
     see_own=STUDENT,
     assistants=lms.PERMISSION_EXTENSIONS,
     action="see who is writing",
-    filters=["assignment_id", "student"],
+    filters=["assignment_id", "student", "lost_time"],
     events=[lms.EVENT_KIND_TIME_ADDED],
 )
 def find_timed_attempts(search: Search) -> list[lms.Item]:
     """The end of an attempt shows extra time, so an assistant needs the permission to set that."""
     query = Attempt.select(Attempt, Assignment).join(Assignment)
-    query = query.where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null())
+    has_lost = (Attempt.lost_ms > 0) & (Attempt.ended_ms < Attempt.recovered_ms)
+    query = query.where(
+        has_lost if search.filter.lost_time else IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()
+    )
     if search.own:
         query = query.where(Attempt.student == search.principal.username)
     if search.filter.student:
@@ -168,6 +171,7 @@ def attempt_message(
         ends_at=timestamp(end_ms),
         left_ms=max(0, end_ms - now_ms),
         lost_seconds=-(-row.lost_ms // 1000),
+        has_ended=bool(row.ended_ms),
     )
 
 

@@ -46,8 +46,8 @@ class Attempt(BaseModel):
     due_ms = BigIntegerField(default=0)
     """The student's due date, if added minutes have moved it. Otherwise 0."""
     lost_ms = BigIntegerField(default=0)
-    """For how much of its time the cluster was down, until staff have decided about that."""
-    recovered_ms = PastTimeField(default=0)
+    """For how much of its time the cluster or the bot was down, until staff have decided about that."""
+    recovered_ms = PastTimeField(default=0, index=True)
     """When the last of these outages ended."""
     draw = impersonal(TextField(default=""))
     """The student's own questions and their order. Empty for all questions as they were written."""

@@ -305,3 +305,20 @@ def test_extra_time_just_after_the_end_continues_the_attempt_and_is_no_outage(co
     extra(course)
     wait(course, 1)
     assert (left(course), writing(course)) == (3, [("ann", 0, 0)])
+
+
+def test_an_outage_of_the_bot_counts_once_and_only_while_the_student_could_not_answer(course) -> None:
+    publish(course)
+    start(course)
+    start(course, "bob")
+    wait(course, 2)
+    save(course, 0, choices=[0])
+    wait(course, 3)
+    for student in ("ann", "bob", "bob"):
+        course.outcome(student, report_outage={"seconds": 240})
+    wait(course, 1)
+    assert (writing(course), left(course)) == ([("ann", 1, 180), ("bob", 0, 240)], 4)
+    assert notices(course, "grace", lms.EVENT_KIND_TIME_LOST) == 1
+    course.now_ms += 120_000  # the nodes are down too
+    course.outcome("ann", report_outage={"seconds": 120})
+    assert writing(course) == [("ann", 1, 300), ("bob", 0, 360)]

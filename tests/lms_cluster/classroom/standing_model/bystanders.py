@@ -14,6 +14,7 @@ from tests.lms_cluster.course import HASH, TUTOR, at, token
 
 WITHOUT_EXAMPLE = {
     "start_quiz": "The model has no time limits. quizzes/test_attempts_model.py covers them.",
+    "report_outage": "The model has no time limits. quizzes/test_time_limits.py covers it.",
     "add_time": "The same.",
     "grade_attendance": "It is an import of grades, which the model has. test_polls.py checks its rows.",
     **dict.fromkeys(

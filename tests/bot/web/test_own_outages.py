@@ -1,0 +1,49 @@
+"""Staff are told who has lost time of a quiz while only the web chat was down."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.notifications import own_outages
+from tests.bot.web.client import buttons_of, text_of
+from tests.bot.web.test_timely_notes import room  # noqa: F401 -- a fixture
+from tests.bot.web.timed_quizzes import publish
+
+# ruff: noqa: F811
+pytestmark = pytest.mark.slow
+
+
+async def until(holds: Callable[[], object]) -> None:
+    async with asyncio.timeout(60):
+        while not holds():  # noqa: ASYNC110 -- the store has no event
+            await asyncio.sleep(0.02)
+
+
+@pytest.mark.parametrize("minutes", [20, 2], ids=["still open", "ran out"])
+async def test_staff_read_who_has_lost_time(room, monkeypatch, minutes) -> None:
+    monkeypatch.setattr(own_outages, "MARK_SECONDS", 0.05)
+    monkeypatch.setattr(own_outages, "time", lambda: time.time() + room.ahead_seconds)
+    await room.restart(moves_calendar=True)
+    staff = room.classroom.client.as_user(room.classroom.open_session("grace"))
+    await publish(staff, datetime.now(UTC) + timedelta(days=1), minutes)
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await ada.say("/quiz Raft", blocks=True)
+    await ada.say(press=buttons_of(ada.last)[0]["data"], blocks=True)
+    await until(room.served.adapter.store.writing_chats)
+    await room.server.aclose()
+    for _step in range(50):
+        room.ahead_seconds += 5
+        room.classroom.run_scheduled()
+    await room.restart(moves_calendar=True)
+    await until(lambda: room.classroom.kinds["report_outage"])
+    room.ahead_seconds += 5
+    room.classroom.run_scheduled()
+    await grace.load()
+    notice = await grace.shows("Ada: lost 4 min" if minutes == 20 else "ran out meanwhile")
+    assert "Ada: lost" in text_of(notice)
+    assert ("Give the time back" in str(buttons_of(notice))) == (minutes == 20)
