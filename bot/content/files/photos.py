@@ -14,7 +14,7 @@ from typing import NamedTuple
 from bot.chat import Chat
 from bot.client import AnswerPlace, File, MarkPlace
 from bot.client.uploads import described
-from bot.core.file_content import Spool, spooled
+from bot.core.file_content import Spool, digest_of, spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef, FileUnavailable
 from bot.core.phrases import file_line, format_size
@@ -26,6 +26,7 @@ from documents.large_files import Content
 from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
 from documents.released_photos import with_page
 from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
+from protos.shared.text_caches import text_cache
 
 PDF_NAME = "photos.pdf"
 JPEG = "image/jpeg"
@@ -218,8 +219,18 @@ async def _pages(chat: Chat, files: Sequence[FileRef]) -> dict[int, tuple[Page, 
 
 
 async def _page(content: Content) -> Page | None:
-    page = await asyncio.to_thread(ready_page, content)
-    return page or await asyncio.to_thread(ready_page, await _converted(content))
+    if page := await asyncio.to_thread(ready_page, content):
+        return page
+    kept = _kept_page(await asyncio.to_thread(digest_of, content))
+    if not kept and (page := await asyncio.to_thread(ready_page, await _converted(content))):
+        kept.append(page)
+    return kept[0] if kept else None
+
+
+@text_cache(2 * PHOTOS_MAX)
+def _kept_page(_sha256: str) -> list[Page]:
+    """The caller fills it, so that previews and the hand-in convert a photo once. Large pages are on disk."""
+    return []
 
 
 async def _converted(content: Content, turns: int = 0) -> Content:

@@ -9,6 +9,7 @@ import pytest
 import pytest_asyncio
 from PIL import Image
 
+from bot.content.files import photos
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, handed_in
@@ -158,3 +159,14 @@ async def test_a_student_who_says_that_the_work_is_wrong_is_led_to_it(
     await ada.post(press=correct["data"], blocks=True)
     await ada.poll()
     assert "2 photos" in text_of(await ada.press("Start from my last attempt"))
+
+
+async def test_a_photo_is_converted_once(room: Room, ada: Page, monkeypatch) -> None:
+    convert, converted = photos._converted, []
+    monkeypatch.setattr(photos, "_converted", lambda content: converted.append(1) or convert(content))
+    first, second = (photo(number) + b"what a camera appends" for number in (1, 2))
+    await send_photos(ada, first, second)
+    await hand_in(room, ada)
+    await send_photos(ada, second, first)
+    _text, (pdf,) = await hand_in(room, ada)
+    assert (pages_of(pdf), len(converted)) == ([(2, 0), (1, 0)], 2)
