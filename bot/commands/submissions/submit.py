@@ -415,6 +415,8 @@ async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -
                 assignment=phrases.quoted(assignment.title),
             )
         )
+    if assignment.closed_since is not None:
+        await chat.read_drafts()  # another device may have sent the work in time
     pressed = calendar.now()
     sent = min(first_sent(chat, assignment.id) or pressed, pressed)
     if why_not := assignment_rules.refusal(assignment, calendar, sent):
