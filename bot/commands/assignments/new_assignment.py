@@ -130,7 +130,8 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
 
     def check(values: NewAssignmentArgs) -> None:
         if not values["paper"] and values["due"] <= calendar.now():
-            raise BadValue(_("{when} is in the past.", when=calendar.deadline(values["due"])))
+            when = calendar.deadline(values["due"])
+            raise BadValue(_("{when} is in the past. That needs the option “Exam on paper”.", when=when))
 
     return replace(due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
 
