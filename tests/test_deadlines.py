@@ -20,6 +20,8 @@ _ROUNDED = re.compile(r"\b(first|last)_ms\(")
 EXACT = {
     "lms_cluster/classroom/old_logs/scores_before_rules_10.py": "applies old entries",
     "lms_cluster/classroom/course/reminders.py": "nobody is reminded in the last minute",
+    "lms_cluster/classroom/polls/asking.py": "a poll closes at a press, not with a minute",
+    "lms_cluster/classroom/polls/voting.py": "a poll closes at a press, not with a minute",
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",
     "bot/content/course_folder/plan_assignments.py": "a new date must be in the future",

@@ -21,7 +21,7 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.content.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.core import phrases
 from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option
+from bot.core.command import GROUP, MAY_EXTEND, SIGNED_IN, Arg, BadValue, Choice, Option
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -370,9 +370,11 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             else:
                 first = menu_button("pending", assignment.id)
             takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
+            is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
             return [
                 *submissions,
                 first.primary,
+                *([button(_("Who is writing"), "quiz", assignment.id, "step=writers")] if is_timed else []),
                 button(_("Grant an extension"), "extend", assignment.id),
                 *_change_buttons(assignment),
                 *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),

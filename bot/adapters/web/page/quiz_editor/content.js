@@ -14,7 +14,7 @@ export const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(oth
 const withoutKey = ({ key: _key, ...question }) => question;
 
 /**
- * @param {Question} [previous] whose kind, points and group it takes
+ * @param {Question} [previous] whose kind and points it takes
  * @returns {Question}
  */
 export function newQuestion(previous) {
@@ -30,7 +30,7 @@ export function newQuestion(previous) {
     matchCase: false,
     fixedChoices: false,
     explanation: "",
-    group: previous?.group ?? "",
+    group: "",
     pictures: [],
   };
 }
