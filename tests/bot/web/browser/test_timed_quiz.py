@@ -48,8 +48,9 @@ async def test_the_page_counts_down_gets_more_time_and_saves_the_last_words(site
         site.ahead[0] += timedelta(milliseconds=attempt.left_ms, seconds=seconds)
         await ada.page.context.clock.set_system_time(datetime.now(UTC) + site.ahead[0] - slow)
 
-    await grace.say("/assignments Raft", "Who is writing")
-    await grace.press("Who is writing", "Nobody is writing")
+    await grace.send("/assignments Raft")
+    await grace.button("Who is writing").click()
+    await grace.shows("Nobody is writing")
     await ada.say("/quiz Raft", "You have 20 min.")
     await expect(ada.history).not_to_contain_text("Who elects")
     await ada.check_screen("timed-start-phone")
