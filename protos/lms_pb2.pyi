@@ -718,16 +718,22 @@ class _RuleKind:
 class _RuleKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_RuleKind.ValueType], _builtins.type):
     DESCRIPTOR: _descriptor.EnumDescriptor
     RULE_KIND_UNSPECIFIED: _RuleKind.ValueType  # 0
+    RULE_KIND_EXTRA: _RuleKind.ValueType  # 1581
+    """The points of these assignments count in their groups, and their maxima do not."""
     RULE_KIND_CURVE: _RuleKind.ValueType  # 1
     """Adds `amount` to each score above 0."""
     RULE_KIND_FULL: _RuleKind.ValueType  # 2
     """`amount` counts as 100 %, and more adds nothing. For a group, it applies to the result of RULE_KIND_RANKS."""
     RULE_KIND_REPLACE: _RuleKind.ValueType  # 3
     """The percentage of `source` takes the place of the scores that `replaces` names."""
+    RULE_KIND_DROP: _RuleKind.ValueType  # 1580
+    """A group drops `amount` of the student's grades, rounded down, if that is more than its `drop_lowest`."""
     RULE_KIND_EQUAL: _RuleKind.ValueType  # 4
     """Each assignment of a group weighs the same, whatever its points."""
     RULE_KIND_RANKS: _RuleKind.ValueType  # 5
     """The percentages in a group have `weights`, the lowest first. The last weight is also that of all higher ones."""
+    RULE_KIND_BONUS: _RuleKind.ValueType  # 1582
+    """Everybody gets the weight of these groups, which have no assignments. It does not grow when other groups are left out."""
     RULE_KIND_WEIGHTING: _RuleKind.ValueType  # 6
     """Another weighting, in which these groups have `weights` and the others keep theirs. The highest total counts."""
     RULE_KIND_MINIMUM: _RuleKind.ValueType  # 7
@@ -739,16 +745,22 @@ class RuleKind(_RuleKind, metaclass=_RuleKindEnumTypeWrapper):
     """The rules apply in this order, whatever their order in the list. None lets a higher score lower a total."""
 
 RULE_KIND_UNSPECIFIED: RuleKind.ValueType  # 0
+RULE_KIND_EXTRA: RuleKind.ValueType  # 1581
+"""The points of these assignments count in their groups, and their maxima do not."""
 RULE_KIND_CURVE: RuleKind.ValueType  # 1
 """Adds `amount` to each score above 0."""
 RULE_KIND_FULL: RuleKind.ValueType  # 2
 """`amount` counts as 100 %, and more adds nothing. For a group, it applies to the result of RULE_KIND_RANKS."""
 RULE_KIND_REPLACE: RuleKind.ValueType  # 3
 """The percentage of `source` takes the place of the scores that `replaces` names."""
+RULE_KIND_DROP: RuleKind.ValueType  # 1580
+"""A group drops `amount` of the student's grades, rounded down, if that is more than its `drop_lowest`."""
 RULE_KIND_EQUAL: RuleKind.ValueType  # 4
 """Each assignment of a group weighs the same, whatever its points."""
 RULE_KIND_RANKS: RuleKind.ValueType  # 5
 """The percentages in a group have `weights`, the lowest first. The last weight is also that of all higher ones."""
+RULE_KIND_BONUS: RuleKind.ValueType  # 1582
+"""Everybody gets the weight of these groups, which have no assignments. It does not grow when other groups are left out."""
 RULE_KIND_WEIGHTING: RuleKind.ValueType  # 6
 """Another weighting, in which these groups have `weights` and the others keep theirs. The highest total counts."""
 RULE_KIND_MINIMUM: RuleKind.ValueType  # 7
@@ -5975,6 +5987,7 @@ class TotalPart(_message.Message):
     EXCUSED_FIELD_NUMBER: _builtins.int
     MISSING_FIELD_NUMBER: _builtins.int
     MAY_BE_LATE_FIELD_NUMBER: _builtins.int
+    EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     group: _builtins.str
     """The name of its GradeGroup. Empty if only a rule names it."""
@@ -5987,6 +6000,8 @@ class TotalPart(_message.Message):
     """The work is missing, as DUTY_MISSING defines it."""
     may_be_late: _builtins.bool
     """It has a late penalty, and the student's due date has passed."""
+    extra_credit: _builtins.bool
+    """By its group or by RULE_KIND_EXTRA. Nobody is expected to do it."""
     def __init__(
         self,
         *,
@@ -5998,10 +6013,11 @@ class TotalPart(_message.Message):
         excused: _builtins.bool = ...,
         missing: _builtins.bool = ...,
         may_be_late: _builtins.bool = ...,
+        extra_credit: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "assignment_id", b"assignment_id", "deducted", b"deducted", "earned", b"earned", "excused", b"excused", "group", b"group", "maximum", b"maximum", "may_be_late", b"may_be_late", "missing", b"missing"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "assignment_id", b"assignment_id", "deducted", b"deducted", "earned", b"earned", "excused", b"excused", "extra_credit", b"extra_credit", "group", b"group", "maximum", b"maximum", "may_be_late", b"may_be_late", "missing", b"missing"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
     _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
@@ -6384,7 +6400,7 @@ class CourseTotal(_message.Message):
     percent_hundredths: _builtins.int
     """In hundredths of a percent, rounded half up once: 8350 is 83.5 %. Absent if no grade counts yet."""
     letter: _builtins.str
-    """The letter grade for `percent_hundredths`, unless a minimum or `final_grade` decides. Empty if the course has no letter grades."""
+    """The letter grade for the total, unless a minimum or `final_grade` decides. Empty if the course has no letter grades."""
     calculated_hundredths: _builtins.int
     """The result of the groups, if a minimum or `final_grade` has replaced it."""
     @_builtins.property
@@ -6435,6 +6451,7 @@ class GroupTotal(_message.Message):
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    FIXED_BONUS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     score_hundredths: _builtins.int
@@ -6449,6 +6466,8 @@ class GroupTotal(_message.Message):
     """The group adds up to its weight to the total, and is no part of the 100."""
     percent_hundredths: _builtins.int
     """What counts, if rules have made it differ from the share of the points."""
+    fixed_bonus: _builtins.bool
+    """Everybody gets the weight, by RULE_KIND_BONUS."""
     @_builtins.property
     def dropped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments whose grades do not count."""
@@ -6465,10 +6484,11 @@ class GroupTotal(_message.Message):
         hundredths_max: _builtins.int = ...,
         extra_credit: _builtins.bool = ...,
         percent_hundredths: _builtins.int | None = ...,
+        fixed_bonus: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "dropped", b"dropped", "extra_credit", b"extra_credit", "hundredths_max", b"hundredths_max", "name", b"name", "percent_hundredths", b"percent_hundredths", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "dropped", b"dropped", "extra_credit", b"extra_credit", "fixed_bonus", b"fixed_bonus", "hundredths_max", b"hundredths_max", "name", b"name", "percent_hundredths", b"percent_hundredths", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
     _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
@@ -6534,8 +6554,11 @@ class LetterScale(_message.Message):
 
     LETTERS_FIELD_NUMBER: _builtins.int
     ROUNDED_FIELD_NUMBER: _builtins.int
+    EXACT_FIELD_NUMBER: _builtins.int
     rounded: _builtins.bool
     """The total is first rounded half up to a whole percent, so 89.5 counts as 90."""
+    exact: _builtins.bool
+    """The total counts with all its decimals, so 89.999 is below 90, although it is shown as 90."""
     @_builtins.property
     def letters(self) -> _containers.RepeatedCompositeFieldContainer[Global___Letter]:
         """The highest first, the last from 0. Empty: there are no letter grades."""
@@ -6545,10 +6568,11 @@ class LetterScale(_message.Message):
         *,
         letters: _abc.Iterable[Global___Letter] | None = ...,
         rounded: _builtins.bool = ...,
+        exact: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["letters", b"letters", "rounded", b"rounded"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["exact", b"exact", "letters", b"letters", "rounded", b"rounded"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -167,6 +167,11 @@ def scale_lines(scale: LetterScale, students: Counter[str] | None = None) -> lis
         head, rows = [*head, _("Students")], [[*row, str(students[row[0]])] for row in rows]
     if scale.rounded:
         return [Table(head, rows), _("The total is first rounded to a whole percent: 89.5% counts as 90%.")]
+    if scale.exact:
+        return [
+            Table(head, rows),
+            _("For the letter, all decimals count: 89.999% is shown as 90%, but is below it."),
+        ]
     return [Table(head, rows), _("The total counts as it is shown, with two decimals: 89.99% is below 90%.")]
 
 

@@ -31,7 +31,10 @@ _KINDS = {
     "ranks": N_("Weights by rank"),
     "equal": N_("Assignments weigh the same"),
     "full": N_("Full credit at a share of the points"),
-    "curve": N_("A curve"),
+    "drop": N_("Drop a share of the grades"),
+    "extra": N_("Extra credit within a group"),
+    "bonus": N_("A fixed bonus for everybody"),
+    "curve": N_("A curve, which can pass 100%"),
     "minimum": N_("A minimum for a pass or a letter"),
     "missed": N_("A limit on missed work"),
 }
@@ -49,6 +52,7 @@ class _Row(NamedTuple):
     kind: str
     work: str
     groups: str
+    bonus: str
     replaces: str
     source: str
     weights: str
@@ -57,6 +61,7 @@ class _Row(NamedTuple):
     full: str
     unit: str
     least: str
+    dropped: str
     missed: str
     limit: str
 
@@ -66,8 +71,9 @@ def rule_rows(names: Names) -> Rows:
     work = Column(N_("For"), Kind.SEVERAL, _item, titles, names_from="groups")
     columns = (
         _choice(N_("Rule"), _KINDS),
-        replace(work, only_for=("replace", "full", "curve", "minimum", "missed")),
-        replace(work, choices=(), only_for=("weighting", "ranks", "equal")),
+        replace(work, only_for=("replace", "full", "curve", "minimum", "missed", "extra")),
+        replace(work, choices=(), only_for=("weighting", "ranks", "equal", "drop")),
+        replace(work, label=N_("Group with its weight and no assignments"), choices=(), only_for=("bonus",)),
         _choice(N_("Replace the score"), _REPLACED, "replace"),
         replace(work, label=N_("With the percentage of"), only_for=("replace",)),
         Column(N_("Weight (%)"), Kind.FOR_EACH, _weights_by_item, only_for=("weighting",)),
@@ -76,6 +82,7 @@ def rule_rows(names: Names) -> Rows:
         Column(N_("Full credit at"), Kind.DECIMAL, arguments.percent, only_for=("full",)),
         _choice(N_("Unit"), _UNITS, "curve", "full"),
         Column(N_("At least (%)"), Kind.DECIMAL, arguments.percent, only_for=("minimum",)),
+        Column(N_("Lowest grades to drop (%)"), Kind.DECIMAL, arguments.percent, only_for=("drop",)),
         Column(N_("Zeros allowed"), Kind.NUMBER, COUNT, only_for=("missed",)),
         Column(
             N_("Otherwise at most, such as C- or 45%"),
@@ -130,6 +137,7 @@ def _cells(rule: TotalRule) -> _Row:
         kind=rule.kind.value,
         work=" ".join(items),
         groups=" ".join(items),
+        bonus=" ".join(items),
         replaces=rule.replaces.value if rule.replaces else "",
         source=" ".join(_items(rule.source or RuleWork())),
         weights=" ".join(map("=".join, zip(items, weights, strict=False))),
@@ -138,6 +146,7 @@ def _cells(rule: TotalRule) -> _Row:
         full=amount,
         unit="points" if rule.in_points else "%",
         least=amount,
+        dropped=amount,
         missed=str(rule.count),
         limit=letter_or_percent_text(rule.letter, rule.percent_hundredths),
     )
@@ -151,10 +160,10 @@ def _rule(row: _Row) -> TotalRule:
         weights = tuple(by_item[each] for each in row.groups.split())
     rule = TotalRule(
         kind=RuleKind(row.kind.lower()),
-        work=_work(row.work or row.groups),
+        work=_work(row.work or row.groups or row.bonus),
         source=_work(row.source) if row.source else None,
         replaces=Replaced(row.replaces.lower()) if row.source else None,
-        amount=arguments.percent(row.added or row.full or row.least or "0"),
+        amount=arguments.percent(row.added or row.full or row.least or row.dropped or "0"),
         in_points=row.unit != "%",
         weights=weights,
         count=COUNT(row.missed or "0"),

@@ -23,7 +23,11 @@ EXAMPLES = {
     RuleKind.CURVE: "curve Midterm: 5 points",
     RuleKind.MINIMUM: "minimum Exams: 65% else C-",
     RuleKind.MISSED: "missed Labs: 3 else 45%",
+    RuleKind.DROP: "drop Quizzes: 20%",
+    RuleKind.EXTRA: "extra Survey",
+    RuleKind.BONUS: "bonus Goodwill",
 }
+_WITHOUT_VALUE = (RuleKind.EQUAL, RuleKind.EXTRA, RuleKind.BONUS)
 COUNT = arguments.whole_number(0, 99)
 _REPLACED = {each.value.replace("_", "-"): each for each in Replaced}
 _AMOUNT = re.compile(r"\+?([0-9.,]++) ?(%|points?)", re.IGNORECASE)
@@ -88,7 +92,7 @@ def _rule(line: str, names: Names) -> TotalRule:
         word, _space, rest = rest.partition(" ")
         replaces = _REPLACED.get(word.lower())
     work, *values = _split(rest, ":")
-    if kind and work and len(values) == (kind is not RuleKind.EQUAL):
+    if kind and work and len(values) == (kind not in _WITHOUT_VALUE):
         begun = TotalRule(kind=kind, work=names.read(work), replaces=replaces)
         if rule := _with_value(begun, "".join(values), names):
             return rule
@@ -103,7 +107,7 @@ def _with_value(rule: TotalRule, value: str, names: Names) -> TotalRule | None:
     match rule.kind:
         case RuleKind.REPLACE if rule.replaces:
             return replace(rule, source=names.read(value))
-        case RuleKind.CURVE | RuleKind.FULL if found := _AMOUNT.fullmatch(value):
+        case RuleKind.CURVE | RuleKind.FULL | RuleKind.DROP if found := _AMOUNT.fullmatch(value):
             return replace(rule, amount=arguments.percent(found[1]), in_points=found[2] != "%")
         case RuleKind.RANKS | RuleKind.WEIGHTING:
             return replace(rule, weights=parse_weights(value))
@@ -111,7 +115,7 @@ def _with_value(rule: TotalRule, value: str, names: Names) -> TotalRule | None:
             return with_limit(replace(rule, amount=arguments.percent(found[1])), _unquoted(found[2] or ""))
         case RuleKind.MISSED if found := _LIMIT.fullmatch(value):
             return with_limit(replace(rule, count=COUNT(found[1].strip())), _unquoted(found[2] or ""))
-    return rule if rule.kind is RuleKind.EQUAL else None
+    return rule if rule.kind in _WITHOUT_VALUE else None
 
 
 def parse_weights(words: str) -> tuple[int, ...]:
@@ -136,7 +140,7 @@ def rule_text(rule: TotalRule, names: Names) -> str:
     """Writes the rule so that `parse_rules` reads it."""
     which = f" {rule.replaces.value.replace('_', '-')}" if rule.replaces else ""
     start = f"{rule.kind.value}{which} {names.written(rule.work)}"
-    if rule.kind is RuleKind.EQUAL:
+    if rule.kind in _WITHOUT_VALUE:
         return start
     if rule.source:
         return f"{start}: {names.written(rule.source)}"

@@ -886,6 +886,7 @@ class GroupTotalFields:
     hundredths_max: int = 0
     extra_credit: bool = False
     percent_hundredths: int | None = None
+    fixed_bonus: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -990,6 +991,7 @@ class Letter:
 class LetterScale:
     letters: tuple[Letter, ...] = ()
     rounded: bool = False
+    exact: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1490,11 +1492,14 @@ class RubricScoreFields:
 
 
 class RuleKind(Enum):
+    EXTRA = "extra"
     CURVE = "curve"
     FULL = "full"
     REPLACE = "replace"
+    DROP = "drop"
     EQUAL = "equal"
     RANKS = "ranks"
+    BONUS = "bonus"
     WEIGHTING = "weighting"
     MINIMUM = "minimum"
     MISSED = "missed"
@@ -1951,6 +1956,7 @@ class TotalPart:
     excused: bool = False
     missing: bool = False
     may_be_late: bool = False
+    extra_credit: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

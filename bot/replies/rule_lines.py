@@ -77,6 +77,12 @@ def _sentence(rule: TotalRule, title: Callable[[str], str] = item_label) -> str:
             text = _("Full credit at {amount}; more adds nothing.", amount=amount)
         case RuleKind.REPLACE:
             text = _replacement(rule.replaces, _label(rule.source or RuleWork(), title))
+        case RuleKind.DROP:
+            text = _("The lowest {percent} of the grades are dropped, rounded down.", percent=amount)
+        case RuleKind.EXTRA:
+            text = _("The points of {work} are extra credit within the group.", work=_label(rule.work, title))
+        case RuleKind.BONUS:
+            text = _("Everybody gets this weight as a fixed bonus.")
         case RuleKind.EQUAL:
             text = _("Each assignment weighs the same, whatever its points.")
         case RuleKind.RANKS:

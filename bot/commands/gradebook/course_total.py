@@ -76,9 +76,10 @@ def from_groups_to_total(total: CourseTotal) -> list[Content]:
     counted = [group for group in total.groups if group.maximum and _weight(group)]
     if all(group.extra_credit for group in counted):
         return lines
+    bonuses = [group for group in total.groups if group.fixed_bonus]
     calculated = total.calculated_hundredths
     result = total_percent(total) if calculated is None else exact_percent(calculated)
-    return [facts((_("Formula"), f"{_formula(counted)} = {result}")), *lines]
+    return [facts((_("Formula"), f"{_formula(counted, bonuses)} = {result}")), *lines]
 
 
 def _weight(group: GradeGroup | GroupTotal) -> int:
@@ -92,6 +93,8 @@ def _weight_text(group: GradeGroup | GroupTotal) -> str:
 
 
 def _group_points(group: GroupTotal) -> str:
+    if group.fixed_bonus:
+        return _("fixed bonus")
     points = out_of(group.score_hundredths, group.maximum) if group.maximum else _("no grades yet")
     return points if group.percent_hundredths is None else f"{points} → {_share(group)}"
 
@@ -108,14 +111,17 @@ def group_heading(group: GroupTotal) -> str:
     return f"{group.name} ({_weight_text(group)}): {_group_points(group)}"
 
 
-def _formula(groups: Sequence[GroupTotal]) -> str:
+def _formula(groups: Sequence[GroupTotal], bonuses: Sequence[GroupTotal]) -> str:
     """ "(40 × 45/60 + 60 × 18/20) / 100 + 3% × 5/10"."""
     on_top = (
         f"{exact_percent(_weight(group))} × {_share(group)}"
         for group in groups
         if group.extra_credit and (group.score_hundredths or group.percent_hundredths)
     )
-    return " + ".join([_weighted_mean([group for group in groups if not group.extra_credit]), *on_top])
+    mean = _weighted_mean([group for group in groups if not group.extra_credit])
+    if within := sum(_weight(group) for group in bonuses if not group.extra_credit):
+        mean += f" × {exact_percent(max(0, 100 * 100 - within))}"
+    return " + ".join([mean, *(exact_percent(_weight(group)) for group in bonuses), *on_top])
 
 
 def _weighted_mean(groups: Sequence[GroupTotal]) -> str:

@@ -124,7 +124,7 @@ def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> li
     if rows := [_part_row(part, GroupTotal(), total) for part in answer.parts if not part.group]:
         lines.append(Listing(rows, _("Counts only through a rule")))
     lines += from_groups_to_total(total)
-    if any(not group.maximum and not group.extra_credit for group in total.groups):
+    if any(not (group.maximum or group.extra_credit or group.fixed_bonus) for group in total.groups):
         lines.append(_("Groups without a grade are left out, so the others weigh more for now."))
     if total.final_grade or any(each.unmet for each in total.applied):
         return lines
@@ -137,6 +137,8 @@ def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> li
     ]
     if borders and scale.rounded:
         borders.append(_("For the letter, the total is rounded to a whole percent."))
+    elif borders and scale.exact:
+        borders.append(_("For the letter, all decimals count: 89.999% is shown as 90%, but is below it."))
     return [*lines, *([" ".join(borders)] if borders else [])]
 
 
@@ -157,7 +159,7 @@ def _part_row(part: TotalPart, group: GroupTotal, total: CourseTotal) -> Row:
         details.append(_("dropped"))
     elif changed := [each.after for each in total.applied if each.assignment_id == part.assignment_id]:
         details.append(_("counts as {percent}", percent=exact_percent(changed[-1])))
-    elif part.earned is None and group.extra_credit:
+    elif part.earned is None and part.extra_credit:
         details.append(_("adds nothing"))
     elif part.earned is None:
         details.append(_("does not count") if part.excused else _("counts once it is graded"))
@@ -237,10 +239,9 @@ def _verdict(needed: NeededScores, goal: str) -> str:
 
 
 def _assumptions(needed: NeededScores, total: CourseTotal, parts: dict[str, TotalPart]) -> list[str]:
-    extra_groups = {group.name for group in total.groups if group.extra_credit}
     others = [each.assignment_id for each in needed.others]
     missing = [each for each in others if parts[each].missing]
-    extra = [each for each in others if parts[each].group in extra_groups]
+    extra = [each for each in others if parts[each].extra_credit]
     lines = []
     if usual := [each for each in others if each not in {*missing, *extra}]:
         values = {

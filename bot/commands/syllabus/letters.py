@@ -24,6 +24,7 @@ from protos.limits import QUESTION_CHARACTERS_MAX
 
 class LettersArgs(TypedDict):
     round: bool | None
+    exact: bool | None
     scale: str | None
 
 
@@ -47,7 +48,8 @@ async def _present(chat: Chat, values: object) -> Present | None:
         return None
     scale = (await chat.lms.course_rules()).letters
     return Present(
-        {"scale": scale_text(scale), "round": "yes" if scale.rounded else ""}, opens=not scale.letters
+        {"scale": scale_text(scale), "round": "yes" * scale.rounded, "exact": "yes" * scale.exact},
+        opens=not scale.letters,
     )
 
 
@@ -60,6 +62,11 @@ async def _present(chat: Chat, values: object) -> Present | None:
         "round",
         N_("Round the total to a whole percent first? Type yes or no."),
         N_("Round the total to a whole percent"),
+    ),
+    arguments.switch(
+        "exact",
+        N_("Use all decimals of the total, instead of two? Type yes or no."),
+        N_("Use all decimals of the total"),
     ),
     arguments.text_arg(
         "scale",
@@ -91,7 +98,7 @@ async def letters(chat: Chat, values: LettersArgs) -> Reply:
 
 
 def _is_change(values: LettersArgs) -> bool:
-    return values["scale"] is not None or values["round"] is not None
+    return values["scale"] is not None or values["round"] is not None or values["exact"] is not None
 
 
 async def _set_scale(chat: Chat, values: LettersArgs) -> Receipt[ChangedRules]:
@@ -111,7 +118,10 @@ async def _new_scale(chat: Chat, values: LettersArgs) -> LetterScale:
     if words is None and not current.letters:
         raise BadValue(_("There are no letter grades."))
     rounded = current.rounded if values["round"] is None else values["round"]
-    return LetterScale(letters=current.letters if words is None else parse_scale(words), rounded=rounded)
+    exact = current.exact if values["exact"] is None else values["exact"]
+    return LetterScale(
+        letters=current.letters if words is None else parse_scale(words), rounded=rounded, exact=exact
+    )
 
 
 async def _show(chat: Chat) -> Reply:

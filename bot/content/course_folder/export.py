@@ -156,6 +156,7 @@ class _Export:
             "regrade_days": rules.regrade_days,
             "letters": scale_text(rules.letters),
             "round": rules.letters.rounded,
+            "exact": rules.letters.exact,
         }
         self.tables = [tomli_w.dumps({key: value for key, value in settings.items() if value})]
         self.files: dict[str, _Stored | bytes] = {}

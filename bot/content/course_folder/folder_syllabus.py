@@ -25,6 +25,7 @@ SYLLABUS_KEYS = (
     "late_days_per_assignment",
     "letters",
     "round",
+    "exact",
     "rules",
     "regrade_days",
 )
@@ -49,7 +50,12 @@ def read_syllabus(file: CourseFile) -> FolderSyllabus:
     total = sum(100 * each.weight + each.weight_hundredths for each in groups if not each.extra_credit)
     if groups and abs(total - 100 * 100) > WEIGHTS_ROUNDING_MAX:
         top.wrong("group", _("The weights add up to {total}, not to 100.", total=f"{total / 100:g}"))
-    for key, needed in (("late_days_per_assignment", "late_days"), ("round", "letters"), ("rules", "group")):
+    for key, needed in (
+        ("late_days_per_assignment", "late_days"),
+        ("round", "letters"),
+        ("exact", "letters"),
+        ("rules", "group"),
+    ):
         if key in top.values:
             top.require(needed)
     days, each = (
@@ -57,11 +63,11 @@ def read_syllabus(file: CourseFile) -> FolderSyllabus:
         for key in ("late_days", "late_days_per_assignment")
     )
     letters = top.get("letters", lambda words: parse_scale(words) if words else ())
-    rounded = bool(top.get("round", arguments.yes_or_no) and letters)
+    rounded, exact = (bool(top.get(key, arguments.yes_or_no) and letters) for key in ("round", "exact"))
     return FolderSyllabus(
         groups,
         None if days is None else LateDayBudget(days=days, per_assignment=(each or 0) if days else 0),
-        None if letters is None else LetterScale(letters=letters, rounded=rounded),
+        None if letters is None else LetterScale(letters=letters, rounded=rounded, exact=exact),
         top.get("regrade_days", arguments.whole_number(0, REGRADE_DAYS_MAX)),
     )
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
+from math import floor
 from types import MappingProxyType
 from typing import NamedTuple
 
@@ -30,6 +31,7 @@ from lms_cluster.classroom.gradebook.group_shares import (
 )
 from lms_cluster.classroom.gradebook.letters import letter_for
 from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, ONLY_ONE, counted_by_rules
+from lms_cluster.classroom.standing.stored_rules import extra_by_rules
 from protos import lms_pb2 as lms
 
 _LOWER = (lms.REPLACED_LOWER, lms.REPLACED_LOWER_OR_EXCUSED)
@@ -61,18 +63,23 @@ def course_total(
 ) -> lms.CourseTotal:
     """`results` are by assignment number, without withdrawn assignments. `extra_credit` has the maximum of
     each assignment that is extra credit."""
+    if within := numbers_of(extra_by_rules(rules)):
+        results = {
+            number: each._replace(maximum=0) if number in within else each for number, each in results.items()
+        }
     # Otherwise, one good piece of extra credit would be worth more than the same and a second, weaker one.
-    scores = {number: Score(0, maximum) for number, maximum in extra_credit.items()}
+    scores = {number: Score(0, maximum) for number, maximum in extra_credit.items() if number not in within}
     scores |= {
         number: Score(each.score, each.maximum) for number, each in results.items() if not each.excused
     }
     calculation = _Calculation(groups, rules, results, dropping)
     choices = calculation.replaced(calculation.curved(_Scores(scores)))
     outcomes = [calculation.outcome(each) for each in choices]
-    total = _message(max(outcomes, key=_height))
+    best = max(outcomes, key=_height)
+    total = _message(best)
     total.applied.extend(calculation.minimums(outcomes))
-    if total.HasField("percent_hundredths"):
-        _finish(total, scale or lms.LetterScale())
+    if best.total is not None:
+        _finish(total, best.total, scale or lms.LetterScale())
     return total
 
 
@@ -229,20 +236,23 @@ def _share_of(work: lms.RuleWork, scores: _Scores, groups: Sequence[GroupShare])
 
 
 def _weighted_total(groups: Sequence[GroupShare], weights: Sequence[int]) -> Fraction | None:
-    counted, on_top = [], Fraction()
+    counted, on_top, rest = [], Fraction(), FULL
     for each, weight in zip(groups, weights, strict=True):
-        if each.share is not None and each.group.extra_credit:
+        if each.is_bonus:
+            on_top += Fraction(weight, FULL)
+            rest -= 0 if each.group.extra_credit else min(weight, rest)
+        elif each.share is not None and each.group.extra_credit:
             on_top += Fraction(weight, FULL) * min(each.share, Fraction(1))
         elif each.share is not None and weight:
             counted.append((weight, each.share))
-    return weighted_mean(counted) + on_top if counted else None
+    return weighted_mean(counted) * Fraction(rest, FULL) + on_top if counted else None
 
 
 def _height(outcome: _Outcome) -> Fraction:
     return Fraction(-1) if outcome.total is None else outcome.total
 
 
-def _finish(total: lms.CourseTotal, scale: lms.LetterScale) -> None:
+def _finish(total: lms.CourseTotal, exact: Fraction, scale: lms.LetterScale) -> None:
     """Adds the letter, and the limits of the minimums that are not met."""
     unmet = [each.rule for each in total.applied if each.unmet]
     limits = [rule.percent_hundredths for rule in unmet if rule.HasField("percent_hundredths")]
@@ -250,7 +260,8 @@ def _finish(total: lms.CourseTotal, scale: lms.LetterScale) -> None:
         total.calculated_hundredths, total.percent_hundredths = total.percent_hundredths, min(limits)
     if names := [letter.name for letter in scale.letters]:
         at_most = {rule.letter or names[-1] for rule in unmet if not rule.HasField("percent_hundredths")}
-        at_most.add(letter_for(total.percent_hundredths, scale))
+        percent = floor(FULL * exact) if scale.exact else rounded(FULL * exact)
+        at_most.add(letter_for(min([percent, *limits]), scale))
         total.letter = next((name for name in reversed(names) if name in at_most), "")
 
 
@@ -285,5 +296,6 @@ def _group_total(earned: GroupShare, weight: int) -> lms.GroupTotal:
         hundredths_max=earned.points.maximum % 100,
         dropped=map(ids.ASSIGNMENT.id, earned.dropped),
         extra_credit=earned.group.extra_credit,
+        fixed_bonus=earned.is_bonus,
         percent_hundredths=_percent(earned.share) if earned.changes or score != earned.points.score else None,
     )

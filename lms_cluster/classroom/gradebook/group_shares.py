@@ -7,6 +7,7 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.standing.stored_rules import extra_by_rules
 from protos import lms_pb2 as lms
 
 FULL = 10_000
@@ -41,6 +42,7 @@ class GroupShare(NamedTuple):
     share: Fraction | None
     """None if no grade counts yet."""
     changes: Sequence[Change] = ()
+    is_bonus: bool = False
 
     def changed_by(self, rule: lms.TotalRule, share: Fraction) -> GroupShare:
         if share == self.share:
@@ -98,19 +100,45 @@ def group_share(
     group: lms.GradeGroup, scores: Mapping[int, Score], rules: Sequence[lms.TotalRule], dropping: Dropping
 ) -> GroupShare:
     own = {rule.kind: rule for rule in rules if group.name in rule.work.group_names}
+    if bonus := own.get(lms.RULE_KIND_BONUS):
+        change = Change(bonus, None, Fraction(1), group=group.name)
+        return GroupShare(group, Score(0, 0), (), None, [change], is_bonus=True)
     ranks = own.get(lms.RULE_KIND_RANKS) or own.get(lms.RULE_KIND_EQUAL)
     counted = {number: scores[number] for number in numbers_of(group.assignment_ids) if number in scores}
-    dropped = sorted((lowest_percentages if ranks else dropping)(counted, group.drop_lowest))
-    points = sum_of(counted, dropped)
-    if not points.maximum:
-        return GroupShare(group, points, dropped, None)
-    share = points.share
-    result = GroupShare(group, points, dropped, share)
+    result = _by_points(group, counted, rules, lowest_percentages if ranks else dropping)
+    if (share := result.share) is None:
+        return result
     if ranks:
-        share = _by_rank(counted, dropped, ranks.weights if ranks.kind == lms.RULE_KIND_RANKS else [1])
+        share = _by_rank(counted, result.dropped, ranks.weights if ranks.kind == lms.RULE_KIND_RANKS else [1])
         result = result.changed_by(ranks, share)
     if full := own.get(lms.RULE_KIND_FULL):
-        result = result.changed_by(full, with_full_credit(share, points.maximum, full))
+        result = result.changed_by(full, with_full_credit(share, result.points.maximum, full))
+    return result
+
+
+def _by_points(
+    group: lms.GradeGroup, scores: Mapping[int, Score], rules: Sequence[lms.TotalRule], dropping: Dropping
+) -> GroupShare:
+    """Adds up the points once more for each rule that changes which of them count, to show its effect."""
+    left_out, count = set(numbers_of(extra_by_rules(rules))), group.drop_lowest
+
+    def added_up() -> GroupShare:
+        counted = {number: score for number, score in scores.items() if number not in left_out}
+        dropped = sorted(dropping(counted, count))
+        points = sum_of(counted, dropped)
+        return GroupShare(group, points, dropped, points.share if points.maximum else None)
+
+    result = added_up()
+    for rule in rules:
+        if rule.kind == lms.RULE_KIND_DROP and group.name in rule.work.group_names:
+            count = max(count, sum(each.maximum > 0 for each in scores.values()) * rule.amount // FULL)
+        elif rule.kind == lms.RULE_KIND_EXTRA:
+            left_out.difference_update(numbers_of(rule.work.assignment_ids))
+        else:
+            continue
+        before, result = result, added_up()
+        if result.share is not None:
+            result = result._replace(changes=before.changed_by(rule, result.share).changes)
     return result
 
 

@@ -14,7 +14,7 @@ BORDER_MAX = 200
 
 
 def letter_for(percent_hundredths: int, scale: lms.LetterScale) -> str:
-    """The letter for the total as it is shown, so 89.996 % counts as 90 %. It is empty without a scale."""
+    """The letter for a total. It is empty without a scale."""
     if scale.rounded:
         percent_hundredths = (percent_hundredths + 50) // 100 * 100
     return next((each.name for each in scale.letters if percent_hundredths >= each.from_hundredths), "")

@@ -53,6 +53,7 @@ def _parts(
             deducted=result.deducted if result else 0,
             excused=bool(result and result.excused),
             missing=duties.is_missing(row.number, student, due_ms, search.now_ms),
+            extra_credit=row.number in totals.extra_credit,
             may_be_late=bool(row.late_percent) and has_passed_ms(due_ms, search.now_ms),
         )
 
@@ -76,13 +77,13 @@ def _needed(
     groups, goal = totals.groups, _lowest_total(question, totals.scale)
     if goal is None:
         return None
-    extra = {group.name for group in groups if group.extra_credit}
     open_work = [part for part in parts if not part.HasField("earned") and not part.excused]
-    expected = {part.assignment_id for part in open_work if not part.missing and part.group not in extra}
+    expected = {part.assignment_id for part in open_work if not part.missing and not part.extra_credit}
     asked_ids = {question.assignment_id} if question.assignment_id else expected
     asked = [part for part in open_work if part.assignment_id in asked_ids]
 
-    so_far = course_total([group for group in groups if not group.extra_credit], released)
+    usual = {number: each for number, each in released.items() if number not in totals.extra_credit}
+    so_far = course_total(groups, usual)
     average = min(FULL, so_far.percent_hundredths if so_far.HasField("percent_hundredths") else goal)
     others = [
         _share_of(part, average if part.assignment_id in expected else 0, FULL)

@@ -14,6 +14,7 @@ MINIMUMS = (lms.RULE_KIND_MINIMUM, lms.RULE_KIND_MISSED)
 ONLY_ONE = (lms.REPLACED_LOWEST, lms.REPLACED_LOWEST_IF_ALL_TAKEN)
 """A course can have one such rule, because the total is calculated for each score that it could replace."""
 _BY_RANK = (lms.RULE_KIND_EQUAL, lms.RULE_KIND_RANKS)
+_SELECTIVE = (*_BY_RANK, lms.RULE_KIND_DROP)
 _POINTS_MAX = 100_000
 """In hundredths."""
 
@@ -45,7 +46,7 @@ def check_rules(
     fields.done()
     # The points that count in these depend on the scores, so full credit in points could fall as they rise.
     selective = {group.name for group in groups if group.drop_lowest}
-    selective.update(name for rule in rules if rule.kind in _BY_RANK for name in rule.work.group_names)
+    selective.update(name for rule in rules if rule.kind in _SELECTIVE for name in rule.work.group_names)
     decided: set[tuple[int, str]] = set()
     for place, rule in enumerate(rules):
         field = f"rules[{place}]"
@@ -60,6 +61,8 @@ def check_rules(
         if rule.kind == lms.RULE_KIND_FULL and rule.in_points:
             for name in sorted(selective.intersection(rule.work.group_names)):
                 fields.wrong(field, "RULE_NEEDS_PERCENT", group=name)
+        if rule.kind in (lms.RULE_KIND_EXTRA, lms.RULE_KIND_BONUS):
+            _check_bonus(rule.work, [*rules[:place], *rules[place + 1 :]], groups, field, fields)
     fields.done()
 
 
@@ -80,11 +83,16 @@ def _fault(rule: lms.TotalRule) -> str:
         lms.RULE_KIND_WEIGHTING: True,
         lms.RULE_KIND_MINIMUM: rule.amount > 0 and not rule.in_points,
         lms.RULE_KIND_MISSED: True,
+        lms.RULE_KIND_DROP: rule.amount > 0 and not rule.in_points,
+        lms.RULE_KIND_EXTRA: True,
+        lms.RULE_KIND_BONUS: True,
     }
     if not (is_complete.get(rule.kind) and all(map(_names, _lists(rule)))):
         return "RULE_INCOMPLETE"
-    if rule.kind in (*_BY_RANK, lms.RULE_KIND_WEIGHTING) and rule.work.assignment_ids:
+    if rule.kind in (*_SELECTIVE, lms.RULE_KIND_WEIGHTING, lms.RULE_KIND_BONUS) and rule.work.assignment_ids:
         return "RULE_NEEDS_GROUPS"
+    if rule.kind == lms.RULE_KIND_EXTRA and rule.work.group_names:
+        return "RULE_NEEDS_ASSIGNMENTS"
     if rule.kind == lms.RULE_KIND_WEIGHTING and len(rule.weights) != len(rule.work.group_names):
         return "WEIGHT_FOR_EACH_GROUP"
     return "RULE_REPLACES_ITSELF" if rule.work == rule.source else ""
@@ -94,7 +102,7 @@ def _decisions(rule: lms.TotalRule) -> set[tuple[int, str]]:
     """What no other rule may decide as well."""
     if rule.kind in _BY_RANK:
         return {(lms.RULE_KIND_RANKS, name) for name in rule.work.group_names}
-    if rule.kind in (lms.RULE_KIND_CURVE, lms.RULE_KIND_FULL):
+    if rule.kind in (lms.RULE_KIND_CURVE, lms.RULE_KIND_FULL, lms.RULE_KIND_DROP):
         return {(rule.kind, name) for name in _names(rule.work)}
     return {(rule.kind, "")} if rule.replaces in ONLY_ONE else set()
 
@@ -108,6 +116,20 @@ def _check_work(
         fields.wrong(field, "NO_SUCH_ASSIGNMENT", assignment=unknown[0])
     elif (work.group_names and work.assignment_ids) or len(set(_names(work))) < len(_names(work)):
         fields.wrong(field, "RULE_MIXES_WORK")
+
+
+def _check_bonus(
+    work: lms.RuleWork,
+    others: Sequence[lms.TotalRule],
+    groups: Sequence[lms.GradeGroup],
+    field: str,
+    fields: Fields,
+) -> None:
+    """Extra credit within a group and a fixed bonus have no percentage that another rule could use."""
+    if filled := [group.name for group in groups if group.name in work.group_names and group.assignment_ids]:
+        fields.wrong(field, "RULE_NEEDS_EMPTY_GROUP", group=filled[0])
+    elif {name for rule in others for each in _lists(rule) for name in _names(each)} & {*_names(work)}:
+        fields.wrong(field, "RULE_NAMES_BONUS")
 
 
 def _check_numbers(rule: lms.TotalRule, field: str, fields: Fields) -> None:

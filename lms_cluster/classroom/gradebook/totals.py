@@ -24,7 +24,7 @@ class Totals:
             self.groups, self.rules = list(proposal.weights.groups), list(checked_rules(proposal.weights))
         if proposal and proposal.HasField("letters"):
             self.scale = proposal.letters
-        self._extra_credit = extra_credit_in(self.groups)
+        self.extra_credit = extra_credit_in(self.groups, self.rules)
         self._by_hand = final_grades(past_term) if self.groups else {}
 
     def of(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal | None:
@@ -43,5 +43,5 @@ class Totals:
 
     def calculated(self, results: Mapping[int, Result]) -> lms.CourseTotal:
         return course_total(
-            self.groups, results, rules=self.rules, extra_credit=self._extra_credit, scale=self.scale
+            self.groups, results, rules=self.rules, extra_credit=self.extra_credit, scale=self.scale
         )

@@ -57,12 +57,18 @@ def grade_groups(past_term: int) -> Sequence[lms.GradeGroup]:
 
 def extra_credit_assignments(past_term: int) -> dict[int, int]:
     """The maximum in hundredths of a point of each one that is not withdrawn, by assignment number."""
-    return extra_credit_in(grade_groups(past_term))
+    stored = stored_weights(past_term)
+    return extra_credit_in(stored.groups, stored.rules.rules)
 
 
-def extra_credit_in(groups: Sequence[lms.GradeGroup]) -> dict[int, int]:
-    groups = [group for group in groups if group.extra_credit]
-    numbers = [ids.ASSIGNMENT.number(each) for group in groups for each in group.assignment_ids]
+def extra_by_rules(rules: Sequence[lms.TotalRule]) -> list[str]:
+    """The ids of the assignments that are extra credit within their groups."""
+    return [id_ for rule in rules if rule.kind == lms.RULE_KIND_EXTRA for id_ in rule.work.assignment_ids]
+
+
+def extra_credit_in(groups: Sequence[lms.GradeGroup], rules: Sequence[lms.TotalRule]) -> dict[int, int]:
+    by_groups = [id_ for group in groups if group.extra_credit for id_ in group.assignment_ids]
+    numbers = [ids.ASSIGNMENT.number(each) for each in (*by_groups, *extra_by_rules(rules))]
     if not numbers:
         return {}
     rows = Assignment.select().where(Assignment.number.in_(numbers) & Assignment.withdrawn_ms.is_null())

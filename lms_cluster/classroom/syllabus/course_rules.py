@@ -37,7 +37,7 @@ RULES_ID = "rules"
     action="set late days and letter grades",
     label="the rules of the course are set",
     since=9,
-    new_fields={"NewCourseRules.regrade_days": 13},
+    new_fields={"NewCourseRules.regrade_days": 13, "LetterScale.exact": 13},
 )
 def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
     """Nobody is notified of a part that stays the same."""

@@ -30,7 +30,7 @@ def test_rules_are_the_same_after_their_text_and_their_rows(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "words", ["curve A1: 5", "replace A1: A2", "equal Labs: 2", "best A1", "missed A1: 5%"]
+    "words", ["curve A1: 5", "replace A1: A2", "equal Labs: 2", "best A1", "missed A1: 5%", "drop Labs: 2"]
 )
 def test_an_unclear_rule_is_not_guessed(words: str) -> None:
     with pytest.raises(BadValue):
@@ -70,3 +70,15 @@ async def test_the_rules_of_a_course_file_reach_the_exports_and_a_curve_from_the
     await check_export(grace)
     await synced(grace, folder([]))
     assert (await lms.grade_weights()).rules == ()
+
+
+@pytest.mark.slow
+async def test_a_course_file_has_a_bonus_extra_credit_a_dropped_share_and_exact_letters(chat: Chats) -> None:
+    grace = await chat("grace")
+    text = folder(["bonus Gift", "extra Retake", "drop Exam: 50%"])["course.toml"].replace("= 100", "= 99")
+    await synced(grace, {"course.toml": f'exact = true\n{text}[[group]]\nname = "Gift"\nweight = 1\n'})
+    for work, points in (("A1 ada", 6), ("A2 ada", 2)):
+        await grace.lms.put_grade(request_id(), work, points, "", 0, ())
+    assert ["6", "2", "80.2", "B"] in [row[-4:] for row in canvas_rows(await read_gradebook(grace))]
+    assert (await grace.lms.course_rules()).letters.exact
+    await check_export(grace)

@@ -25,6 +25,7 @@ from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
 GROUPS = "Tests 60: A1 A2; Final 40: A3"
+EXACT = lms.LetterScale(letters=SCALE.letters, exact=True)
 
 
 def rules_of(words: str) -> list[lms.TotalRule]:
@@ -88,16 +89,67 @@ def shown(total: lms.CourseTotal) -> str:
         ("missed Tests: 0", "0 24 90", "72 F"),
         ("missed Tests: 1", "0 24 90", "72 C"),
         ("missed Tests: 0", "x 24 90", "84 B"),
+        ("drop Tests: 50%", "5 24 90", "84 B"),
+        ("drop Tests: 49%", "5 24 90", "79.5 C"),
+        ("drop Tests: 100%", "5 24 90", "84 B"),
+        ("extra A1", "5 24 90", "94 A"),
+        ("extra A1", "- 24 90", "84 B"),
+        ("extra A1", "5 x 90", "90 A"),
+        ("extra A1", "10 30 90", "116 A"),
+        ("extra A1; full Tests: 100%", "10 30 90", "96 A"),
+        ("extra A1; drop Tests: 50%; equal Tests", "5 24 90", "94 A"),
+        ("extra A1; missed Tests: 0", "0 24 90", "84 B"),
+        ("extra A1; replace lowest Tests: Final", "0 24 90", "90 A"),
     ],
 )
 def test_a_rule_gives_the_total_and_the_letter(rules: str, points: str, expected: str) -> None:
+    assert (
+        shown(course_total(weights("").groups, results_of(points), rules=rules_of(rules), scale=SCALE))
+        == expected
+    )
+
+
+def results_of(points: str) -> dict[int, Result]:
     """A1 to A4 have 10, 30, 100 and 20 points. "x" is excused, and "-" has no grade."""
-    results = {
+    return {
         number: Result(0 if word == "x" else 100 * int(word), 0, 100 * maximum, excused=word == "x")
         for number, (word, maximum) in enumerate(zip(points.split(), (10, 30, 100, 20), strict=False), 1)
         if word != "-"
     }
-    assert shown(course_total(weights("").groups, results, rules=rules_of(rules), scale=SCALE)) == expected
+
+
+@pytest.mark.parametrize(
+    ("groups", "rules", "points", "expected"),
+    [
+        ("All 100: A1 A2 A3 A4", "drop All: 50%", "0 15 80 20", "83.33 B"),
+        ("All 100: A1 A2 A3 A4", "drop All: 50%", "0 15 x 20", "70 C"),
+        ("All 100 drop 2: A1 A2 A3 A4", "drop All: 50%", "0 15 x 20", "100 A"),
+        ('Tests 50: A1 A2; Final 40: A3; "Gift" 10:', "bonus Gift", "5 24 90", "82.25 B"),
+        ('Tests 50: A1 A2; Final 40: A3; "Gift" 10:', "bonus Gift", "5 24 x", "75.25 C"),
+        ('Tests 50: A1 A2; Final 40: A3; "Gift" 10:', "bonus Gift; weighting Tests: 0", "5 24 90", "91 A"),
+        (f'{GROUPS}; "Gift" +2:', "bonus Gift", "5 24 90", "81.5 B"),
+        (f'{GROUPS}; "Gift" +2:', "bonus Gift", "- - -", "0 "),
+    ],
+)
+def test_a_dropped_share_follows_the_grades_and_a_bonus_does_not(
+    groups: str, rules: str, points: str, expected: str
+) -> None:
+    total = course_total(weights("", groups).groups, results_of(points), rules=rules_of(rules), scale=SCALE)
+    assert shown(total) == expected
+
+
+@pytest.mark.parametrize(
+    ("earned", "rules", "expected"),
+    [
+        (89_999, "", ["90 A", "90 B"]),
+        (90_000, "", ["90 A", "90 A"]),
+        (89_999, "minimum A3: 95% else 70%", ["70 C", "70 C"]),
+    ],
+)
+def test_only_an_exact_scale_uses_all_decimals(earned: int, rules: str, expected: list[str]) -> None:
+    groups, results = weights("").groups, {3: Result(earned, 0, 100_000, excused=False)}
+    totals = (course_total(groups, results, rules=rules_of(rules), scale=each) for each in (SCALE, EXACT))
+    assert [*map(shown, totals)] == expected
 
 
 def test_totals_without_rules_are_those_that_release_0_6_0_calculates() -> None:
@@ -119,6 +171,9 @@ def random_rule(random: Random) -> str:
         (
             *(f"replace {each} {work()}: {work()}" for each in which),
             *(f"{kind} {work()}: {amount}" for kind in ("curve", "full", "full")),
+            f"drop G{random.randrange(4)}: {random.randint(30, 100)}%",
+            f"extra A{random.randint(1, 13)}",
+            "bonus Gift",
             f"equal G{random.randrange(4)}",
             f"ranks G{random.randrange(4)}: {numbers(random.randint(2, 3))}",
             f"weighting G0, G{random.randint(1, 3)}: {numbers(2)}",
@@ -134,18 +189,20 @@ def test_a_higher_score_never_lowers_a_total_or_a_letter(seed: int) -> None:
     random, kinds = Random(seed), set()
     for _course in range(150):
         groups, results, extra = random_course(random)
+        groups.append(lms.GradeGroup(name="Gift", weight=3, extra_credit=random.random() < 0.5))
+        scale = random.choice((SCALE, EXACT))
         rules: list[lms.TotalRule] = []
-        for _rule in range(random.randint(1, 8)):
+        for _rule in range(random.randint(1, 10)):
             with suppress(LmsError):
                 more = rules + rules_of(random_rule(random))
                 check_rules(more, groups, [f"A{n}" for n in range(1, 14)], SCALE)
                 rules = more
-        before = course_total(groups, results, rules=rules, extra_credit=extra, scale=SCALE)
+        before = course_total(groups, results, rules=rules, extra_credit=extra, scale=scale)
         for number in random.choices(list(results), k=20):
             results[number] = results[number]._replace(
                 earned=results[number].earned + random.choice((1, 90, 700))
             )
-            after = course_total(groups, results, rules=rules, extra_credit=extra, scale=SCALE)
+            after = course_total(groups, results, rules=rules, extra_credit=extra, scale=scale)
             assert after.percent_hundredths >= before.percent_hundredths, (rules, results, number)
             assert BORDERS.get(after.letter, 0) >= BORDERS.get(before.letter, 0), (rules, results, number)
             kinds.update(each.rule.kind for each in after.applied)
@@ -175,6 +232,8 @@ def stored_rules(course: Course) -> list[lms.TotalRule]:
         ("replace lowest Tests: Final", "B", 1_429),
         ("weighting Tests: 0", "B", 1_600),
         ("curve Final: 2 points", "B", 1_550),
+        ("drop Tests: 50%", "B", 1_000),
+        ("extra A1", "A", 0),
         ("", "D", 250),
         ("minimum Final: 40%", "D", 800),
         ("minimum Final: 40% else D", "D", 250),
@@ -189,6 +248,14 @@ def test_the_needed_points_follow_the_rules(
     assert (answer.scores[0].score if answer.reachable else None) == needed
 
 
+def test_nobody_is_expected_to_do_extra_credit_within_a_group(graded: Course) -> None:
+    graded.accepted("grace", set_grade_weights=weights("extra A4", "Tests 60: A1 A2 A4; Final 40: A3"))
+    assert [(each.assignment_id, each.score) for each in ask(graded, letter="B").needed.scores] == [
+        ("A3", 1_750)
+    ]
+    assert graded.one("ann", lms.KIND_ASSIGNMENT, "A4").assignment.extra_credit
+
+
 def test_a_second_try_counts_without_a_group_until_it_is_withdrawn(graded: Course) -> None:
     graded.accepted("grace", set_grade_weights=weights("replace lower A1: A4", "Tests 100: A1 A2"))
     assert graded.one("ann", lms.KIND_GRADE_WEIGHTS, "weights").grade_weights.ungrouped == ["A3"]
@@ -200,6 +267,13 @@ def test_a_second_try_counts_without_a_group_until_it_is_withdrawn(graded: Cours
 def test_rules_that_cannot_be_calculated_are_refused(graded: Course) -> None:
     for rules, why in {
         "equal Labs": "no group",
+        "drop Tests: 2 points": "lacks",
+        "drop A1: 20%": "for groups",
+        "drop Tests: 20%; full Tests: 5 points": "in percent",
+        "drop Tests: 20%; drop Tests: 30%": "earlier rule",
+        "extra Tests": "for single assignments",
+        "extra A1; curve A1: 5%": "another rule names",
+        "bonus Tests": "Tests has assignments",
         "equal A1": "for groups",
         "curve A9: 1%": "no assignment A9",
         "full Tests: 0%": "lacks",
