@@ -44,7 +44,7 @@ FILLED = {
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
     "/finalgrade ada": {"student": "ada", "grade": "85%", "reason": "An oral exam."},
-    "/letters": {"scale": "A 89.5; F 0", "round": "yes"},
+    "/letters": {"scale": "A 89.5; F 0", "round": "yes", "exact": "yes"},
     "/setteams A1": {"assignment": "A1", "all": "ada linus", "size": "3", "like": None},
     "/sections": {"section": "Lab", "add": "ada, nobody", "move": "linus", "remove": "edsger"},
     "/invite": {"until": None, "approval": "no"},
