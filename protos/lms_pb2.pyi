@@ -9819,6 +9819,7 @@ class ScoreEdit(_message.Message):
     SEEN_ATTEMPT_FIELD_NUMBER: _builtins.int
     SEEN_MAXIMUM_FIELD_NUMBER: _builtins.int
     RESTORES_ATTEMPT_FIELD_NUMBER: _builtins.int
+    RESTORES_VERSION_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     value: _builtins.int
@@ -9829,6 +9830,8 @@ class ScoreEdit(_message.Message):
     seen_maximum: _builtins.int
     restores_attempt: _builtins.int
     """From PostResponse.undo: this attempt gets `value` back, with the grader who had given it."""
+    restores_version: _builtins.int
+    """The version of its grade that had the value."""
     def __init__(
         self,
         *,
@@ -9839,10 +9842,11 @@ class ScoreEdit(_message.Message):
         seen_attempt: _builtins.int = ...,
         seen_maximum: _builtins.int = ...,
         restores_attempt: _builtins.int | None = ...,
+        restores_version: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_restores_attempt", b"_restores_attempt", "restores_attempt", b"restores_attempt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_restores_attempt", b"_restores_attempt", "assignment_id", b"assignment_id", "restores_attempt", b"restores_attempt", "seen_attempt", b"seen_attempt", "seen_maximum", b"seen_maximum", "seen_value", b"seen_value", "student", b"student", "value", b"value"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_restores_attempt", b"_restores_attempt", "assignment_id", b"assignment_id", "restores_attempt", b"restores_attempt", "restores_version", b"restores_version", "seen_attempt", b"seen_attempt", "seen_maximum", b"seen_maximum", "seen_value", b"seen_value", "student", b"student", "value", b"value"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__restores_attempt: _TypeAlias = _typing.Literal["restores_attempt"]  # noqa: Y015
     _WhichOneofArgType__restores_attempt: _TypeAlias = _typing.Literal["_restores_attempt", b"_restores_attempt"]  # noqa: Y015

@@ -1587,6 +1587,7 @@ class ScoreEdit:
     seen_attempt: int = 0
     seen_maximum: int = 0
     restores_attempt: int | None = None
+    restores_version: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

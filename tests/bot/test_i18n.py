@@ -16,6 +16,7 @@ from babel.messages.pofile import read_po
 
 import bot
 from bot import arguments
+from bot.arguments import total_rules
 from bot.client import Recipient
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
 from bot.core.command import BadValue
@@ -250,6 +251,7 @@ NOT_SHOWN = {
     "the my for der die das mein meine fuer",
     "a an the it is are",
     "upper center",
+    "remove|delete|drop|discard|leave out|take out|entferne|entfernen|lösche?|löschen",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""
@@ -264,6 +266,8 @@ IN_FILES = {
     "Full name",
     "course.toml, late_days",
     "course.toml, letters",
+    *("[end group]", "[fixed order]", "[as written]"),
+    *total_rules.EXAMPLES.values(),
 }
 """The same in every language."""
 

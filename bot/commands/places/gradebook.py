@@ -168,6 +168,7 @@ class CellEdit:
     attempt: int
     undo: int | None = None
     """ScoreEdit.restores_attempt."""
+    undo_version: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -195,12 +196,20 @@ async def enter_scores(chat: Chat, request: GridEdit) -> GridEdit:
             seen_attempt=each.attempt,
             seen_maximum=column.maximum,
             restores_attempt=each.undo,
+            restores_version=each.undo_version,
         )
         for column in request.columns
         for each in column.cells
     ]
     undo: dict[tuple[str, int], list[CellEdit]] = {}
     for each in (await chat.lms.enter_scores(chat.request_id, edits, bonus=request.bonus)).item:
-        cell = CellEdit(each.student, each.value, each.seen_value, each.seen_attempt, each.restores_attempt)
+        cell = CellEdit(
+            each.student,
+            each.value,
+            each.seen_value,
+            each.seen_attempt,
+            each.restores_attempt,
+            each.restores_version,
+        )
         undo.setdefault((each.assignment_id, each.seen_maximum), []).append(cell)
     return GridEdit(tuple(ColumnEdit(*column, tuple(cells)) for column, cells in undo.items()), bonus=True)

@@ -142,6 +142,7 @@ class _Column:
         undo = lms.ScoreEdit()
         undo.CopyFrom(edit)
         undo.value, undo.restores_attempt = value_of(work), work.attempt
+        undo.restores_version = max((each.version for each in self._versions[work.number]), default=0)
         undo.seen_value = value_of(self._counting_with(attempts, work, scoring))
         return undo
 
@@ -174,8 +175,8 @@ class _Column:
     def _restored(self, edit: lms.ScoreEdit, work: CellAttempt) -> Scoring:
         """Points from the tests or from a quiz's key follow these again."""
         scoring = self._scoring(edit, work)
-        for old in reversed(self._versions[work.number][:-1]):
-            if value_of(old) == edit.value:
+        for old in self._versions[work.number]:
+            if (old.version, value_of(old)) == (edit.restores_version, edit.value):
                 return scoring._replace(
                     grader=old.grader,
                     graded_ms=old.graded_ms,

@@ -137,6 +137,7 @@ export interface CellEdit {
   seen: number;
   attempt: number;
   undo: number | null;
+  undoVersion: number;
 }
 
 export interface CellEditData {
@@ -145,6 +146,7 @@ export interface CellEditData {
   seen: number;
   attempt: number;
   undo?: number | null;
+  undoVersion?: number;
 }
 
 export interface CellHistory {

@@ -202,7 +202,7 @@ def test_an_automatic_score_can_be_replaced_and_restored_but_not_deleted(course:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("best", [False, True])
-@pytest.mark.parametrize("seed", seeds(30, 2))
+@pytest.mark.parametrize("seed", seeds(30, 30))
 def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(
     course: Course, best: bool, seed: int
 ) -> None:
