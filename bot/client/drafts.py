@@ -44,7 +44,7 @@ def entries_of(draft: Dialog, service: str) -> list[lms.DraftEntry]:
     for key, file in zip(file_keys(draft), draft.files, strict=True):
         entries.append(each := entry(key, file.message))
         each.file.CopyFrom(
-            lms.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=file.size)
+            lms.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=max(0, file.size))
         )
         each.handle, each.photo, each.turns = _encodable(file.handle), file.photo, file.turns
         each.pressed_before_upgrade = file.pressed_before_upgrade

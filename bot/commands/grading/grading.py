@@ -276,7 +276,7 @@ def _feedback_label(current: Grade, values: FeedbackArgs) -> str:
 
 async def _versions_for_feedback(chat: Chat, values: FeedbackArgs) -> list[Choice]:
     return await _VERSION_FOR_FEEDBACK.choices(
-        chat, values["submission"], lambda current: _feedback_label(current, values)
+        chat, values["submission"] or "", lambda current: _feedback_label(current, values)
     )
 
 
