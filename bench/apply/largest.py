@@ -143,6 +143,8 @@ def _grades(course: Course, size: Size) -> None:
     ]
     for each in exams:
         each.points, each.version = 6, 1
+    for each in exams[: len(edits)]:
+        each.version += 1  # the undone draft had the first number
     send_staged("the whole gradebook", lms.StagedImport(grades=[*essays, *exams][: limits.STAGED_GRADES_MAX]))
     file = course.upload(INSTRUCTOR, "remarks.txt", b"See page 2.")
     numbers = range(size.students + 1, size.students + 1 + min(STAGED_FEEDBACK_MAX, size.students))

@@ -25,6 +25,7 @@ from bot.commands.questions.thread_steps import (
     steps_of_thread,
     take_step,
 )
+from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_for_post
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.actions import Nothing
@@ -282,7 +283,9 @@ class PostAdvice:
 @router.query("advice_for_post", MEMBERS)
 async def advice_for_post(chat: Chat, request: UnsentPost) -> PostAdvice:
     if chat.role is not Role.STUDENT:
-        return PostAdvice(details(*await hidden_in_attachments(chat, chat.incoming.files, is_feedback=False)))
+        files = chat.incoming.files
+        doubts = await doubts_about_new(chat, "", files) if files else ()
+        return PostAdvice(details(*await hidden_in_attachments(chat, files, is_feedback=False), *doubts))
     reader = chat.registry.understanding
     signs = await reader.distress_in(request.text, after_distress=False) if reader else None
     if signs and not signs.are_weak:

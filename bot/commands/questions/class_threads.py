@@ -24,6 +24,7 @@ from bot.commands.questions.thread_steps import (
     text_digest,
 )
 from bot.commands.questions.threads import readers_of, reply_call, signed_post, typed_text
+from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_for_post
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.command import (
@@ -80,6 +81,7 @@ async def _post_card(
         )
     else:
         notes += map(bold, await hidden_in_attachments(chat, files, is_feedback=False))
+        notes += map(bold, await doubts_about_new(chat, "", files) if files else ())
     others = [chat.again(_("Send under my name"), _NAMED)] if is_student and not own_name else []
     if thread and _was_private(thread):
         others.append(chat.again(_("Reply privately"), _PRIVATE))

@@ -29,7 +29,7 @@ WITH_SOLUTIONS = {
 NOT_FOR_THE_CLASS = {
     *("answer", "ask", "changequiz", "correct", "feedback", "followup", "grade"),
     *("importfeedback", "importgrades", "importusers", "newquiz", "personal", "setteams", "submit"),
-    *("tests",),
+    *("submitfor", "tests"),
 }
 """The class never gets the files of these commands."""
 
@@ -40,6 +40,7 @@ async def test_every_command_that_takes_files_asks_about_solutions(chat: Chats, 
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
     publishing = {
         "upload": {"title": "Speed"},
+        "post": {"text": "Speed"},
         "newassignment": {"title": "Speed", "points": 5, "due": due},
         "changeassignment": {"assignment": "A1", "field": "files", "value": "new"},
     }
