@@ -14,6 +14,7 @@ from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_clock import exact_duration
 from bot.commands.quizzes.writers import writers_button
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.command import MAY_EXTEND, Arg, BadValue, ButtonOption, Choice
@@ -132,6 +133,7 @@ async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
             _("Extra time") if rows else _("Nobody has extra time"),
             Listing(rows),
             _("To set it: /extratime NAME 1.5"),
+            buttons=[menu_button("assignments")],
         )
     name = await people.student_name(chat, student)
     if percent is None:
