@@ -95,10 +95,8 @@ async def _gradebook(tab: Tab) -> Pictures:
 
 async def _teaching(tab: Tab) -> Pictures:
     yield "invitation.png", await _settled(tab, await tab.press("Invite the class", "Invitation to"))
-    yield (
-        "inbox.png",
-        await _settled(tab, (await tab.visit("/inbox", "Unanswered")).locator(".place-content")),
-    )
+    threads = await tab.visit("/inbox", "Unanswered")
+    yield "inbox.png", await _settled(tab, threads.locator(".place-content"))
 
     form = await tab.say("new homework Elections due in 14 days", "Create an assignment")
     await form.get_by_label("Points").fill("20")
