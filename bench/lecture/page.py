@@ -172,7 +172,11 @@ class Page:
         self._is_current.set()
         if self._snapshot["user"] and "poll" in self._snapshot:
             body = {"owner": self._snapshot["owner"], "data": {}}
-            await self._request("POST", "api/actions/current_poll", json=body)
+            ask = partial(self._request, "POST", "api/actions/current_poll", json=body)
+            try:
+                await ask()
+            except Refused:  # as `query` in actions.js does, if the sign-in has just renewed the cookie
+                await ask()
 
     async def _read_overview(self, path: str) -> Json | None:
         self._traffic.requests["overview"] += 1
@@ -200,6 +204,7 @@ class Page:
                     if events.get("poll"):
                         self.poll_shown.set()
             except Refused as refused:
+                print(f"A page gets no more messages: {refused}", flush=True)
                 self.on_shown(PageMessage(0, str(refused)))
                 return
 

@@ -73,7 +73,11 @@ export const actions = new Kind(
  */
 export async function query(name, data, { signal } = {}) {
   const { owner } = chat.state;
-  const { result, refusal, reset } = await request(`api/actions/${name}`, { body: { owner, data }, signal });
+  const ask = () => request(`api/actions/${name}`, { body: { owner, data }, signal });
+  // A sign-in renews the cookie, which can end the old one while a query with it is on its way.
+  const { result, refusal, reset } = await ask().catch((error) =>
+    error.status === 401 ? ask() : Promise.reject(error),
+  );
   if (reset) void refresh();
   if (owner !== chat.state.owner) throw new RequestError(_("Please sign in first."), 409);
   if (refusal) throw new RequestError(refusal, 400);

@@ -60,3 +60,12 @@ async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(s
     await grace.page.get_by_role("button", name="Mark absent").first.click()
     await expect(grace.page.locator("#place")).to_contain_text("entered by staff")
     await grace.screenshot("attendance")
+
+
+async def test_the_poll_appears_although_the_query_had_the_cookie_from_before_the_sign_in(site) -> None:
+    await (await site.other("grace")).say("/poll Who leads? one / all")
+    ada = await site.open(**PHONE)
+    ada.failures_allowed = "401"
+    await ada.intercept("api/actions/current_poll", lambda route: route.fulfill(status=401, json={}))
+    await ada.sign_in("ada")
+    await expect(ada.page.locator(".ballot")).to_contain_text("Who leads?")

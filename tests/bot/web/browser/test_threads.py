@@ -94,8 +94,11 @@ async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site)
     assert (await posts(linus))[1:] == ["And rulers?"]
 
     await reply.fill("And pens?")
-    await result(grace, "change_thread", thread="Q1", step="close")
+    held = await ada.hold("api/actions/reply_in_thread")
     await ada.button("Reply to the class").tap()
+    on_its_way = await held.get()
+    await result(grace, "change_thread", thread="Q1", step="close")
+    await on_its_way.continue_()
     await expect(ada.view.get_by_label("You cannot send this text")).to_have_value("And pens?")
     await ada.page.reload()
     await ada.button("Draft: New thread").tap()
