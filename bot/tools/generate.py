@@ -45,7 +45,8 @@ OPENING = """\
   the line.
 - Name an assignment or a material by its title, in quotes if more follows: `/submit "Clocks on paper"`. Ids
   such as `A1` work too. The bot shows them where two titles are the same, and in the data of buttons.
-- The bot asks for required arguments that you leave out. It always asks for files and passwords.
+- The bot asks for required arguments that you leave out, so this page explains only the optional ones.
+  It always asks for files and passwords.
 - In a class group you can only use the commands that say so. All others need a private chat.
 
 This page is generated: after changing a command, run `python -m bot.tools.generate`.
@@ -54,7 +55,7 @@ This page is generated: after changing a command, run `python -m bot.tools.gener
 COMMON = """\
 ## Common arguments
 
-The bot asks these questions, unless a command lists another one.
+These optional arguments mean the same in all commands that do not list them.
 """
 _COMMON_USES_MIN = 3
 
@@ -119,7 +120,9 @@ def _described(command: Command, common: Sequence[str]) -> str:
 
 
 def _arguments(command: Command) -> list[str]:
-    return [f"- `{arg.name}`: {' '.join(str(arg.prompt).split())}" for arg in command.args_for_people]
+    """The optional ones. The bot explains each of the others when it asks for it."""
+    optional = (arg for arg in command.args_for_people if not arg.required)
+    return [f"- `{arg.name}`: {' '.join(str(arg.prompt).split())}" for arg in optional]
 
 
 def extract_texts(template: Path) -> None:

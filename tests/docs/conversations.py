@@ -3,6 +3,7 @@
 Each page has its own transcript and its own classroom: `tests/docs/a/b.txt` belongs to `docs/a/b.md`. In a
 transcript, a section begins with `# === NAME`. Lines before the first section and in sections named `-` are
 played, but not recorded. In a page, `<!-- played: NAME -->` is followed by the code block with the section.
+After `<!-- typed: NAME -->`, the block has only the messages, and the transcript checks the replies.
 """
 
 from __future__ import annotations
@@ -43,9 +44,10 @@ FILES = Path(__file__).parents[1] / "transcripts" / "files"
 NOON = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 ZONE = ZoneInfo("Europe/Berlin")
 
-_BLOCK = re.compile(r"(<!-- played: ([^>]+?) -->\n```text\n)(.*?)(```\n)", re.DOTALL)
+_BLOCK = re.compile(r"(<!-- (?:played|typed): ([^>]+?) -->\n```text\n)(.*?)(```\n)", re.DOTALL)
 _SECTION = re.compile(r"# === (.+)")
 _MESSAGE = re.compile(r"([\w./-]+) > (.*)", re.DOTALL)
+_TYPED = re.compile(r"^[\w./-]+> (?!:press).*", re.MULTILINE)
 _LATER = re.compile(r"(\d+) (hour|day)s? later")
 # Codes, digests, and the disk and paths of this machine differ in every run.
 _RANDOM = re.compile(
@@ -70,7 +72,13 @@ async def with_conversations(page: Path, text: str) -> str:
     shown = [match[2] for match in _BLOCK.finditer(text)]
     if sorted(shown) != sorted(recorded):
         raise ValueError(f"{page} has the sections {sorted(shown)}, {path} has {sorted(recorded)}")
-    return _BLOCK.sub(lambda match: f"{match[1]}{recorded[match[2]].strip()}\n{match[4]}", text)
+
+    def filled(block: re.Match[str]) -> str:
+        opening, name, _, closing = block.groups()
+        lines = _TYPED.findall(recorded[name]) if "typed:" in opening else [recorded[name].strip()]
+        return opening + "\n".join([*lines, closing])
+
+    return _BLOCK.sub(filled, text)
 
 
 def typed_commands(text: str) -> set[str]:

@@ -140,6 +140,7 @@ def test_help_explains_each_command_as_the_reference_does(registry: Registry) ->
         assert all(
             f"`{arg.name}`: {' '.join(str(arg.prompt).split())}" in described
             for arg in command.args_for_people
+            if not arg.required
         )
 
 

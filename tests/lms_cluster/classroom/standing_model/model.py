@@ -1,4 +1,4 @@
-"""The standing that follows from the facts, by docs/instructors/scores.md and gradebook.md.
+"""The standing that follows from the facts, by docs/instructors/gradebook.md.
 
 It imports nothing from the product, and prefers trying all possibilities to being fast.
 """
