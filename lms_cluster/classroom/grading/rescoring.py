@@ -9,7 +9,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
+from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, part_for
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import Start, tally
@@ -62,6 +62,21 @@ class Scale(NamedTuple):
             for each in (*entry.mark.comment.deductions, *entry.mark.comment.bonuses):
                 each.amount = self.of(each.amount, each.criterion)
 
+    def applied(self, sheet: Sheet, old: Start, new: Start) -> Sheet:
+        """Scales the points of each part and of the whole. Adjustments make up for the rounded comments."""
+        before, entries = sheet.points(old), sheet.entries()
+        self.change(entries)
+        lost = {name: most - before.parts[name] for name, most in old.parts.items() if name in new.parts}
+        parts = {name: max(0, new.parts[name] - self.of(amount, name)) for name, amount in lost.items()}
+        least, for_graders = new.automatic or 0, before.earned - (old.automatic or 0)
+        elsewhere = self.of(self.old[WHOLE] - for_graders - sum(lost.values()), WHOLE)
+        left = self.new[WHOLE] - sum(new.parts[name] - points for name, points in parts.items()) - elsewhere
+        scaled = Sheet.of(entries)
+        scaled.fit(new, parts)
+        if scaled.points(new).earned != (earned := least + (max(0, left) if for_graders else 0)):
+            scaled.fit(new, {}, earned)
+        return scaled
+
 
 def _maximums(assignment: Assignment) -> dict[str, int]:
     """In a quiz, graders decide only about the essays."""
@@ -106,6 +121,8 @@ class Rescoring:
             if not each.by_tests or each.released_ms or self._scores[each.submission, each.version]
         )
         self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
+        self._shares: dict[tuple[int, int], Mapping[str, int]] = {}
+        """The new adjustments of a grade's parts, by its submission and its old adjustment."""
         self.submissions: set[int] = set()
         """Those whose grades `follow` has brought up to date."""
 
@@ -116,9 +133,12 @@ class Rescoring:
     def follow(self, assignment: Assignment, context: ApplyContext) -> lms.AssignmentEffects:
         """Returns the method and its alternatives, if there was anything to decide."""
         scale = Scale(self._maximums, _maximums(assignment))
-        if scale.changes:
-            self._follow_in_ungraded_work(scale)
-        if not (scale.changes and self._has_work):
+        if not scale.changes:
+            return lms.AssignmentEffects()
+        self._follow_in_ungraded_work(scale)
+        if self.method == lms.RESCORING_SCALE:
+            self._scale_comments(scale)
+        if not self._has_work:
             return lms.AssignmentEffects()
         start_of = starts(dict.fromkeys(self._work, assignment.number))
         if self._is_quiz:
@@ -134,7 +154,7 @@ class Rescoring:
             adjustments = self._write_grades(assignment, start_of, scale, context)
             self._write_parts(scale, adjustments)
             if self.method == lms.RESCORING_SCALE:
-                self._scale_comments_and_copies(scale, adjustments)
+                self._scale_unsaved_changes(scale, adjustments)
         others = [lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE]
         others += [lms.RESCORING_KEEP_POINTS] if self._points_fit(scale.new) else []
         return lms.AssignmentEffects(
@@ -142,7 +162,6 @@ class Rescoring:
         )
 
     def _follow_in_ungraded_work(self, scale: Scale) -> None:
-        """The comments on an essay that has lost all its points become plain feedback."""
         old, new = (
             Start(each[WHOLE], {name: most for name, most in each.items() if name != WHOLE}) for each in scale
         )
@@ -150,13 +169,17 @@ class Rescoring:
         copies = {key: copy for key, copy in self._copies().items() if not copy.HasField("grade_adjustment")}
         stored = [entries for copy in copies.values() for entries in (copy.saved, copy.current)]
         for entries, sheet in zip(stored, current_sheets({*old.parts, *new.parts}, *stored), strict=True):
-            for key in [each for each in sheet.marks if each[0] in voided]:
-                sheet.add_feedback(key[0], sheet.marks.pop(key).comment.text)
-            if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
-                _limit_returned_points(sheet, old, new)
+            _void(sheet, voided)
             del entries[:]
-            entries.extend(sheet.entries())
+            entries.extend(self._followed(sheet, old, new, scale).entries())
         store_copies(copies)
+
+    def _followed(self, sheet: Sheet, old: Start, new: Start, scale: Scale) -> Sheet:
+        if self.method == lms.RESCORING_SCALE:
+            return scale.applied(sheet, old, new)
+        if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
+            _keep_deductions(sheet, old, new)
+        return sheet
 
     def _copies(self) -> dict[int, StoredSheets]:
         return load_copies(
@@ -231,28 +254,33 @@ class Rescoring:
     ) -> tuple[Marking, list[tuple[int, int]]]:
         """Returns the version for the new maximums, and its scores of the rubric."""
         grade, scores = old.grade, self._scores[old.grade.submission, old.grade.version]
-        # An essay without points is no part, but its deductions must not fall on the others.
         voided = _voided(old.start, scale)
         stored_parts, start = start.parts, start._replace(parts={**start.parts, **voided})
-        entries = self._sheet(old, start).entries()
-        if self._is_quiz:  # A student may have drawn or answered only some of the essays.
+        sheet = self._sheet(old, start)
+        if self._is_quiz:
+            _void(sheet, voided)
+            words = [*(f"{part}: {text}" for part, text in sheet.feedback.items()), grade.feedback]
+            grade = grade._replace(feedback="\n\n".join(filter(None, words)))
+            # A student may have drawn or answered only some of the essays.
             scale = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old.start, start)))
         else:
             start = start._replace(missed=old.start.missed._replace(amount=scale.of(*old.start.missed)))
-        if self.method == lms.RESCORING_SCALE:
-            scale.change(entries)
-        elif grade.by_tests:
-            scale.change(each for each in entries if each.adjustment and each.part in (tested, WHOLE))
-        new = Marking(grade, [each.mark for each in entries if each.HasField("mark")], start)
+        follows_tests = grade.by_tests and self.method != lms.RESCORING_SCALE
+        from_tests = {
+            part: scale.of(amount, part)
+            for part, amount in sheet.adjustments.items()
+            if follows_tests and part in (tested, WHOLE)
+        }
+        sheet = self._followed(sheet, old.start, start, scale)
+        sheet.adjustments |= from_tests
+        new = Marking(grade, list(sheet.marks.values()), start)
         stored = new._replace(start=start._replace(parts=stored_parts))
         if grade.excused or grade.earned < (old.start.automatic or 0):
             return stored, scores
         if not grade.earned and (old.tally().earned or not old.marks):
             return stored._replace(grade=grade._replace(earned=start.automatic or 0)), scores
-        sheet = Sheet.of(entries)
-        if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
-            _limit_returned_points(sheet, old.start, start)
         sheet.fit(start, voided)
+        self._shares[grade.submission, grade.earned - old.tally().earned] = sheet.adjustments
         points = sheet.points(start)
         # An adjustment creates no extra credit: it may have made up for the wrong maximum.
         most = (
@@ -280,7 +308,7 @@ class Rescoring:
         rows = [
             (
                 scale.new[row.part],
-                scale.of(row.adjustment, row.part) if self.method == lms.RESCORING_SCALE else row.adjustment,
+                self._share(row, scale),
                 adjustments.get((number, row.whole_adjustment), row.whole_adjustment),
                 number,
                 row.part,
@@ -292,26 +320,39 @@ class Rescoring:
         columns = [GradedPart.maximum, GradedPart.adjustment, GradedPart.whole_adjustment]
         update_rows(columns, [GradedPart.submission, GradedPart.part], rows)
 
-    def _scale_comments_and_copies(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
+    def _share(self, row: GradedPart, scale: Scale) -> int:
+        if row.in_grade and (key := (row.submission_id, row.whole_adjustment)) in self._shares:
+            return self._shares[key].get(row.part, 0)
+        return scale.of(row.adjustment, row.part) if self.method == lms.RESCORING_SCALE else row.adjustment
+
+    def _scale_comments(self, scale: Scale) -> None:
         prices = Deduction.select(Deduction.amount, Deduction.criterion, Deduction.comment, Deduction.place)
         prices = prices.join(Comment).where(Comment.assignment == self._before.number)
         rows = [(scale.of(amount, part), *key) for amount, part, *key in sorted(tuples(prices))]
         update_rows([Deduction.amount], [Deduction.comment, Deduction.place], rows)
-        copies = self._copies()
+
+    def _scale_unsaved_changes(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
+        copies = {key: copy for key, copy in self._copies().items() if copy.HasField("grade_adjustment")}
         for number, copy in copies.items():
             scale.change([*copy.saved, *copy.current])
-            if copy.HasField("grade_adjustment"):
-                copy.grade_adjustment = adjustments.get(
-                    (number, copy.grade_adjustment), copy.grade_adjustment
-                )
+            copy.grade_adjustment = adjustments.get((number, copy.grade_adjustment), copy.grade_adjustment)
         store_copies(copies)
 
 
-def _limit_returned_points(sheet: Sheet, old: Start, new: Start) -> None:
-    """An adjustment cannot give back what a comment no longer deducts."""
-    before = _deducted(sheet, old)
+def _void(sheet: Sheet, essays: Mapping[str, int]) -> None:
+    """The comments on an essay that has lost all its points become plain feedback."""
+    for key, mark in list(sheet.marks.items()):
+        if essay := part_for(mark.comment, key[0], essays):
+            sheet.add_feedback(essay, sheet.marks.pop(key).comment.text)
+
+
+def _keep_deductions(sheet: Sheet, old: Start, new: Start) -> None:
+    """An adjustment cannot give back what a comment no longer deducts. A typed 0 stays."""
+    before, given = _deducted(sheet, old), sheet.points(old).parts
+    zeros = {part: 0 for part, amount in sheet.adjustments.items() if amount < 0 and given.get(part) == 0}
     for part, deducted in _deducted(sheet, new).items():
         sheet.adjust(part, -max(0, min(sheet.adjustments.get(part, 0), before.get(part, 0) - deducted)))
+    sheet.fit(new, zeros)
 
 
 def _deducted(sheet: Sheet, start: Start) -> dict[str, int]:

@@ -200,7 +200,7 @@ def test_an_essay_that_loses_all_its_points_no_longer_counts(course: Course, met
     for part, lost in (("2", -300), ("3", -400)):
         save(course, "alan", edit(course, "alan", part=part, new_comment=comment("Why?", lost)))
     change_quiz(course, method, LEADER, like(ESSAY, points=0), other)
-    assert summary(seen(course))[0] == 2
+    assert summary(seen(course)) == (2, [], "Why? (Question 3 −4)\nQuestion 2: Why?")
 
 
 @pytest.mark.parametrize(("most", "proof"), [(11, 9), (6, 4), (1, 0)])
@@ -224,3 +224,59 @@ def test_an_essay_without_points_costs_nothing_in_partly_graded_work(course: Cou
     save(course, "alan", edit(course, "alan", part="3", new_comment=comment("Why?", -100)))
     points, _, feedback = summary(seen(course))
     assert points == 5 and "Vague." in feedback
+
+
+@pytest.mark.parametrize("is_graded", [True, False])
+@pytest.mark.parametrize(
+    ("amounts", "most", "left"),
+    [
+        ((-400, -400, -400), 10, 0),
+        ((-200, -200, -200), 10, 500),
+        ((-100, -100, 200), 10, 1000),
+        ((-100, -100, -100), 13, 975),
+        ((-900, -900), 7, 0),
+    ],
+)
+def test_scaled_points_do_not_depend_on_how_their_comments_are_rounded(
+    handed_in: Course, is_graded: bool, amounts: tuple[int, ...], most: int, left: int
+) -> None:
+    for at, amount in enumerate(amounts):
+        piece = edit(handed_in, "alan", part="proof", new_comment=comment(f"Step {at}.", amount, "proof"))
+    save(handed_in, "alan", piece, stop=True)
+    if not is_graded:
+        change(handed_in, SCALE, 8, most)
+    save(handed_in, "alan", edit(handed_in, "alan", part="clarity"), stop=True)
+    if is_graded:
+        change(handed_in, SCALE, 8, most)
+    assert [100 * each.points + each.hundredths for each in seen(handed_in).rubric] == [800, left]
+    assert edit(handed_in, "alan").earned == 800 + left
+
+
+@pytest.mark.parametrize(("lost", "left"), [(400, 0), (200, 5)])
+@pytest.mark.parametrize("is_quiz", [True, False])
+def test_work_without_a_rubric_is_scaled_exactly(course: Course, is_quiz: bool, lost: int, left: int) -> None:
+    old, new = (
+        quiz(LEADER, like(ESSAY, points=most)) if is_quiz else task({}, points=most) for most in (12, 10)
+    )
+    course.accepted("grace", create_assignment=old)
+    if is_quiz:
+        take(course, [0], "Overlap.")
+    else:
+        course.submission("ann", "A1")
+    for text in "abc":
+        piece = edit(course, "alan", part="2" * is_quiz, new_comment=comment(text, -lost))
+    save(course, "alan", piece)
+    course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": new, "rescoring": SCALE})
+    assert summary(seen(course))[0] == left + is_quiz
+    assert [each.earned for each in edit(course, "alan").parts] == [100 * left] * is_quiz
+
+
+@pytest.mark.parametrize("is_graded", [True, False])
+def test_a_typed_zero_for_one_question_stays(handed_in: Course, is_graded: bool) -> None:
+    save(handed_in, "alan", edit(handed_in, "alan", part="proof", adjustment=-1200), stop=True)
+    if not is_graded:
+        change(handed_in, KEEP, 8, 17)
+    save(handed_in, "alan", edit(handed_in, "alan", part="clarity"), stop=True)
+    if is_graded:
+        change(handed_in, KEEP, 8, 17)
+    assert summary(seen(handed_in))[:2] == (8, [8, 0])
