@@ -4504,7 +4504,7 @@ class Grade(_message.Message):
     def released_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
-        """After NewScores or NewGrade.keep_scores, they need not add up to the points."""
+        """After NewScores, or a grade or import with `keep_scores`, they need not add up to the points."""
 
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
@@ -9263,6 +9263,7 @@ class NewGradeImport(_message.Message):
     DRY_RUN_FIELD_NUMBER: _builtins.int
     STAGED_SHA256_FIELD_NUMBER: _builtins.int
     MISSING_WORK_FIELD_NUMBER: _builtins.int
+    KEEP_SCORES_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
     staged_sha256: _builtins.str
@@ -9271,6 +9272,8 @@ class NewGradeImport(_message.Message):
     """The grades are for missing work. Fails with ABORTED if one of the students still has time, or is disabled. Ignored until all nodes
     know it.
     """
+    keep_scores: _builtins.bool
+    """As in NewGrade, for the rows without new scores of the rubric. Ignored until all nodes know it."""
     @_builtins.property
     def grades(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedGrade]:
         """At most 2,000."""
@@ -9282,10 +9285,11 @@ class NewGradeImport(_message.Message):
         dry_run: _builtins.bool = ...,
         staged_sha256: _builtins.str = ...,
         missing_work: _builtins.bool = ...,
+        keep_scores: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades", "missing_work", b"missing_work", "staged_sha256", b"staged_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades", "keep_scores", b"keep_scores", "missing_work", b"missing_work", "staged_sha256", b"staged_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -227,7 +227,7 @@ class GradingCalls(Calls):
         """Imports all grades as drafts, or none. With `missing_work`, raises LmsError ABORTED if a student
         still has time."""
         new = lms_pb2.NewGradeImport(
-            grades=map(_imported_grade, grades), dry_run=dry_run, missing_work=missing_work
+            grades=map(_imported_grade, grades), dry_run=dry_run, missing_work=missing_work, keep_scores=True
         )
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request))
@@ -236,7 +236,9 @@ class GradingCalls(Calls):
         self, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False
     ) -> Receipt[GradeImportOutcome]:
         """Imports all grades of `staged`, the uploaded result of `staged_import`, or none."""
-        new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work)
+        new = lms_pb2.NewGradeImport(
+            staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work, keep_scores=True
+        )
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request, STAGED_SECONDS))
 

@@ -14,6 +14,7 @@ from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import late_policy
 from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
+from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import EXACT_GRADES_VERSION, STANDING_VERSION
@@ -25,6 +26,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
     StoredGrade,
+    grades_of,
     newest_grades,
     outdone_attempts,
     stored_grades,
@@ -38,7 +40,7 @@ from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, next_number
+from storage.state.sets import among, grouped, next_number
 
 VIOLATIONS_MAX = 20
 
@@ -68,11 +70,25 @@ def import_rows(
         accepted.changes.extend(_change(row) for row in rows)
     else:
         add_work(check.recorded)
-        write_versions([row.new for row in rows])
+        write_versions(_with_kept_scores(rows) if options.keep_scores else [row.new for row in rows])
     accepted.changed = sum(row.replaces is not None for row in rows)
     accepted.added = len(rows) - accepted.changed
     accepted.unchanged = len(changes) - len(rows)
     return accepted, {row.new.submission: row.assignment for row in rows}
+
+
+def _with_kept_scores(rows: Sequence[_Change]) -> list[NewVersion]:
+    """A new total keeps the points by question, as a typed one does."""
+    totals = [(row.new, row.replaces) for row in rows if row.replaces and not row.new.scores]
+    adjust_wholes({new.submission: new.scoring.earned - old.earned for new, old in totals})
+    excused = grades_of([old.submission for _, old in totals if old.excused])
+    versions = grouped((each.submission, each) for each in excused)
+    kept = {
+        new.submission: new._replace(scores_from=version_with_scores(versions[new.submission] or [old]))
+        for new, old in totals
+        if not new.scoring.excused
+    }
+    return [kept.get(row.new.submission, row.new) for row in rows]
 
 
 def _change(row: _Change) -> lms.GradeChange:

@@ -56,8 +56,9 @@ _FEEDBACK_TAG = 0x12
         "ImportedGrade.rubric": 9,
         "NewGradeImport.staged_sha256": 9,
         "NewGradeImport.missing_work": 9,
+        "NewGradeImport.keep_scores": 13,
     },
-    optional="missing_work",
+    optional=("missing_work", "keep_scores"),
 )
 def import_grades(data: lms.NewGradeImport, context: ApplyContext) -> lms.PostResponse:
     """The grades come first, because feedback is attached to a grade."""

@@ -61,7 +61,7 @@ async def send(grace: Chat, command: str, **values: object) -> None:
         (2, {FIRST: "1", SECOND: "2", "points": "3"}, ("1", "2", "3")),
         (0, {SECOND: "13"}, ("6", "13", "19")),
         (0, {FIRST: "7", SECOND: "8"}, ("7", "8", "15")),
-        (0, {"points": "17"}, ("", "", "17")),
+        (0, {"points": "17"}, ("6", "9", "17")),
         (0, {"feedback": "Good."}, ("6", "9", "15")),
     ],
 )

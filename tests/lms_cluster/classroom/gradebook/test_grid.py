@@ -94,14 +94,16 @@ def test_a_typed_total_keeps_the_points_by_question_through_an_excuse_and_an_imp
     assert course.accepted("grace", import_grades={"grades": [row]}).unchanged == 1
 
 
-@pytest.mark.parametrize("in_grid", [True, False])
-def test_the_points_by_question_and_the_adjustment_outlast_later_grading(
-    course: Course, in_grid: bool
-) -> None:
+@pytest.mark.parametrize("way", ["grid", "command", "import", "import after an excuse"])
+def test_the_points_by_question_and_the_adjustment_outlast_later_grading(course: Course, way: str) -> None:
     course.submission("ann", assign(course, rubric=RUBRIC))
     mark(course, "S1", comment("Gap.", -300, "proof"))
-    if in_grid:
+    if way == "grid":
         enter(course, edit(course, 1500))
+    elif way.startswith("import"):
+        for value in [{"excused": True}] * ("excuse" in way) + [{"points": 15}]:
+            row = {"assignment_id": "A1", "student": "ann", "version": grade(course).version, **value}
+            course.accepted("grace", import_grades={"grades": [row], "keep_scores": True})
     else:
         course.accepted(
             "grace", grade={"submission_id": "S1", "points": 15, "version": 1, "keep_scores": True}
