@@ -97,7 +97,10 @@ def rule_rows(names: Names) -> Rows:
         rows = map(_cells, parse_rules(words, names))
         return [[each.shown(cell, row) for each, cell in zip(columns, row, strict=True)] for row in rows]
 
-    hint = N_("Only if your syllabus has them. You see who gains and who loses before anything is saved.")
+    hint = N_(
+        "Only if your syllabus has them. A rule is either for groups or for single assignments. "
+        "You see who gains and who loses before anything is saved."
+    )
     return Rows(columns, read, _typed, N_("Add a rule"), TOTAL_RULES_MAX, hint)
 
 

@@ -67,12 +67,12 @@ def total_details(total: CourseTotal | None) -> list[Content]:
         rows = [
             [*row, phrases.item_labels(group.dropped)] for row, group in zip(rows, total.groups, strict=True)
         ]
-    return [Table(head, rows), *from_groups_to_total(total)]
+    return [*set_by_hand(total.final_grade), Table(head, rows), *from_groups_to_total(total)]
 
 
 def from_groups_to_total(total: CourseTotal) -> list[Content]:
-    """The formula with the student's numbers, the rules that apply to them, and a final grade by hand."""
-    lines: list[Content] = [*applied_rules(total), *set_by_hand(total.final_grade)]
+    """The formula with the student's numbers, and the rules that apply to them."""
+    lines: list[Content] = [*applied_rules(total)]
     counted = [group for group in total.groups if group.maximum and _weight(group)]
     if all(group.extra_credit for group in counted):
         return lines

@@ -183,6 +183,7 @@ class ProgressArgs(TypedDict):
     *TOTAL_ARGS,
     aside=True,
     label=N_("Progress"),
+    recipient=lambda words, _item: _("What I need") if words.keys() & {"about", "goal", "on"} else "",
 )
 @by_section("progress", unless=("student",))
 async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:

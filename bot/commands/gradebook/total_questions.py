@@ -17,7 +17,7 @@ from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, Tone
-from bot.core.command import BadValue, Option
+from bot.core.command import BadValue, Option, Part
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -30,10 +30,29 @@ from protos.limits import LETTER_CHARACTERS_MAX
 ALL, UNCLEAR = "all", "which"
 """Instead of an assignment: all open work, or a name that fits no assignment or several."""
 _NEEDED = "needed"
+_GOAL_QUESTION = N_("Which course total do you aim for? Type a letter, or a percentage such as 80%.")
 
 
 def _work(word: str) -> str:
     return word.lower() if word.lower() in {ALL, UNCLEAR} else str(ASSIGNMENT.parse(word))
+
+
+class TotalArgs(TypedDict):
+    about: str | None
+    goal: str | None
+    on: str | None
+
+
+def _is_about_goal(values: TotalArgs) -> bool:
+    return bool(values["about"] == _NEEDED or values["goal"] or values["on"])
+
+
+async def _ask_for_goal(chat: Chat, values: TotalArgs) -> Part | None:
+    if values["goal"] or not _is_about_goal(values) or await chat.lms.grade_weights() is None:
+        return None
+    if (scale := (await chat.lms.course_rules()).letters).letters:
+        return Part(f"{_GOAL_QUESTION} {letters_line(scale)}", str, whole=True)
+    return Part(_("Which course total do you aim for? Type a percentage, such as 80%."), str, whole=True)
 
 
 TOTAL_ARGS = (
@@ -44,17 +63,13 @@ TOTAL_ARGS = (
     ),
     Option(
         "goal",
-        N_("Which course total do you aim for? Type a letter, or a percentage such as 80%."),
+        _GOAL_QUESTION,
         parse=arguments.bounded(LETTER_CHARACTERS_MAX),
+        parts=_ask_for_goal,
+        after_files=True,
     ),
     Option("on", N_("On which assignment? “all” is all open work."), parse=_work, choices=assignment_choices),
 )
-
-
-class TotalArgs(TypedDict):
-    about: str | None
-    goal: str | None
-    on: str | None
 
 
 async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Reply:
@@ -62,7 +77,7 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
     if not student and chat.role is not Role.STUDENT:
         raise BadValue(_("Name a student. Example: {example}", example="/progress ada goal=B"))
     weights = await chat.lms.grade_weights()
-    has_goal = values["about"] == _NEEDED or values["goal"] or values["on"]
+    has_goal = _is_about_goal(values)
     if weights is None and has_goal:
         return card(
             _("The instructors have not defined a course total, so I cannot calculate this."),
@@ -74,7 +89,9 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
         answer = next(iter(await chat.lms.progress(student)), None)
         lines = _sum_of_points(answer) if answer else []
     elif has_goal:
-        goal, assignment_id = _goal(values["goal"], scale), await _assignment_id(chat, values["on"])
+        with arguments.blaming("goal"):
+            goal = read_goal(values["goal"] or "", scale)
+        assignment_id = await _assignment_id(chat, values["on"])
         answer = await chat.lms.progress_with_parts(student, goal.value, assignment_id)
         lines = _needed_lines(answer, goal, assignment_id) if answer else []
     else:
@@ -89,14 +106,6 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
     if student:
         return card(_("{student} would get this answer:", student=answer.student_name), *lines)
     return card(str(lines[0]), *lines[1:], buttons=[menu_button("grades")])
-
-
-def _goal(words: str | None, scale: LetterScale) -> Goal:
-    """Raises BadArgument, so that the bot asks for it."""
-    if words is None:
-        raise BadArgument("goal", letters_line(scale) if scale.letters else _("There are no letter grades."))
-    with arguments.blaming("goal"):
-        return read_goal(words, scale)
 
 
 async def _assignment_id(chat: Chat, work: str | None) -> str:
@@ -115,9 +124,9 @@ def _sum_of_points(answer: Progress) -> list[str]:
 
 
 def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> list[Content]:
-    lines: list[Content] = [standing(answer)]
+    lines: list[Content] = [standing(answer), *set_by_hand(total.final_grade)]
     if total.percent_hundredths is None:
-        return [*lines, *set_by_hand(total.final_grade)]
+        return lines
     for group in total.groups:
         rows = [_part_row(part, group, total) for part in answer.parts if part.group == group.name]
         lines.append(Listing(rows, group_heading(group)) if rows else group_heading(group))

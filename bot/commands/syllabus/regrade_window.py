@@ -36,7 +36,8 @@ async def _preview(chat: Chat, values: RegradeWindowArgs) -> Reply | None:
 async def _present(chat: Chat, values: object) -> Present | None:
     if not chat.roles & MAY_ASSIGN:
         return None
-    return Present({"days": str((await chat.lms.course_rules()).regrade_days or "")})
+    days = (await chat.lms.course_rules()).regrade_days
+    return Present({"days": str(days or "")}, opens=not days)
 
 
 @router.command(

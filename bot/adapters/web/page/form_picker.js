@@ -45,7 +45,7 @@ export function useChoices(column) {
 const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
 
 /**
- * Names with words that begin as typed come first: "ann" is Ann before Joanna.
+ * Names with words that begin as typed come first: "ann" is Ann before Joanna. Several items can be chosen at once.
  * @param {CellProps} props
  * @param {string} typed
  */
@@ -57,7 +57,11 @@ function matching({ column, free }, typed) {
       return words.every((word) => name.includes(before + word));
     }),
   );
-  return [...new Set(found)];
+  const fitting = [...new Set(found)];
+  if (column.people || column.namesFrom || fitting.length < 2 || !typed.trim()) return fitting;
+  const values = fitting.map(({ value }) => value);
+  const label = _("All {count} with “{words}”", { count: fitting.length, words: typed.trim() });
+  return [{ value: values.join(" "), label }, ...fitting];
 }
 
 /** @param {CellProps} props */
@@ -100,6 +104,15 @@ export function Picker(props) {
     event.stopPropagation();
   }
 
+  /**
+   * Enter takes the best match, so that "Lab 1" does not add "Lab 10" too.
+   * @param {{target: HTMLInputElement}} event
+   */
+  function onInput({ target }) {
+    const offersAll = matching(props, target.value)[0]?.value.includes(" ");
+    setState({ typed: target.value, isOpen: true, at: offersAll ? 1 : 0 });
+  }
+
   /** @param {string} word */
   function chip(word) {
     const name = choices.find((each) => each.value === word)?.label ?? word;
@@ -114,10 +127,10 @@ export function Picker(props) {
   return html`
     <div class="picker">
       ${chosen.map(chip)}
-      <input key="input" ...${input} class="input" type="text" dir="auto" autocomplete="off" value=${typed} placeholder=${_("Choose…")}
+      <input key="input" ...${input} class="input" type="text" dir="auto" autocomplete="off" value=${typed} placeholder=${_("Type or choose…")}
         role="combobox" aria-autocomplete="list" aria-expanded=${found.length > 0} aria-controls=${active && list}
         aria-activedescendant=${active} onKeyDown=${onKeyDown} onClick=${() => show(!isOpen)} onBlur=${() => show(false)}
-        onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setState({ typed: target.value, isOpen: true, at: 0 })} />
+        onInput=${onInput} />
       ${
         found.length > 0 &&
         html`<ul id=${list} class="picker-list" role="listbox" tabindex="-1" aria-label=${column.label}

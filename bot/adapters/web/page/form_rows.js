@@ -180,7 +180,8 @@ const ROW_NAME = "@";
 const nameIn = (word) => (word.startsWith(ROW_NAME) ? decodeURIComponent(word.slice(1)) : word);
 
 /**
- * The rows of another field, and the column's own choices. A chosen row that is gone keeps its name.
+ * The rows of another field, and the column's own choices; the first choice decides between them.
+ * A chosen row that is gone keeps its name.
  * @param {GridColumn} column
  * @param {string} cell
  * @param {GridRow[]} rows
@@ -193,9 +194,10 @@ function sharedChoices(column, cell, rows) {
   const names = new Set(rows.map(({ cells }) => cells[0].trim().replace(/\s+/g, " ")).filter(Boolean));
   const all = [...[...names].map((name) => choice(ROW_NAME + encodeURIComponent(name))), ...column.choices];
   const chosen = wordsOf(cell);
+  const isRow = (/** @type {string} */ word) => word.startsWith(ROW_NAME);
   return {
     choices: [...all, ...chosen.map(choice)],
-    free: all.filter(({ value }) => !chosen.includes(value)),
+    free: all.filter(({ value }) => !chosen.includes(value) && isRow(value) === isRow(chosen[0] ?? value)),
   };
 }
 
