@@ -145,11 +145,14 @@ FINAL = replace(
     ),
     is_prominent=True,
 )
-PAPER = arguments.switch(
-    "paper",
-    N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
-    N_("Exam on paper"),
-    N_("Nothing is handed in."),
+PAPER = replace(
+    arguments.switch(
+        "paper",
+        N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
+        N_("Exam on paper"),
+        N_("You enter its grades or upload its scans. Its date can be in the past."),
+    ),
+    is_prominent=True,
 )
 LATE_DAYS = arguments.number_option(
     "latedays",

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Sequence
 from pathlib import PurePath
 
+from bot.arguments import number_of
 from bot.arguments.named_lists import QUOTED_NAME
 from bot.chat import Chat
 from bot.client import Assignment, LmsClient, LmsError, Material, Submission
@@ -143,6 +144,10 @@ def title_of(file_name: str) -> str:
         return file_name[:TITLE_CHARACTERS_MAX]
     stem = PurePath(file_name).stem
     return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name
+
+
+def numbered_label(submission_id: str) -> str:
+    return _("Submission {number}", number=number_of(submission_id))
 
 
 def original_id(submission: Submission) -> str:

@@ -19,6 +19,8 @@ UNUSED_SECONDS_MAX = 30 * 86_400
 FAILURE_SECONDS = 3_600
 """A file that has failed is tried again after this time."""
 WAITING_MAX = 50
+AHEAD_MAX = 5
+"""A file without a reader is left for later while so many wait."""
 
 Convert = Callable[[Path], Awaitable[Path]]
 """It gets an empty folder, and returns the result in it. An empty result stands for a failure."""
@@ -41,8 +43,9 @@ class ConvertedFiles:
         return None
 
     def start(self, key: str, username: str, convert: Convert) -> asyncio.Task[None] | None:
-        """Returns the conversion, which goes on if its reader leaves. None if there is no room for it."""
-        if key not in self._running and len(self._running) < WAITING_MAX:
+        """Returns the conversion, which goes on if its reader leaves. None if there is no room for it.
+        `username` is empty if it has no reader yet."""
+        if key not in self._running and len(self._running) < (WAITING_MAX if username else AHEAD_MAX):
             with suppress(OSError):
                 self._folder.mkdir(mode=0o700, exist_ok=True)
                 if disk_usage(self._folder).free >= FREE_BYTES_MIN:

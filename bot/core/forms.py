@@ -313,7 +313,7 @@ class Forms:
             kind=kind,
             hint=_hint(arg, kind, stored),
             required=arg.required,
-            is_rare=not (_is_basic(arg, present) or value or stored or error),
+            is_rare=not (_is_basic(arg, present) or value or stored or error or arg.name in given),
             value="" if arg.files else value,
             present="" if arg.files else stored,
             none=arg.none_word,

@@ -354,6 +354,7 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             return [
                 *([*papers, enter] if assignment.submissions else [enter.primary]),
                 scans.in_page,
+                *(each.in_page for each in _change_buttons(assignment) if not assignment.past_term),
                 button(_("Gradebook"), "gradebook"),
                 others,
             ]

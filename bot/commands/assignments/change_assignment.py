@@ -227,6 +227,9 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
         given["nofiles"] = "yes"
     if both := _MINIMUM.fullmatch(given.get("late", "")):
         given |= {"late": both["late"] or words["late"], "min": both["minimum"]}
+    if values["field"] == "rubric" and not (given or values["files"]):
+        # In the whole form, it would be out of sight.
+        return Present({"rubric": words["rubric"]}, {"rubric": words["rubric"]})
     return Present(words | ({"nofiles": ""} if rules.files else {}), given)
 
 

@@ -48,7 +48,7 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.inputs import Input, Kind
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
-from bot.replies import card, saved_card, upload_files
+from bot.replies import button, card, saved_card, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
@@ -283,13 +283,14 @@ def _publication_card(
 
 async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     assignment = receipt.item
+    scans = [button(_("Upload scans"), "scans", assignment.id).in_page] if assignment.rules.on_paper else []
     return saved_card(
         receipt,
         phrases.published(assignment.id, assignment.title),
         _described(chat, assignment, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
         *await new_in_no_group(chat),
-        buttons=[open_button(assignment), menu_button("assignments")],
+        buttons=[open_button(assignment), *scans, menu_button("assignments")],
     )
 
 

@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
-from bot.arguments.titles import submission_label, work_label
+from bot.arguments.titles import numbered_label, original_id, submission_label, work_label
 from bot.chat import Chat
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
@@ -417,7 +417,7 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
     reply = shown.card(
         to_grade if shown.total else nobody_matches(words) if words else _("Nothing to grade."),
         *shown.name_search(words, *of),
-        *waiting_by_assignment(chat, shown.items),
+        *waiting_by_assignment(chat, shown.items, words),
         buttons=buttons,
     )
     # Added afterwards, so that the buttons for a release stay last.
@@ -442,11 +442,16 @@ async def grading_state(chat: Chat, wanted: str, ungraded: int) -> tuple[list[Co
     ]
 
 
-def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission]) -> list[Listing]:
-    """The assignment with the oldest work comes first."""
+def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission], words: str) -> list[Listing]:
+    """The assignment with the oldest work comes first. The desk has the same order, so a grader who hides
+    names there gets them here only by searching for `words`."""
     rows: dict[str, list[Row]] = {}
     for each in waiting:
-        rows.setdefault(each.assignment_id, []).append(_waiting_row(chat, each))
+        row = _waiting_row(chat, each)
+        if chat.hides_names and not words:
+            label = numbered_label(original_id(each))
+            row = replace(row, title=label, button=button(label, "gradenext", f"submission={each.id}"))
+        rows.setdefault(each.assignment_id, []).append(row)
     return [Listing(each, phrases.item_label(assignment_id)) for assignment_id, each in rows.items()]
 
 

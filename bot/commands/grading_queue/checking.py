@@ -6,10 +6,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot.arguments.titles import numbered_label
 from bot.chat import Chat
 from bot.client import GradedWork, GradedWorkPart, LmsError, PieceKey
 from bot.commands.grading_queue import router
-from bot.commands.grading_queue.hidden_names import numbered_label
 from bot.commands.grading_queue.outcomes import Outcome, ShownPiece, other_work
 from bot.commands.grading_queue.piece_cards import describe
 from bot.commands.grading_queue.requests import Pile, Wording

@@ -9,22 +9,17 @@ from dataclasses import replace
 from pathlib import PurePosixPath
 
 from bot import arguments
-from bot.arguments.titles import original_id, submission_label
+from bot.arguments.titles import numbered_label, original_id, submission_label
 from bot.chat import Chat
 from bot.client import MarkPlace, Submission
 from bot.commands.grading.team_grades import team_grades
 from bot.content.files.covered_names import covered_paper, paper_of
 from bot.core import phrases, references
 from bot.core.command import BadValue
-from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies.mark_lines import place_text
 
 _ENDING = re.compile(r"\.[a-z0-9]{1,5}", re.IGNORECASE)
-
-
-def numbered_label(submission_id: str) -> str:
-    return _("Submission {number}", number=arguments.number_of(submission_id))
 
 
 def anonymous_label(submission: Submission) -> str:

@@ -11,6 +11,9 @@ from bot.chat import Chat
 from bot.client import MarkPlace, Regions
 from bot.commands.grading_queue import router
 from bot.core.command import STAFF
+from bot.core.i18n import _
+from bot.core.messages import Button
+from bot.replies import button
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +41,7 @@ class QuestionRegion:
 class MarkedRegions:
     name_field: Region | None
     questions: Sequence[QuestionRegion]
+    add_questions: Button | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,4 +72,5 @@ async def _marked(chat: Chat, assignment_id: str, regions: Regions) -> MarkedReg
     places = {each.criterion: each.place for each in regions.answers}
     rubric = (await chat.lms.assignment(assignment_id)).rules.rubric
     questions = [QuestionRegion(line.criterion, Region.of(places.get(line.criterion))) for line in rubric]
-    return MarkedRegions(Region.of(regions.name_field), questions)
+    add = None if rubric else button(_("Add the questions"), "changeassignment", assignment_id, "rubric")
+    return MarkedRegions(Region.of(regions.name_field), questions, add)

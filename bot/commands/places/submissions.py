@@ -24,7 +24,9 @@ from bot.commands.places.views import (
 )
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import own_with_title, submission_card, submission_list
+from bot.content.files.office_pages import convert_ahead
 from bot.core.command import STAFF, STUDENTS
+from bot.core.converted_files import AHEAD_MAX
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.replies import button
@@ -109,8 +111,12 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
     part = replace(request.rows(), one_per_team=True, by_family_name=False)
     view = await _heading(chat, request.item)
     found = await chat.lms.submissions_part(part, request.item, pending=True, words=request.words)
+    for work in found.items[:AHEAD_MAX]:
+        convert_ahead(chat, work)
     view = replace(
-        view, groups=waiting_by_assignment(chat, found.items), has_more=has_more(part, found.total)
+        view,
+        groups=waiting_by_assignment(chat, found.items, request.words),
+        has_more=has_more(part, found.total),
     )
     if request.part:
         return view

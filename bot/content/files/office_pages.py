@@ -15,8 +15,9 @@ from functools import partial
 from pathlib import Path
 
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import File, LmsClient, LmsError, Submission
 from bot.content.files.previews import by_path, own_work_in
+from bot.content.files.stored_content import stored_content
 from bot.core.i18n import N_
 from documents import libreoffice, worker
 from documents.errors import ExtractionError
@@ -65,12 +66,29 @@ def pages_of(chat: Chat, file: OfficeFile, stack: ExitStack) -> LargeFile | NoPa
         return NoPages.NOT_NEEDED
     if chat.converted is None or libreoffice.library() is None:
         return NoPages.NOT_INSTALLED
-    key = hashlib.sha256(repr((file.sha256, file.member, ending_of(name), file.is_work)).encode()).hexdigest()
+    key = _key(file.sha256, name, file.member, is_work=file.is_work)
     if stored := chat.converted.open(key):
         return on_disk(stack.enter_context(stored)) or NoPages.FAILED
     if task := chat.converted.start(key, chat.username, partial(_convert, file)):
         raise Converting(task)
     return NoPages.FAILED
+
+
+def convert_ahead(chat: Chat, work: Submission, reader: str = "") -> None:
+    """Starts the conversions, and waits for nothing. `reader` is the user who is about to open the work."""
+    if chat.incoming.adapter in {"console", "script"}:  # its process may end at once
+        return
+    for file in work.files:
+        if can_have_pages(file.name, is_work=True) and libreoffice.library() and chat.converted:
+            key = _key(file.sha256, file.name, "", is_work=True)
+            if stored := chat.converted.open(key):
+                stored.close()
+            else:
+                chat.converted.start(key, reader, partial(_fetch_and_convert, chat.lms, work.id, file))
+
+
+def _key(sha256: str, name: str, member: str, *, is_work: bool) -> str:
+    return hashlib.sha256(repr((sha256, member, ending_of(name), is_work)).encode()).hexdigest()
 
 
 async def member_paths(name: str, content: Content, sha256: str) -> list[str]:
@@ -90,6 +108,14 @@ def _kept_paths(_sha256: str) -> list[str]:
 
 def _paths_in(name: str, content: Content) -> list[str]:
     return list(by_path(own_work_in(name, content)[0]))
+
+
+async def _fetch_and_convert(lms: LmsClient, submission_id: str, file: File, folder: Path) -> Path:
+    try:
+        content = await stored_content(lms, submission_id, file.sha256)
+    except LmsError as error:
+        raise FileNotFoundError from error
+    return await _convert(OfficeFile(file.name, content, file.sha256, is_work=True), folder)
 
 
 async def _convert(file: OfficeFile, folder: Path) -> Path:

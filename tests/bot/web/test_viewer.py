@@ -331,6 +331,24 @@ async def test_a_handout_opens_at_the_page_of_a_quote(room: Room, monkeypatch) -
     assert words((await read(room.ada, handout))["view"]["root"]) == "Count the herons"
 
 
+@pytest.mark.parametrize("is_from_this_bot", [True, False])
+async def test_work_is_converted_before_a_grader_opens_it(
+    room: Room, monkeypatch, is_from_this_bot: bool
+) -> None:
+    use_libreoffice(monkeypatch)
+    assignment, pages = await room.course.assign(), room.served.adapter.store.converted
+    pages.clear()
+    if is_from_this_bot:
+        await room.linus.say(f"/submit {assignment}", files=[await room.linus.upload("a.docx", report())])
+        await room.linus.press("Hand in")
+    else:
+        await room.course.hand_in("linus", assignment, {"a.docx": report()})
+        await room.grace.act("pending", {"item": assignment})
+    await asyncio.gather(*pages._running.values())
+    (work,) = await (await room.course.of("grace")).submissions(assignment)
+    assert (await read(room.grace, work.id, polls=True))["view"]["root"]["pages"] == 2
+
+
 async def test_each_office_file_of_an_archive_gets_the_view_that_loses_least(room: Room, monkeypatch) -> None:
     use_libreoffice(monkeypatch)
     files = {

@@ -607,6 +607,7 @@ export interface MarkPlaceData {
 export interface MarkedRegions {
   nameField: Region | null;
   questions: QuestionRegion[];
+  addQuestions: Button | null;
 }
 
 export interface Matched {

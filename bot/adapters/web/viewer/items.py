@@ -12,13 +12,14 @@ from typing import Any
 from bot.adapters.web.responses import bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
-from bot.adapters.web.viewer.office import convert_ahead, with_pages
+from bot.adapters.web.viewer.office import with_pages
 from bot.adapters.web.viewer.reports import report_view
 from bot.arguments import is_item_id
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled, Submission
 from bot.content.autograder import trials
+from bot.content.files.office_pages import convert_ahead
 from bot.content.files.stored_content import content_of
 from bot.content.reading.display import Display
 from bot.core.i18n import _
@@ -47,7 +48,7 @@ async def describe(chat: Chat, item_id: str) -> Json:
     item = await _item(chat, item_id)
     parts = [{"name": file.name, "sha256": file.sha256} for file in _files(item)]
     if isinstance(item, Submission):
-        await convert_ahead(chat, item)
+        convert_ahead(chat, item, chat.username)
         assignment = await chat.lms.assignment(item.assignment_id)
         title = _work_title(chat, item, assignment)
         if assignment.autograded and (run := await chat.lms.test_run(item.id)) and run.report:

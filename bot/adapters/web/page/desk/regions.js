@@ -3,6 +3,8 @@
 import { act, query } from "../actions.js";
 import { RequestError } from "../api.js";
 import { IconButton } from "../icons.js";
+import { CHAT, go } from "../navigation.js";
+import { press } from "../outbox.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useState } from "../ui.js";
 import { pictureSource } from "../viewer/elements.js";
@@ -20,9 +22,16 @@ const rowsOf = ({ nameField, questions }) => [{ criterion: "", region: nameField
 /** @param {string} criterion */
 const labelOf = (criterion) => criterion || _("Name field");
 
+/** @param {string} data */
+function pressInChat(data) {
+  go(CHAT);
+  press(data);
+}
+
 /** @param {{desk: Desk, work: DeskWork, onDone: () => void}} props */
 export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
   const [rows, setRows] = useState(/** @type {ReturnType<typeof rowsOf>} */ ([]));
+  const [addQuestions, setAddQuestions] = useState(/** @type {MarkedRegions["addQuestions"]} */ (null));
   const [chosen, setChosen] = useState("");
   const [wantedPage, setPage] = useState(1);
   const [problem, setProblem] = useState("");
@@ -39,7 +48,9 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
 
   async function read() {
     try {
-      const stored = rowsOf(await query("regions", { assignment }));
+      const marked = await query("regions", { assignment });
+      const stored = rowsOf(marked);
+      setAddQuestions(marked.addQuestions);
       setRows(stored);
       choose(stored.find(({ region }) => !region) ?? stored[0]);
     } catch (error) {
@@ -82,6 +93,7 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
       <div role="alert">${problem && html`<p class="desk-problem">${problem}</p>`}</div>
       <div class="buttons">
         <button type="button" class="button primary" onClick=${onDone}>${_("Done")}</button>
+        ${addQuestions && html`<button type="button" class="button" onClick=${() => pressInChat(addQuestions.data)}>${addQuestions.label}</button>`}
         ${rows.some((row) => row.criterion === chosen && row.region) && html`<button type="button" class="button" onClick=${() => save(null)}>${_("Remove")}</button>`}
       </div>
     </div>

@@ -96,10 +96,20 @@ function Summary({ exam, onName }) {
   const absent = exam.state.about?.students.filter(({ username }) => !owners.has(username)) ?? [];
   const cards = (/** @type {typeof matched} */ papers) =>
     papers.map((each) => html`<${PaperCard} key=${each.id} exam=${exam} paper=${each} onName=${onName} />`);
+  const { addQuestions } = exam.state;
+  const grade = (/** @type {string} */ names) => () => choose(`gradenext:${exam.assignment}:names=${names}`);
   return html`
+    ${
+      addQuestions &&
+      html`<div class="scans-row">
+        <p>${_("To grade by question, first add the questions to the exam's rubric.")}</p>
+        ${button(addQuestions.label, () => choose(addQuestions.data))}
+      </div>`
+    }
     <div class="scans-row">
       <p>${_("Students get their paper only when you release its grade.")}</p>
-      ${matched.length > 0 && button(_("Grade the papers"), () => choose(`pending:${exam.assignment}`), "primary")}
+      ${matched.length > 0 && button(_("Grade the papers"), grade("shown"), "primary")}
+      ${matched.length > 0 && button(_("Grade with hidden names"), grade("hidden"))}
     </div>
     <h3>${_("Students without a paper: {count}", { count: absent.length })}</h3>
     ${absent.length > 0 && html`<ul class="scans-card">${absent.map((each) => html`<li>${each.name} <small>${each.number || each.username}</small></li>`)}</ul>`}
