@@ -14,6 +14,7 @@ from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.upload_pace import CHUNKS_OF_NODE_MAX, UploadPace
+from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal, principal_of
@@ -93,6 +94,8 @@ class FileTransfers:
                     command = await self._store_chunks(
                         header, earlier, chunks, principal, token_sha256, deadline
                     )
+                    if self._uses_bucket():  # or an earlier copy of the course could delete these objects
+                        await Marks(self._reader, self._proposer).add()
                     await self._proposer.propose_new(command, token_sha256, deadline)
                 else:
                     await self._require_intact(header.sha256)

@@ -111,6 +111,8 @@ class BucketUpkeep:
                 await self._leave()
 
     async def _move(self, keys: list[bytes], to_bucket: bool) -> None:
+        if to_bucket:  # these chunks may have come while the bucket was down, and have no mark yet
+            await self._marks.add()
         for batch in chunked(keys, AT_ONCE):
             if not self._goes_on(to_bucket):
                 return

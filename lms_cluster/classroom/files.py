@@ -95,7 +95,8 @@ def move_files(data: MoveFiles, context: ApplyContext) -> lms.PostResponse:
     elif data.end_round:
         bucket_chunks.save_use(use._replace(round=use.round + 1))
     elif data.mark.name:
-        marks = " ".join(each for each in (*use.marks.split(), data.mark.name) if each not in data.mark.gone)
+        gone = set(data.mark.gone)
+        marks = " ".join(each for each in (*use.marks.split(), data.mark.name) if each not in gone)
         bucket_chunks.save_use(use._replace(marks=marks, is_shared=use.is_shared or data.mark.found_other))
     elif data.leave and not (use.is_target or bucket_chunks.bytes_to_move(to_bucket=False)):
         bucket_chunks.save_use(use._replace(prefix=""))

@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 
 from lms_cluster.bucket import marks
+from lms_cluster.bucket.client import BucketClient, BucketFailed
 from lms_cluster.bucket.upkeep import BucketUpkeep
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
@@ -32,6 +33,10 @@ def sweeps(monkeypatch):
 
     monkeypatch.setattr(BucketUpkeep, "_sweep", noted)
     return running
+
+
+def refuse(*_):
+    raise BucketFailed("error SlowDown")
 
 
 def copy_folders(source, target):
@@ -89,6 +94,25 @@ async def test_a_copy_that_lacks_only_the_last_receipt_deletes_nothing(
     await course.alerts("bucket_shared")
     await until(lambda: not sweeps)
     assert set(course.in_bucket(bucket)) >= set(digests(content))
+
+
+async def test_the_bucket_may_fail_between_an_upload_and_its_hand_in(
+    course, bucket, tmp_path, sweeps, monkeypatch
+):
+    await course.move("bucket")
+    assignment, content = await course.new_assignment(), os.urandom(600_000)
+    with monkeypatch.context() as patch:  # the course stops before the bucket is back
+        patch.setattr(BucketUpkeep, "mark", BucketUpkeep.watch)
+        patch.setattr(BucketUpkeep, "lead", BucketUpkeep.watch)
+        await restart(course, course.folder, tmp_path / "earlier")
+        ada = course.people["ada"]
+        file = await ada.upload(content)
+        patch.setattr(BucketClient, "put", refuse)
+        await ada.post(submission={"assignment_id": assignment, "files": [file]})
+        await course.stop()
+    await restart(course, tmp_path / "earlier", course.folder)
+    await until(lambda: (course.use().is_shared and not sweeps) or not course.in_bucket(bucket))
+    assert set(course.in_bucket(bucket)) == set(digests(content))
 
 
 async def test_a_copy_that_believes_it_is_alone_keeps_the_files_of_an_idle_course(
