@@ -57,7 +57,6 @@ _OPENING_AT_END = re.compile(rf"(?<![`~])(?:{BACKTICKS}++|{TILDES}++){_LANGUAGE}
 class Fenced:
     start: int
     """In a document, the start of the line."""
-    body_start: int
     body_end: int
     end: int
     """Before the line break after the closing fence."""
@@ -84,7 +83,7 @@ def typed_blocks(message: str, kinds: Iterable[str] = (BACKTICKS,)) -> Iterator[
 
 def _fenced(found: re.Match[str]) -> Fenced:
     prefix, marks, info, body = found.group("prefix", "marks", "info", "body")
-    return Fenced(found.start(), *found.span("body"), found.end(), prefix, marks, info or "", body)
+    return Fenced(found.start(), found.end("body"), found.end(), prefix, marks, info or "", body)
 
 
 def closed(found: Iterable[Fenced]) -> Iterator[Fenced]:

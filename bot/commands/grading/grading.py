@@ -93,9 +93,9 @@ FEEDBACK_OR_FILES_PROMPT = N_("Send your feedback: a text, or files. Choose Done
 NOT_YET_RELEASED = N_("This is a draft: the student sees it after its release.")
 
 
-async def ungraded_submissions(chat: Chat, assignment_id: str = "") -> list[Submission]:
+async def ungraded_submissions(chat: Chat) -> list[Submission]:
     """The newest attempts without a grade, oldest first. One for each team."""
-    waiting = await chat.lms.submissions(assignment_id, pending=True)
+    waiting = await chat.lms.submissions(pending=True)
     return sorted(one_for_each_team(waiting), key=lambda each: each.submitted_at)
 
 
