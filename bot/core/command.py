@@ -200,6 +200,8 @@ class Arg:
     asked_for: Callable[[Mapping[str, str]], AnyText] | None = None
     """The question for files, from the other arguments as typed. If it is empty, `unasked` files are not
     needed, and others get the `prompt`."""
+    other_prompt: Callable[[Conversation[Any]], Awaitable[AnyText]] | None = None
+    """Replaces the `prompt` where that does not fit the classroom; otherwise it is empty."""
     canonical: Callable[[Any], str] | None = None
     """The form to store while the dialog is open. Values such as "+7d" change their meaning over time."""
     is_date: Callable[[Mapping[str, str]], bool] | None = None

@@ -34,6 +34,8 @@ class Questions:
         part = await self.part(command, dialog, arg)
         if part is not None:
             return part.prompt
+        if arg.other_prompt and (other := await arg.other_prompt(self._conversation)):
+            return other
         if not (arg.files and dialog.files):
             return (arg.asked_for and arg.asked_for(dialog.words)) or arg.prompt
         received = [label(file.name) for file in dialog.files]

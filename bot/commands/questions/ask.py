@@ -267,6 +267,10 @@ async def _require_on(chat: Chat, recipient: Recipient) -> None:
         raise BadValue(why_off(await chat.lms.tutoring()))
 
 
+async def _without_tutor(chat: Chat) -> str:
+    return _("Choose “An instructor” to ask them. Nobody sees who asks.") if await _is_off(chat) else ""
+
+
 async def _is_off(chat: Chat) -> bool:
     """False if the policy cannot be read now: the question then returns the error."""
     try:
@@ -356,6 +360,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
         ),
         parse=arguments.recipient,
         choices=_recipients,
+        other_prompt=_without_tutor,
         check=_require_on,
         known=_known_recipient,
     ),
