@@ -6,7 +6,7 @@ import { UploadingFile } from "./files.js";
 import { IconButton, icon } from "./icons.js";
 import { commandLine, outbox, takeBack } from "./outbox.js";
 import { closePanel, openFromChat, side } from "./side.js";
-import { useStore } from "./store.js";
+import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
@@ -23,6 +23,9 @@ await loadStyles(new URL("sheet.css", import.meta.url));
 
 const PIXELS = 400;
 const PAGES_MAX = 200;
+
+/** The draft whose preview opens once its changes have arrived. A new card can replace its sheet meanwhile. */
+const awaited = new Store({ draft: "" });
 
 /**
  * The files as they will be after an action that is still in the queue.
@@ -53,6 +56,15 @@ export function Sheet({ block, controls }) {
   const files = waiting.reduce(expected, latest.current.files);
   const item = `draft-${latest.current.version}`;
   useEffect(() => () => side.state.subject?.document?.item === item && closePanel(), [item]);
+  const isAwaited = useStore(awaited).draft === draft;
+  const isChanging =
+    useStore(outbox).items.some((each) => each.files.length > 0 && each.status !== "refused") ||
+    waiting.length > 0;
+  useEffect(() => {
+    if (!isAwaited || isChanging) return;
+    awaited.set({ draft: "" });
+    openFromChat({ document: /** @type {MessageDocument} */ ({ item }) });
+  }, [isAwaited, isChanging]);
   // An element that moves loses the focus.
   useLayoutEffect(() => {
     const element = /** @type {HTMLElement | null} */ (focused.current);
@@ -116,8 +128,6 @@ export function Sheet({ block, controls }) {
     <button type="button" class="button" aria-pressed=${name === criterion} onClick=${() => setCriterion(name)}>
       ${files.some(({ answers }) => answers.some((each) => each.criterion === name)) && icon("check")}<bdi>${name}</bdi>
     </button>`;
-  const preview = () =>
-    waiting.length === 0 && openFromChat({ document: /** @type {MessageDocument} */ ({ item }) });
   const canMark = criteria.length > 0 && files.some(hasPages);
   return html`
     <div class="hand-in" ref=${frame} tabindex="-1" role="group" aria-label=${_("Your draft")} aria-busy=${waiting.length > 0}>
@@ -129,7 +139,7 @@ export function Sheet({ block, controls }) {
         ${criterion && html`<p role="status">${_("Tap the pages with your answer to:")}</p>`}
         ${criterion && criteria.map(question)}
         ${!criterion && html`<${Picker} arePhotos onPick=${add} /><${Picker} arePhotos=${false} onPick=${add} />`}
-        ${!criterion && files.length > 0 && html`<button type="button" class="button" aria-disabled=${waiting.length > 0} onClick=${preview}>${icon("panel")}${_("Preview")}</button>`}
+        ${!criterion && files.length > 0 && html`<button type="button" class="button" aria-busy=${isAwaited} onClick=${() => awaited.set({ draft })}>${icon(isAwaited ? "clock" : "panel")}${_("Preview")}</button>`}
         ${(canMark || criterion) && html`<button type="button" key="mark" class="button" onClick=${() => setCriterion(criterion ? "" : criteria[0])}>${criterion ? _("Back to the files") : [icon("tasks"), _("Mark pages")]}</button>`}
       </div>
     </div>`;

@@ -33,7 +33,13 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
     await tab.say("/submit Proofs", "Send your work")
     await add_photos(tab, 1, 2, 3)
     await tab.shows("3 photos")
+    held = await tab.hold("api/messages")
     await add_photos(tab, 4, 5)
+    sending = await held.get()
+    await tab.button("Preview").click()  # it waits for the new photos
+    await sending.continue_()
+    await expect(tab.page.get_by_alt_text("Page 1 of 5")).to_be_visible()
+    await tab.button("Close the document").click()
     await tab.shows("5 photos")
     for label in ("Remove Photo 2", "Move Photo 4 up", "Rotate Photo 2"):
         await tab.button(label).click()
