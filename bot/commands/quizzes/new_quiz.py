@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict
@@ -40,7 +41,7 @@ from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
 from bot.content.quiz_formats.directives import without_stored_pictures
 from bot.content.quiz_formats.display import describe
-from bot.content.quiz_formats.groups import describe_groups
+from bot.content.quiz_formats.groups import describe_groups, group_name
 from bot.content.quiz_formats.pictures import Pictures, upload_pictures
 from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
@@ -70,7 +71,7 @@ from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.inputs import Column, Input, Kind, Rows
-from bot.core.messages import FileRef, Reply
+from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.assignment_changes import describe_effects, early_marks
@@ -160,12 +161,20 @@ _ONLY = Option(
 )
 
 
+async def _title_in_file(chat: Chat, values: NewQuizArgs) -> str | None:
+    """A script expects the question for the title."""
+    if values["files"] and not chat.incoming.may_be_program:
+        with suppress(BadValue, BadFiles, FileUnavailable):  # the card reports it
+            return group_name((await _read_questions(chat, values, Pictures())).title) or None
+    return None
+
+
 @router.command(
     "newquiz",
     N_("create a quiz"),
     '/newquiz "Raft basics" fri 18:00',
     MAY_ASSIGN,
-    TITLE,
+    replace(TITLE, known=_title_in_file, hint=N_("With a QTI file, you can leave it empty.")),
     lambda calendar: date_arg(
         calendar,
         "closes",

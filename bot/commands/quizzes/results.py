@@ -14,6 +14,7 @@ from bot.content.quiz_formats.display import (
     right_answer,
 )
 from bot.content.quiz_formats.groups import describe_groups
+from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import MAY_EXTEND
@@ -30,6 +31,8 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     ]
     has_essay = any(question.essay for question in quiz.questions)
     delayed, to_delayed = await sent_earlier.waiting(chat, assignment.id)
+    # Other chats would get all files with each look at the results. They have Student view.
+    pictured = quiz.questions if chat.incoming.draws_blocks else ()
     return card(
         _("Results of {quiz}", quiz=assignment.label),
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions),
@@ -53,6 +56,7 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
             button(_("Statistics"), "stats", assignment.id),
             button(_("Correct the questions"), "changequiz", assignment.id),
         ],
+        files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True),
     )
 
 

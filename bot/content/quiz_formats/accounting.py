@@ -70,6 +70,7 @@ class Reading(NamedTuple):
 
     lines: Sequence[Line]
     parts: Iterable[Imported | Aside]
+    title: str = ""
 
 
 def lines_of(text: str) -> list[Line]:

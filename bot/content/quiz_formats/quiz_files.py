@@ -72,6 +72,8 @@ class ReadQuiz:
     groups: tuple[QuestionGroup, ...] = ()
     options: Mapping[str, int] = field(default_factory=dict)
     """The settings that the file has, by the names in `settings`."""
+    title: str = ""
+    """Only a QTI file with one quiz has it."""
 
 
 def read_quiz_file(
@@ -113,7 +115,7 @@ def read_questions(
     refuse_feedback(text)
     if (as_gift or as_lettered) and max(as_gift, as_lettered) > as_own:
         return _quiz_of(read_gift(text) if as_gift > as_lettered else read_lettered(text), places, title)
-    lines, parts = read_quiz(text, pictures)
+    lines, parts, _title = read_quiz(text, pictures)
     asked = [each.question for each in parts if isinstance(each, Imported) and each.question]
     all_right = [_are_all_right(each) for each in asked if each.choices]
     only_stars = len(all_right) > 1 and all(all_right)
@@ -168,7 +170,9 @@ def _parsed(content: bytes, file: str = "") -> tuple[Element, XmlLines]:
 def _in_xml(root: Element, lines: XmlLines, export: Export, beside: Element | None = None) -> Reading:
     if root.tag == "quiz":
         return Reading(lines.all, read_moodle_xml(root, lines, export.pictures))
-    return Reading(lines.all, read_qti(root, lines, export, beside))
+    return Reading(
+        lines.all, read_qti(root, lines, export, beside), str(root.xpath("string(assessment/@title)"))
+    )
 
 
 def _read_archive(name: str, content: bytes, places: range, title: str, pictures: Pictures) -> ReadQuiz:
@@ -252,22 +256,25 @@ def _in_export(files: Mapping[str, bytes], pictures: Pictures) -> Reading:
     export = Export(
         pictures, {ident: parsed[path] for path, ident in idents.items() if ident and ident in drawn}
     )
-    readings, titles = [], []
+    readings = []
     for path, (root, lines) in parsed.items():
         if idents[path] not in export.banks:
             own = PurePosixPath(path)
             beside = settings.get(own.name.split(".")[0], settings.get(own.parent.name))
             readings.append(_in_xml(root, lines, export, beside))
-            titles.append(str(root.xpath("string(assessment/@title)")))
+    titles = [each.title for each in readings if each.title]
     return Reading(
-        [line for _root, lines in parsed.values() for line in lines.all], _joined(readings, titles)
+        [line for _root, lines in parsed.values() for line in lines.all],
+        _joined(readings, has_several=len(titles) > 1),
+        titles[0] if len(titles) == 1 else "",
     )
 
 
-def _joined(readings: Sequence[Reading], titles: Sequence[str]) -> Iterator[Imported | Aside]:
+def _joined(readings: Sequence[Reading], *, has_several: bool) -> Iterator[Imported | Aside]:
     """Says where each quiz begins, so that nobody publishes the exam with this week's questions."""
-    place, has_several = 0, sum(map(bool, titles)) > 1
-    for reading, title in zip(readings, titles, strict=True):
+    place = 0
+    for reading in readings:
+        title = reading.title
         remark = _(
             "The file has several quizzes: “{title}” begins at its question {number}. only= chooses a part.",
             title=phrases.shorten(title),
@@ -306,7 +313,14 @@ def _quiz_of(reading: Reading, places: range, title: str, *, mix: bool = True) -
         remarks.append(
             _("Time limits and shuffling are left out, because the file's quizzes differ in them.")
         )
-    return ReadQuiz(questions, (*left_out, *ledger.unclaimed(title)), (*remarks, *dissolved), groups, options)
+    return ReadQuiz(
+        questions,
+        (*left_out, *ledger.unclaimed(title)),
+        (*remarks, *dissolved),
+        groups,
+        options,
+        reading.title,
+    )
 
 
 def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Imported], list[str], list[Aside]]:

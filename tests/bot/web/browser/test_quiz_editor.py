@@ -8,7 +8,7 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.course_folder.test_contents import zipped
-from tests.bot.quiz_formats.test_limits_groups_pictures import RED
+from tests.bot.quiz_formats.test_limits_groups_pictures import RED, item, qti
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.work_to_grade import points
 
@@ -118,7 +118,7 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
 
 
-async def test_the_student_view_and_the_desk_show_the_picture_of_an_essay(site) -> None:
+async def test_the_student_view_the_results_and_the_desk_show_the_picture_of_an_essay(site) -> None:
     other, ada = await site.other("grace"), await site.other("ada")
     files = zipped({"quiz.txt": "What is this?\n![A flag](a.png)\n[essay]", "a.png": RED})
     await other.say("/newquiz Flags +7d", files=[await other.upload("quiz.zip", files)])
@@ -128,6 +128,9 @@ async def test_the_student_view_and_the_desk_show_the_picture_of_an_essay(site) 
         await ada.say(line)
     await ada.press("Save")
     grace = await site.open("grace")
+    await grace.say("/quiz Flags", "Results of")
+    await expect(grace.history.get_by_alt_text("Question 1")).to_have_js_property("naturalWidth", 240)
+    await grace.screenshot("results-picture")
     await grace.send("/gradenext A1")
     await expect(grace.page.locator("[data-ready=S1]")).to_be_visible()
     await expect(grace.page.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
@@ -160,3 +163,17 @@ async def test_a_graded_essay_follows_its_new_points_as_chosen(site) -> None:
         await grace.screenshot("editor-rescoring")
         await editor.press("Save the changes", "Grant an extension")
         assert await points(site.client) == {"ada": expected}
+
+
+@pytest.mark.parametrize("title", ["", 'Week 3: "Sums"'])
+async def test_an_import_takes_the_title_from_the_editor_or_else_from_the_file(site, title) -> None:
+    grace = await site.open("grace")
+    await grace.button("New quiz").click()
+    editor = Editor(grace)
+    await editor.place.get_by_label("Title").fill(title)
+    await editor.place.locator("#edit-closes").fill(f"{datetime.now(UTC) + timedelta(days=7):%Y-%m-%d}")
+    await grace.button("Use a file or a text").click()
+    file = {"name": "export.xml", "mimeType": "text/xml", "buffer": qti(item("Is it?")).encode()}
+    await grace.page.locator("form.form [type=file]").set_input_files(file)
+    await grace.screenshot("import-form")
+    await grace.press("Continue", f"Publish the quiz “{title or 'Exam'}”?")

@@ -1,11 +1,12 @@
 // The editor of a quiz: its settings, its questions, and the screens before a save.
 
 import { actions, query } from "../actions.js";
+import { CHAT } from "../addresses.js";
 import { randomId } from "../api.js";
 import { unfinishedDates } from "../form_fields.js";
 import { IconButton, icon } from "../icons.js";
 import { go, navigation, redirect } from "../navigation.js";
-import { press } from "../outbox.js";
+import { commandLine, press, sendCommand } from "../outbox.js";
 import { QuizPictures } from "../quiz_pictures.js";
 import { Spans } from "../spans.js";
 import { useChanges, useStore } from "../store.js";
@@ -162,12 +163,20 @@ function Form({ editing }) {
     if (Object.keys(unfinished).length > 0) editing.showProblems(unfinished);
     else void editing.preview();
   }
+  function openFileForm() {
+    const { title, opens, closes, minutes, attempts } = editing.content.settings;
+    const typed = Object.entries({ title, opens, closes, minutes, attempts }).filter(([, value]) =>
+      value.trim(),
+    );
+    go(CHAT);
+    sendCommand(commandLine(["newquiz", ...typed]));
+  }
   return html`
     <form novalidate onSubmit=${(/** @type {Event} */ event) => event.preventDefault()}>
       <fieldset class="editor-parts" disabled=${state.isBusy}>
         <div class="editor-buttons">
           ${id && button(_("Dates and rules"), () => press(`changeassignment:${id}`))}
-          ${button(_("Use a file or a text"), () => press(id ? `changequiz:${id}` : "newquiz"))}
+          ${button(_("Use a file or a text"), () => (id ? press(`changequiz:${id}`) : openFileForm()))}
         </div>
         <${Settings} editing=${editing} />
         <${Questions} editing=${editing} />
