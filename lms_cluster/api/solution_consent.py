@@ -14,7 +14,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.course.early_solutions import OpenWork, open_work
 from lms_cluster.classroom.course.schedule import content_of, publication_ms
 from lms_cluster.classroom.effect import Effect, preview_message
-from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods
 from lms_cluster.classroom.times import instant_ms
@@ -64,7 +64,7 @@ def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -
     if not (work := open_work(material, max(now_ms, at_ms and publication_ms(at_ms, arrival_periods())))):
         return None
     return EarlySolution(
-        preview_message([_effect(material, each) for each in work]),
+        preview_message([_effect(material, each, author) for each in work]),
         [digest for each in work for digest in each.digests()],
         is_at_once=at_ms <= now_ms,
         is_retry=has_stored_outcome(author.username, request.request_id),
@@ -87,13 +87,15 @@ def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int 
     return content_of(row).material if row and change.HasField("at") else None, instant_ms(change.at)
 
 
-def _effect(material: lms.NewMaterial, work: OpenWork) -> Effect:
+def _effect(material: lms.NewMaterial, work: OpenWork, author: Principal) -> Effect:
     students = sorted(work.dates, key=lambda name: (-work.dates[name].due_ms, name))
+    shows_extra_time = work.assignment.limit_minutes and not author.may(lms.PERMISSION_EXTENSIONS)
+    named = 0 if shows_extra_time else STUDENTS_NAMED
     return Effect(
         SHOWS_SOLUTION,
         work.digests(),
         text=material.title,
         title=work.assignment.title,
         count=len(students),
-        students=students[:STUDENTS_NAMED] + ["…"] * (len(students) > STUDENTS_NAMED),
+        students=students[:named] + ["…"] * (len(students) > named),
     )

@@ -374,7 +374,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
         {number for (number,) in _with_held_scores.tuples()} if quizzes and search.principal.is_staff else ()
     )
     placements = Placements([ids.ASSIGNMENT.id(number) for number in numbers], search)
-    extensions = Extensions(numbers if whose else [], whose)
+    extensions = Extensions(numbers if whose else [], whose).seen_by(search.principal)
     dues = section_dues(numbers) if search.principal.role != lms.ROLE_STUDENT else []
     optional = {
         number for term in {row.past_term for row in rows} for number in extra_credit_assignments(term)

@@ -135,12 +135,13 @@ def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Ite
             # As they were in that term.
             item.user.disabled = item.user.left = False
     if search.filter.without_work:
-        _describe_missing_work(items, existing_assignment(search.filter.without_work), search.now_ms)
+        _describe_missing_work(items, existing_assignment(search.filter.without_work), search)
     return items
 
 
-def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, now_ms: int) -> None:
-    extensions = Extensions([assignment.number])
+def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, search: Search) -> None:
+    real, now_ms = Extensions([assignment.number]), search.now_ms
+    extensions = real.seen_by(search.principal)
     unfinished = QuizAnswer.select(QuizAnswer.student).where(
         QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
     )
@@ -149,6 +150,13 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, no
     begun = {*values(unfinished), *values(writing), *values(unmatched)}
     begun.update(row.student_id for row, _ in timed_attempts(assignment))
     is_unknown = anybody_may_have_begun(assignment, now_ms)
+    if extensions.hides_extra_time and assignment.limit_minutes:
+        # While only extra time runs, nobody stands out, and nobody is proposed for 0 points.
+        is_unknown |= any(
+            extensions.dates(assignment, name).is_late(now_ms)
+            and not real.dates(assignment, name).is_late(now_ms)
+            for name in real.limits.students()
+        )
     for item in items:
         item.user.has_begun = is_unknown or item.id in begun
         dates = extensions.dates(assignment, item.id)

@@ -8,6 +8,7 @@ Whether work is late depends on the current due date, so an extension can excuse
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from copy import copy
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
@@ -16,6 +17,7 @@ from peewee import IntegerField
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, dues_by_student
 from lms_cluster.classroom.deadlines.time_limits import TimeLimits
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import DAY_MS, days_between_ms
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms, late_period_ms
@@ -94,6 +96,14 @@ class Extensions:
         self._attempts_max = _newest_of(ExtraAttempt, ExtraAttempt.attempts_max, numbers, student)
         self._section_dues = dues_by_student(numbers, student)
         self._whose = numbers, student
+        self.hides_extra_time = False
+
+    def seen_by(self, reader: Principal) -> Extensions:
+        """The dates to show. Staff who may not read extra time get them without it. Lateness and penalties
+        need the real ones."""
+        seen = copy(self)
+        seen.hides_extra_time = reader.is_staff and not reader.may(lms.PERMISSION_EXTENSIONS)
+        return seen if seen.hides_extra_time else self
 
     @cached_property
     def limits(self) -> TimeLimits:
@@ -123,7 +133,9 @@ class Extensions:
         due_ms = max(
             assignment.due_ms, self._due_ms.get(key, 0), 0 if of_section is None else of_section.due_ms
         )
-        return self.limits.due_ms(assignment, student, due_ms) if assignment.limit_minutes else due_ms
+        if assignment.limit_minutes and not self.hides_extra_time:
+            return self.limits.due_ms(assignment, student, due_ms)
+        return due_ms
 
     def dates(self, assignment: Assignment, student: str) -> DueDates:
         key = assignment.number, student
@@ -133,7 +145,7 @@ class Extensions:
             cutoff_ms = cutoff_with(assignment, of_section)
         if self._due_ms.get(key, 0) > due_ms:
             due_ms, section = self._due_ms[key], ""
-        if assignment.limit_minutes:
+        if assignment.limit_minutes and not self.hides_extra_time:
             cutoff_ms = self.limits.cutoff_ms(assignment, student, max(cutoff_ms or 0, due_ms))
             due_ms = self.limits.due_ms(assignment, student, due_ms)
         graded = self._graded_attempts.get(key, 0) if assignment.final_grade else 0

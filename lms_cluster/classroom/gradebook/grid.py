@@ -64,7 +64,7 @@ def _grid(search: Search) -> lms.GradeGrid:
         for each in students:
             grid.students.add(username=each, name=names[each])
         shown = students[: min(wanted.grid.row_count, FILTER_PEOPLE_MAX)]
-    cells, totals = _Cells(assignments, shown, search.now_ms), _totals(shown, term)
+    cells, totals = _Cells(assignments, shown, search), _totals(shown, term)
     teams = cells.teams(term)
     for student in shown:
         cells.fill(grid.rows.add(student=student, total=totals.get(student)), only, teams)
@@ -79,7 +79,7 @@ def _matching(columns: Sequence[Assignment], search: Search) -> list[str]:
     students = in_name_order(people)
     if not (states := search.filter.grid.states):
         return students
-    cells = _Cells(columns, students, search.now_ms)
+    cells = _Cells(columns, students, search)
     return [each for each in students if any(cells.states(row, each) & states for row in columns)]
 
 
@@ -96,7 +96,7 @@ def _sorted(students: list[str], assignments: Sequence[Assignment], search: Sear
         }
     else:
         counted = [row for row in assignments if sort_by in (BY_TOTAL, ids.ASSIGNMENT.id(row.number))]
-        cells = _Cells(counted, students, search.now_ms)
+        cells = _Cells(counted, students, search)
         sums = {each: cells.sums(each) for each in students}
         shares = {name: Fraction(score, most or 1) for name, (score, most) in sums.items() if score or most}
     return sorted(students, key=lambda each: (each not in shares, sign * shares.get(each, 0)))
@@ -112,12 +112,13 @@ def _totals(students: Sequence[str], past_term: int) -> dict[str, lms.CourseTota
 class _Cells:
     """The cells of some assignments and students."""
 
-    def __init__(self, assignments: Sequence[Assignment], students: Sequence[str], now_ms: int) -> None:
+    def __init__(self, assignments: Sequence[Assignment], students: Sequence[str], search: Search) -> None:
         best = {row.number: row.best_attempt for row in assignments}
-        self._assignments, self._now_ms = assignments, now_ms
+        self._assignments, self._now_ms = assignments, search.now_ms
         self._attempts = load_cells(best, students)
         self._grades = {key: counting(each, best=best[key[0]]) for key, each in self._attempts.items()}
         self._dates = Extensions.of(best, students)
+        self._shown_dates = self._dates.seen_by(search.principal)
         self._duties = Duties(assignments, students, with_drafts=True)
 
     def sums(self, student: str) -> tuple[int, int]:
@@ -138,6 +139,8 @@ class _Cells:
         due_ms = self._dates.due_ms(assignment, student)
         if work and not work.excused and has_passed_ms(due_ms, work.submitted_ms):
             states |= lms.CELL_STATE_LATE
+        if assignment.limit_minutes:
+            due_ms = self._shown_dates.due_ms(assignment, student)
         if self._duties.is_missing(assignment.number, student, due_ms, self._now_ms):
             states |= lms.CELL_STATE_MISSING
         return states

@@ -40,7 +40,7 @@ def _parts(
     rows = {ids.ASSIGNMENT.id(row.number): row for row in Assignment.select().where(counts)}
     numbers = [row.number for row in rows.values()]
     practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice} - released.keys()
-    extensions = Extensions(numbers, student)
+    extensions = Extensions(numbers, student).seen_by(search.principal)
     duties = Duties(list(rows.values()), [student], with_drafts=False)
 
     def part(group: str, row: Assignment) -> lms.TotalPart:

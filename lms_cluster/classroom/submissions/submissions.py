@@ -46,7 +46,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import SENT_AGO_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed_ms
+from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile
@@ -530,13 +530,17 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     overtime = overtime_seconds([row.number for row in rows if row.sent_ms])
     senders = {number: each.handed_in_by for number, each in receipts.items() if each.handed_in_by}
     staff_names = shown_names(senders.values()) if senders else {}
-    items = []
+    items, shown_dates = [], extensions.seen_by(search.principal)
     for row in rows:
         number, dates = row.number, extensions.dates(row.assignment, row.student_id)
         item = submission_item(
             row, shown_name(row.student), files[number], receipts.get(number), essays.get(number)
         )
         _describe_lateness(item.submission, row, dates, late_days(row.assignment.past_term))
+        if shown_dates.hides_extra_time and row.assignment.limit_minutes:
+            _hide_extra_time(
+                item.submission, shown_dates.due_ms(row.assignment, row.student_id), dates.due_ms
+            )
         item.submission.graded, item.submission.score_waits = number in graded, number in waiting
         item.submission.text += questions.get(number, "")
         item.submission.overtime_seconds = overtime.get(number, 0)
@@ -550,6 +554,14 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
             item.submission.own_claim = grader.username == search.principal.username
         items.append(item)
     return items
+
+
+def _hide_extra_time(data: lms.Submission, shown_ms: int, real_ms: int) -> None:
+    """Cuts the time between these two due dates out of the work's times. Work from after the close that is
+    not late would show who has extra time."""
+    for time in (data.submitted_at, data.sent_at, data.arrived_at):
+        if (ms := time.ToMilliseconds()) > last_ms(shown_ms):
+            time.FromMilliseconds(max(last_ms(shown_ms), ms - (real_ms - shown_ms)))
 
 
 def _matching(search: Search) -> ModelSelect[Submission]:

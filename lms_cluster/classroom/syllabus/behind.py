@@ -88,7 +88,8 @@ def _missing(usernames: Sequence[str], search: Search) -> dict[str, list[str]]:
         Assignment.past_term == search.past_term, Assignment.due_ms < first_ms(search.now_ms)
     )
     rows = list(past.order_by(Assignment.due_ms, Assignment.number))
-    duties, dates = Duties(rows, usernames, with_drafts=True), Extensions(row.number for row in rows)
+    duties = Duties(rows, usernames, with_drafts=True)
+    dates = Extensions(row.number for row in rows).seen_by(search.principal)
     return {
         name: [
             row.title
