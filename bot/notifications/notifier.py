@@ -37,15 +37,15 @@ from bot.client import (
 from bot.commands.assignments import sent_earlier
 from bot.commands.materials.notifications import many_published
 from bot.commands.questions.notifications import many_started
-from bot.commands.quizzes.writers import losses
+from bot.commands.quizzes.writers import with_losses
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
-from bot.core.errors import ignoring, unless_failed
+from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role
-from bot.core.richtext import lines, plain
+from bot.core.richtext import plain
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications.event_messages import (
     as_message,
@@ -275,7 +275,7 @@ class ChatStream:
             calendar = replace(self._calendar, now=lambda: due)
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
             if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
-                reply = await self._with_losses(reply, event.item)
+                reply = await with_losses(reply, self._lms, event.item, now)
             if (
                 reply
                 and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED
@@ -316,15 +316,6 @@ class ChatStream:
             # Only the last cursor of several silent events is needed.
             self._pending.pop()
         self._pending.append(pending)
-
-    async def _with_losses(self, reply: Reply, quiz: Assignment) -> Reply | None:
-        """Adds who has lost how much time. Returns None if that is decided already."""
-        attempts = await unless_failed(self._lms.attempts_with_lost_time(quiz.id))
-        if attempts is None:
-            return reply
-        if all(each.has_ended for each in attempts):
-            reply = replace(reply, buttons=())
-        return replace(reply, text=lines(reply.text, *named)) if (named := losses(attempts)) else None
 
     async def _add_short_answers(self, query: Query) -> None:
         """Adds the tutor's short answer to the messages with its quotes, whether they still wait or were

@@ -100,5 +100,5 @@ def scheduled_commands(now_ms: int) -> list[Command]:
         for id_ in due_for_publication(now_ms)
     ]
     expiries = [Command(expire_join_requests=ExpireJoinRequests())] if expired_requests(now_ms) else []
-    marks = [Command(mark_uptime=MarkUptime())] if needs_mark() else []
+    marks = [Command(mark_uptime=MarkUptime())] if needs_mark(now_ms) else []
     return marks + publications + openings + reminders + closings + reviews + expiries

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
 from typing import Annotated
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, Event, TimedAttempt
+from bot.client import Assignment, Event, LmsClient, TimedAttempt
 from bot.commands.quizzes import review, router
 from bot.commands.quizzes.quiz_clock import exact_duration, time_left
 from bot.commands.routing import Notice
@@ -16,6 +17,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
 from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
+from bot.core.errors import unless_failed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Block, Text, lines
@@ -102,19 +104,35 @@ async def writers_card(chat: Chat, assignment: Assignment, words: str) -> Reply:
 def time_lost(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     return Notice(
         _("The course servers were down during {quiz}", quiz=assignment.label),
-        _("Open attempts wait until you decide, for a day at most."),
+        "",
         (_decisions(assignment.id), (writers_button(assignment.id),)),
     )
 
 
-def losses(attempts: Sequence[TimedAttempt]) -> list[str]:
-    """The lines that the notification of an outage adds. Its event has only the quiz."""
+async def with_losses(reply: Reply, client: LmsClient, quiz: Assignment, now: datetime) -> Reply | None:
+    """Adds the students to the notification of an outage. Returns None if nothing is left to decide."""
+    attempts = await unless_failed(client.attempts_with_lost_time(quiz.id))
+    absent = await unless_failed(client.students_without_work(quiz.id))
+    if attempts is None or absent is None:
+        return reply
+    named, buttons = _losses(attempts), () if all(each.has_ended for each in attempts) else reply.buttons
+    end = now + timedelta(minutes=quiz.limit_minutes)
+    if names := sorted(each.name for each in absent if not each.has_begun and each.due and each.due < end):
+        named.append(_("These students have not started, and their full time no longer fits:"))
+        named += phrases.first_lines(names, NAMES_IN_NOTIFICATION)
+        move = button(_("Dates and rules"), "changeassignment", quiz.id)
+        buttons = (*buttons, (move, button(_("Grant an extension"), "extend", quiz.id)))
+    return replace(reply, text=lines(reply.text, *named), buttons=buttons) if named else None
+
+
+def _losses(attempts: Sequence[TimedAttempt]) -> list[str]:
     hit = sorted(attempts, key=lambda each: -each.lost_seconds)
 
     def named(have_ended: bool) -> list[str]:
         found = (f"{each.student_name}: {_loss(each)}" for each in hit if each.has_ended == have_ended)
         return phrases.first_lines(found, NAMES_IN_NOTIFICATION)
 
-    ended = named(have_ended=True)
+    running, ended = named(have_ended=False), named(have_ended=True)
+    waits = _("Open attempts wait until you decide, for a day at most.")
     hint = _("These attempts ran out meanwhile. You can allow another one with /allowattempt.")
-    return [*named(have_ended=False), *([hint, *ended] if ended else [])]
+    return [*([waits, *running] if running else []), *([hint, *ended] if ended else [])]

@@ -1,28 +1,35 @@
 """Finds out for how long the cluster or a bot was down during attempts with a time limit.
 
-While one is open, the leader writes a mark every few seconds. No node has to survive an outage, since the
-gap between two marks is in the replicated state. A bot reports its own outage when it is back.
+While one is open, or a start is overdue, the leader writes a mark every few seconds. No node has to survive
+an outage, since the gap between two marks is in the replicated state. A bot reports its own outage when it is
+back.
 """
 
 from __future__ import annotations
+
+from collections.abc import Iterator
 
 from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
+from lms_cluster.classroom.deadlines.section_dues import cutoff_with, section_dues
+from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
 from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
 from lms_cluster.classroom.quizzes.attempt_rows import deadline_of, timed_attempts
 from protos import lms_pb2 as lms
 from protos.command_pb2 import MarkUptime
 from protos.limits import OUTAGE_MIN_MS
+from protos.shared.deadlines import last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, AssignmentVersion
 from storage.state.models.attempts import Attempt, Uptime
+from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
-from storage.state.sets import insert_rows, update_rows
+from storage.state.sets import grouped, insert_rows, update_rows
 
 _last_mark = CompiledSelect(Uptime.select(Uptime.marked_ms))
 _hit_after = CompiledSelect(
@@ -35,14 +42,45 @@ _last_answer = CompiledSelect(
         QuizAnswer.received_ms < PARAMETER,
     )
 )
+_timed_quizzes = CompiledSelect(
+    Assignment.select().where(
+        Assignment.limit_minutes > 0, Assignment.past_term == 0, Assignment.withdrawn_ms.is_null()
+    )
+)
+_last_change = CompiledSelect(
+    AssignmentVersion.select(fn.MAX(AssignmentVersion.replaced_ms)).where(
+        AssignmentVersion.assignment == PARAMETER
+    )
+)
 RECONNECT_MS = 5_000
 """Answers that arrive so shortly before the reported end have waited for it."""
 
 
-def needs_mark() -> bool:
+def _overdue_starts(since_ms: int, now_ms: int) -> Iterator[tuple[Assignment, int]]:
+    """The quizzes in which a later start has meant less time during this period, because they close for the
+    class or a section. Each comes with the length of that part of the period."""
+    quizzes = list(_timed_quizzes.rows())
+    sections = grouped((due.assignment_id, due) for due in section_dues([each.number for each in quizzes]))
+    for quiz in quizzes:
+        closes = [(quiz.cutoff_ms, quiz.created_ms)]
+        closes += [(cutoff_with(quiz, due), due.set_ms) for due in sections[quiz.number]]
+        for cutoff_ms, set_ms in closes:
+            end_ms = last_ms(cutoff_ms or 0)
+            from_ms = max(since_ms, end_ms - quiz.limit_minutes * MINUTE_MS, quiz.opens_ms or 0, set_ms)
+            if from_ms < min(end_ms, now_ms):
+                (changed_ms,) = _last_change.first(quiz.number) or (0,)  # other dates needed no marks
+                yield quiz, min(end_ms, now_ms) - max(from_ms, changed_ms or 0)
+
+
+def _awaits_start(quiz: Assignment) -> bool:
+    started = Attempt.select(Attempt.student).where(Attempt.assignment == quiz.number)
+    return bool(class_list().where(User.username.not_in(started)).exists())
+
+
+def needs_mark(now_ms: int) -> bool:
     """Also for an attempt whose time is up: an extension can make it run again."""
-    mark = _last_mark.first()
-    return bool(mark and _hit_after.first(*mark)) or bool(
+    (since_ms,) = _last_mark.first() or (0,)
+    return bool(_hit_after.first(since_ms) or any(_overdue_starts(since_ms, now_ms))) or bool(
         Attempt.select().join(Assignment).where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()).exists()
     )
 
@@ -65,14 +103,16 @@ def note_uptime(context: ApplyContext) -> None:
     now_ms, mark = context.now_ms, _last_mark.first()
     if mark is None:
         insert_rows([Uptime.id, Uptime.marked_ms], [(1, now_ms)])
-        return
-    update_rows([Uptime.marked_ms], [Uptime.id], [(now_ms, 1)])
-    (since_ms,) = mark
+    else:
+        update_rows([Uptime.marked_ms], [Uptime.id], [(now_ms, 1)])
+    (since_ms,), quizzes = mark or (0,), set[int]()
     if now_ms - since_ms >= OUTAGE_MIN_MS:
         hit = [(row, min(end_ms, now_ms) - since_ms) for row, end_ms in timed_attempts() if end_ms > since_ms]
         _add_losses(hit, now_ms)
+        overdue = _overdue_starts(since_ms, now_ms)
+        quizzes = {quiz.number for quiz, ms in overdue if ms >= OUTAGE_MIN_MS and _awaits_start(quiz)}
     # Staff get one notification for all reports since the last mark.
-    for (number,) in sorted(_hit_after.tuples(since_ms)):
+    for number in sorted(quizzes.union(*_hit_after.tuples(since_ms))):
         context.notify(lms.EVENT_KIND_TIME_LOST, ids.ASSIGNMENT.id(number), Audience.MAY_EXTEND, "")
 
 

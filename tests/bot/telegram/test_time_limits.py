@@ -125,3 +125,15 @@ async def test_an_essay_after_the_end_is_never_called_saved(
         classroom.run_scheduled()
         ada.say("Any two majorities overlap in one node.")
         assert "already saved" not in (await ada.hears(reply)).text
+
+
+async def test_staff_read_who_could_not_start(classroom, grace) -> None:
+    await publish(classroom.staff, classroom.now[0] + timedelta(minutes=25))
+    async with classroom.bot():
+        classroom.now[0] += timedelta(minutes=15)
+        classroom.run_scheduled()
+        notice = await grace.hears("have not started")
+        assert "Ada" in str(notice)
+        assert "Give the time back" not in str(notice)
+        grace.tap(notice, "Dates and rules")
+        await grace.hears("change")
