@@ -3080,7 +3080,7 @@ Global___Quiz: _TypeAlias = Quiz  # noqa: Y015
 
 @_typing.final
 class TimedAttempt(_message.Message):
-    """An answer whose `made_at` is in time counts until 15 seconds after the end. A later one gets a held submission.
+    """An answer counts if it reaches a node by the end. A later one gets a held submission, whatever its `made_at` says.
     When its time is up, it stays open for a minute, so staff can still add time. With `lost_seconds`, it stays open until
     staff decide or the student hands it in, for a day at most. Then the saved answers count.
     """

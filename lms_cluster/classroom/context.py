@@ -46,6 +46,8 @@ class ApplyContext:
     """The version of the rules, from the command."""
     made_ms: int = 0
     """When the user made the request, as the client says; 0 if unknown."""
+    accepted_ms: int = 0
+    """When a node got the request; 0 if unknown. It is before `now_ms` if others have overtaken it."""
     agreed_dates: tuple[int, ...] = ()
     """The digests of the due dates despite which the author schedules a solution."""
     pressed_ms: int = 0

@@ -75,6 +75,7 @@ def _in_context(
     context = ApplyContext(
         index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
     )
+    context.accepted_ms = command.accepted_ms
     context.agreed_dates = tuple(command.agreed_dates)
     if command.refused_request_id and kind == "submit":
         context.pressed_ms, context.is_last_press = refused_press(command, context)

@@ -92,6 +92,7 @@ class _Batch:
         try:
             with self._changes:
                 command = Command.FromString(entry.data)
+                command.accepted_ms = command.time_ms
                 if not command.HasField("reset_time"):
                     command.time_ms = max(command.time_ms, self.progress.time_ms)
                 outcome = self._apply_command(command, entry.index, entry.term)

@@ -19,6 +19,9 @@ from bot.core.richtext import Text, bold, lines
 from bot.replies import button, card
 from protos import lms_pb2 as lms
 
+LAST_SAVE_MS = 1000
+"""A page stops so long before the end, so that its last save reaches a node in time."""
+
 
 def exact_duration(seconds: float) -> str:
     """Returns "20 min" or "4 min 30 s". Rounding to minutes would promise time that is not there."""
@@ -38,7 +41,9 @@ def end_of(attempt: TimedAttempt | None, calendar: Calendar) -> datetime | None:
     if attempt is None:
         return None
     # A page's clock lags a little, and must not show a time that is up as running.
-    return calendar.now() + timedelta(milliseconds=attempt.left_ms or -60_000)
+    return calendar.now() + timedelta(
+        milliseconds=attempt.left_ms - LAST_SAVE_MS if attempt.left_ms else -60_000
+    )
 
 
 def lost_time(attempt: TimedAttempt | None) -> str:

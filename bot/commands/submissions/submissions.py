@@ -20,7 +20,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
-from bot.commands.submissions import arrival, router
+from bot.commands.submissions import arrival, last_answers, router
 from bot.commands.teams.teams import member_names
 from bot.content.autograder import runs
 from bot.content.commented_pdf import commented_pdf
@@ -93,6 +93,7 @@ class SubmissionsArgs(TypedDict):
     assignment: str | None
     waiting: bool | None
     accept: str | None
+    acceptupto: str | None
     decline: str | None
     about: str | None
     latest: str | None
@@ -113,6 +114,7 @@ class SubmissionsArgs(TypedDict):
     replace(ASSIGNMENT, required=False),
     arguments.yes_no_option("waiting", N_("Only work that was sent earlier than it arrived: yes or no?")),
     ButtonOption("accept", SUBMISSION_ID),
+    ButtonOption("acceptupto", SUBMISSION_ID),
     ButtonOption("decline", SUBMISSION_ID),
     Option(
         "about",
@@ -131,8 +133,8 @@ class SubmissionsArgs(TypedDict):
 @by_section("submissions", unless=("submission", "student", "accept", "decline"))
 async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
-    if values["accept"] or values["decline"]:
-        return await _decide(chat, values["accept"], values["decline"])
+    if values["accept"] or values["decline"] or values["acceptupto"]:
+        return await _decide(chat, values)
     if values["submission"] and (wanted or student):
         raise BadValue(too_many_words(wanted or student, EXAMPLE))
     if values["about"] == runs.TESTS:
@@ -297,12 +299,16 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     if not shown.total:
         return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
     rows = [_waiting_row(chat, each) for each in shown.items]
-    return shown.card(sent_earlier.headline(shown.total), Listing(rows))
+    offered, buttons = await last_answers.offer(chat, assignment_id)
+    return shown.card(sent_earlier.headline(shown.total), *offered, Listing(rows), buttons=buttons)
 
 
-async def _decide(chat: Chat, accept: str | None, decline: str | None) -> Reply:
+async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
+    accept, decline = values["accept"], values["decline"]
     if chat.role is not Role.INSTRUCTOR:
         raise BadValue(_("Only instructors can accept the time at which work was sent."))
+    if values["acceptupto"]:
+        return await last_answers.accept_all(chat, values["assignment"] or "", values["acceptupto"])
     if accept and decline:
         raise BadValue(too_many_words(f"decline={decline}", f"/submissions accept={accept}"))
     receipt = await chat.lms.accept_sent_time(chat.request_id, accept or decline or "", decline=bool(decline))

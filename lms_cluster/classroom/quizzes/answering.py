@@ -36,7 +36,6 @@ from lms_cluster.classroom.quizzes.late_answers import end_attempts, keep_late_a
 from lms_cluster.classroom.quizzes.open_questions import question_at_close
 from lms_cluster.classroom.quizzes.quizzes import answer_in_attempt, earlier_quiz, place_of
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.submissions.counted_time import time_of_press
 from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import LmsError, lms_error
@@ -48,9 +47,6 @@ from storage.state.models.attempts import Attempt
 _NAME_A_QUESTION = ("ANSWER_CHANGED", "ANSWER_FULL", "QUESTION_ANSWERED")
 ANSWER_AGAIN_MS = 15 * 60_000
 """With less time before the due date, nobody is expected to give a delayed choice or number again."""
-LIMIT_GRACE_MS = 15_000
-"""So long after a time limit, the client's word that it sent an answer in time counts. An election takes
-less."""
 LAST_MESSAGE_MS = 5 * 60_000
 """So long after a time limit, a plain message in a chat is still taken for an answer."""
 
@@ -120,8 +116,9 @@ def _answer(
     times = times_of_answer(
         assignment, deadline.dates, rows, context, time_of_typing(assignment, data, context)
     )
-    pressed_ms = max(time_of_press(context, is_quiz=True), context.now_ms - LIMIT_GRACE_MS)
-    is_over = deadline.has_passed(pressed_ms if deadline.end_ms else times.answered_ms)
+    # A time limit never takes the client's word. A node's time also covers its wait for a new leader.
+    arrived_ms = context.now_ms if is_finished else context.accepted_ms or context.now_ms
+    is_over = deadline.has_passed(arrived_ms if deadline.end_ms else times.answered_ms)
     claimed_ms = _claimed_ms(assignment, data, deadline, context) if 0 < data.attempt <= ordinal else None
     is_late = is_over or (is_finished and data.HasField("typed_at"))
     if claimed_ms and is_late:

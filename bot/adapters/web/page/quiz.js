@@ -302,7 +302,8 @@ function Field({ entry, isLocked, block, endsAt, deadlines, message }) {
         ...timesOfChange(endsAt),
         isText: kind === "essay" || kind === "line",
       };
-      addSave({ ...next, ...more }, isClosing ? CLOSING_MILLISECONDS : typing);
+      const left = (endsAt ?? Infinity) - serverNow();
+      addSave({ ...next, ...more }, isClosing ? Math.min(CLOSING_MILLISECONDS, left) : typing);
     }
     /** @type {(label: string, perform: () => void) => unknown} */
     function action(label, perform) {

@@ -36,7 +36,7 @@ async def site(browser, tmp_path, monkeypatch):
             await site.stop()
 
 
-async def test_the_page_counts_down_gets_more_time_and_saves_the_last_words(site) -> None:
+async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site) -> None:
     staff = site.client.as_user(site.classroom.open_session("grace"))
     await publish(staff, datetime.now(UTC) + timedelta(hours=2))
     ada, grace = await site.open("ada", **PHONE), await site.open("grace", **PHONE)
@@ -89,10 +89,12 @@ async def test_the_page_counts_down_gets_more_time_and_saves_the_last_words(site
     await skip_to_end(1)
     await expect(essay).not_to_be_editable()
     await (await held.get()).continue_()
-    await expect(field(ada, 2).get_by_role("status")).to_contain_text("Saved")
+    await expect(field(ada, 2)).to_contain_text("Your instructors have it")
     await skip_to_end(120)
     site.classroom.run_scheduled()
     await ada.shows("This attempt is handed in")
     await ada.screenshot("timed-ended-phone")
     (counted,) = await staff.submissions("A1")
-    assert "Any two majorities" in (await staff.submission(counted.id)).text
+    (listed,) = await staff.submissions("A1", sent_earlier=True)
+    assert "Two majorities" in (await staff.submission(counted.id)).text
+    assert "Any two majorities" in (await staff.submission(listed.id)).text

@@ -134,7 +134,10 @@ class Story:
             entry, was_open = device.unsent.pop(0), self.is_open
             request = {"assignment_id": "A1", "attempt": 1, "typed_at": at(entry.typed_ms), **entry.request}
             outcome = self.post(
-                "ann", answer_quiz={**request, "replaces": device.revisions.get(entry.slot, 0)}
+                "ann",
+                answer_quiz={**request, "replaces": device.revisions.get(entry.slot, 0)},
+                # With a time limit, the client always claims to be in time.
+                made_ms=min(entry.typed_ms, self.end_ms) if self.is_timed else 0,
             )
             is_in_time, item = was_open and self.course.now_ms <= self.end_ms, outcome.accepted.item
             if reason := outcome.details.reason:

@@ -112,16 +112,30 @@ def test_the_saved_answers_count_when_the_time_is_up(course) -> None:
     assert (start(course), start(course, attempt=2)) == ("ATTEMPT_FINISHED", "ATTEMPTS_USED")
 
 
-@pytest.mark.parametrize(("delay_ms", "counts"), [(15_000, True), (15_001, False), (2 * MINUTE_MS, False)])
-def test_an_answer_can_be_on_its_way_for_seconds_and_is_listed_after_that(course, delay_ms, counts) -> None:
+@pytest.mark.parametrize(("delay_ms", "counts"), [(0, True), (1, False), (2 * MINUTE_MS, False)])
+def test_an_answer_after_the_end_is_listed_whatever_its_client_says(course, delay_ms, counts) -> None:
     publish(course)
     start(course)
     wait(course, 10)
     made_ms, course.now_ms = course.now_ms, course.now_ms + delay_ms
     course.accepted("ann", answer_quiz=answer(0, 0), made_ms=made_ms)
-    wait(course, 1)
+    wait(course, 2)
     assert points(course, seen(course).submission_id) == counts
     assert not held(course) if counts else points(course, accept(course)) == 1
+
+
+@pytest.mark.parametrize(("minutes", "counts"), [(1 / 3, True), (4 / 3, False)])
+def test_an_answer_that_a_node_got_in_time_counts_after_an_election_or_is_listed(
+    course, minutes, counts
+) -> None:
+    publish(course)
+    start(course)
+    wait(course, 10)
+    waiting = course.command("ann", answer_quiz=answer(0, 0))
+    wait(course, minutes)
+    course.apply(waiting)
+    wait(course, 1)
+    assert (points(course, seen(course).submission_id), len(held(course))) == (counts, not counts)
 
 
 def test_a_text_from_just_after_the_end_is_listed_and_says_so(course) -> None:
@@ -228,6 +242,51 @@ def test_extra_time_is_private(course) -> None:
     assert (record.command, "ann" in str(record)) == ("set_extra_time", False)
     extra(course, 100)
     assert course.ids("grace", lms.KIND_EXTRA_TIME) == []
+
+
+def test_an_assistant_reads_the_same_with_and_without_extra_time(course) -> None:
+    course.add("tom", lms.ROLE_ASSISTANT)
+    publish(course)
+    extra(course)
+
+    def states(reader: str) -> list[object]:
+        users = {
+            each.id: each.user
+            for each in course.get(reader, lms.KIND_USER, filter={"without_work": "A1"}).items
+        }
+        return [
+            (
+                course.get(reader, lms.KIND_ASSIGNMENT, filter={"state_of": name}).items[0],
+                users[name].due,
+                users[name].has_more_time,
+                users[name].has_begun,
+            )
+            for name in ("ann", "bob")
+        ]
+
+    for course.now_ms in (START_MS, END + 2 * MINUTE_MS):
+        assert [ann == bob for ann, bob in map(states, ("tom", "grace"))] == [True, False]
+    start(course)
+    save(course, 0, choices=[0])
+    hand_in(course)
+    read = [course.one(name, lms.KIND_SUBMISSION, "S1").submission for name in ("tom", "grace", "ann")]
+    assert [(each.submitted_at, each.late) for each in read] == [
+        (at(ms), False) for ms in (END, course.now_ms, course.now_ms)
+    ]
+
+
+@pytest.mark.parametrize(
+    ("before_close", "minutes", "told"), [(30, 15, 0), (30, 25, 1), (5, 2, 1), (30, 600, 1), (-1, 5, 0)]
+)
+def test_staff_learn_of_an_outage_that_has_kept_students_from_starting(
+    course, before_close, minutes, told
+) -> None:
+    publish(course)
+    course.now_ms = END - max(before_close, 10) * MINUTE_MS
+    wait(course, 10 - before_close)
+    outage(course, minutes)
+    wait(course, 1)
+    assert notices(course, "grace", lms.EVENT_KIND_TIME_LOST) == told
 
 
 def test_a_student_with_an_extension_and_extra_time_is_reminded_once(course) -> None:
