@@ -161,7 +161,7 @@ _ONLY = Option(
 )
 
 
-async def _title_in_file(chat: Chat, values: NewQuizArgs) -> str | None:
+async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
     """A script expects the question for the title."""
     if values["files"] and not chat.incoming.may_be_program:
         with suppress(BadValue, BadFiles, FileUnavailable):  # the card reports it

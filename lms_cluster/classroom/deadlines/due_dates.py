@@ -8,7 +8,6 @@ Whether work is late depends on the current due date, so an extension can excuse
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from copy import copy
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
@@ -101,9 +100,11 @@ class Extensions:
     def seen_by(self, reader: Principal) -> Extensions:
         """The dates to show. Staff who may not read extra time get them without it. Lateness and penalties
         need the real ones."""
-        seen = copy(self)
-        seen.hides_extra_time = reader.is_staff and not reader.may(lms.PERMISSION_EXTENSIONS)
-        return seen if seen.hides_extra_time else self
+        if not reader.is_staff or reader.may(lms.PERMISSION_EXTENSIONS):
+            return self
+        seen = Extensions(*self._whose)
+        seen.hides_extra_time = True
+        return seen
 
     @cached_property
     def limits(self) -> TimeLimits:
