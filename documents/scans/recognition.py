@@ -49,6 +49,8 @@ class Exam:
     pages: Sequence[Sketch]
     usual: Array
     """For each page, the likeness that its scans have."""
+    second_cover: int | None = None
+    """A later page that looks like the first. If the number of pages is too high, a paper begins there."""
 
 
 def learn_exam(sample: Sequence[Sketch], pages: int, known: Sequence[Sketch] = ()) -> Exam:
@@ -76,7 +78,14 @@ def learn_exam(sample: Sequence[Sketch], pages: int, known: Sequence[Sketch] = (
             is_wide = 2 * sum(sample[scan].is_wide for scan in scans) > len(scans)
         model[page] = Sketch(median.tobytes(), is_wide)
         usual[page] = np.median(_compare([sample[scan] for scan in scans], [model[page]])[0].max(2))
-    return Exam(model, usual)
+    return Exam(model, usual, None if known else _second_cover(model, usual[0]))
+
+
+def _second_cover(model: Sequence[Sketch], usual: float) -> int | None:
+    """If the second page or several look like the first, the exam has little print but its header."""
+    likeness = _compare(model, model[:1])[0].max((1, 2))
+    alike = [page for page in range(1, len(model)) if likeness[page] > usual / CLEARLY > CHANCE]
+    return alike[0] if len(alike) == 1 and alike[0] > 1 else None
 
 
 def split(scans: Sequence[Sketch], exam: Exam, first: int, *, is_whole: bool) -> list[list[Cut | None]]:
@@ -103,7 +112,8 @@ def _cut(index: int, scan: Sketch, place: int, likeness: Array, exam: Exam) -> C
         return Cut(index, finding=Finding.BLANK)
     if place == EXTRA and own < max(CHANCE, usual / CLEARLY):
         return Cut(index, finding=Finding.EXTRA)
-    if (usual > 1.5 * CHANCE and own < usual / 2) or likeness.max() > 1.5 * max(own, CHANCE):
+    is_unlike = (usual > 1.5 * CHANCE and own < usual / 2) or likeness.max() > 1.5 * max(own, CHANCE)
+    if is_unlike or place == exam.second_cover:
         return Cut(index, finding=Finding.UNLIKE)
     turns = (scan.is_wide - exam.pages[page].is_wide + 2 * _is_flipped(likeness[page])) % 4
     finding = Finding.EXTRA if place == EXTRA else Finding.TURNED if turns else None

@@ -67,6 +67,14 @@ def split_of(feeds: list[str], *, with_blank: bool) -> list[str]:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("pages", [5, 6, 8])
+def test_too_many_pages_for_one_paper_never_join_two_students_unnoticed(pages: int) -> None:
+    scans = [each for seed in range(8) for each in scanned("1 2 3 4", seed)[1]]
+    for paper in split(scans, learn_exam(scans, pages), 0, is_whole=True):
+        assert any(cut is None or cut.finding for cut in paper)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("feed", MISTAKES)
 @pytest.mark.parametrize(("at", "with_blank"), [(0, True), (2, False)])
 def test_a_mistake_is_pointed_out_and_changes_no_other_paper(feed: str, at: int, with_blank: bool) -> None:
