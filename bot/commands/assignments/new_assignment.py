@@ -324,7 +324,7 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
         wrong["late"] = _("a minimum score needs a late penalty")
     elif values["latedays"] and values["late"] is None:
         wrong["late"] = _("late days are spent only where late work has a penalty")
-    for_handing_in = [name for name in ("cutoff", "attempts", "late", "best", "final") if values[name]]
+    for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
     if values["paper"] and (for_handing_in or values["latedays"] is not None) and not wrong:
         why = _("is not possible for an exam on paper, because nothing is handed in")
         raise BadValue(f"{next(iter(for_handing_in), 'latedays')}: {why}")
@@ -347,7 +347,7 @@ def _content(values: NewAssignmentArgs) -> AssignmentContent:
         rubric=values["rubric"] or (),
         on_paper=bool(values["paper"]),
         best_attempt=bool(values["best"]),
-        final_grade=bool(values["final"]),
+        final_grade=bool(values["final"] and not values["paper"]),
         late_days_max=values["latedays"],
     )
     return AssignmentContent(
