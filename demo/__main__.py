@@ -100,7 +100,7 @@ def _start_demo() -> Mapping[str, Account]:
 
 
 def print_welcome(accounts: Mapping[str, Account], web: WebAddress | None) -> None:
-    print("\nThe users of the demo course. Switch with :as NAME, or sign in with /login NAME:\n")
+    print("\nThe users of the demo course. Sign in with /login NAME; :as NAME first opens another chat:\n")
     for account in accounts.values():
         print(f"  {account.username:12}{account.role:16}{account.password}")
     print(f"\nTo kill a node, run {COMMAND} kill leader in another terminal.")

@@ -101,12 +101,20 @@ def put_question(new: lms.NewPoll, sentence: str, choices: tuple[str, ...]) -> N
 
 async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, options: list[str]) -> Reply:
     quiz, call = await find_quiz(chat, quiz_id), ("poll", f"quiz={quiz_id}", *options)
+    content = await chat.lms.quiz(quiz.id)
+    if not (content.practice or content.answers_shown):
+        raise BadValue(
+            _(
+                "{quiz} is graded. Ask its questions after its close, or choose a practice quiz.",
+                quiz=quiz.label,
+            )
+        )
     rows = [
         Row(
             f"{number}. {excerpt(question_text(each).plain)}",
             actions=[button(_("Ask question {number}", number=number), *call, f"number={number}")],
         )
-        for number, each in enumerate((await chat.lms.quiz(quiz.id)).questions, start=1)
+        for number, each in enumerate(content.questions, start=1)
         if not (each.essay or each.items)
     ]
     if not rows:

@@ -14,6 +14,7 @@ from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import MAY_ASSIGN, STAFF, STUDENTS, Arg, BadValue, ButtonOption
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
@@ -241,11 +242,17 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     receipt = await chat.lms.grade_attendance(
         chat.request_id, _("Attendance"), values["points"], values["free"]
     )
-    column = await _column(chat)
+    column, weights = await _column(chat), await unless_failed(chat.lms.grade_weights())
+    is_ungrouped = column and weights and column.assignment_id in weights.ungrouped
     return saved_card(
         receipt,
         _("The gradebook has the attendance so far."),
         _("Students see the grades when you release them. Repeat this after further lectures."),
+        *(
+            [_("It does not count in the course total yet. /weights adds it to a group.")]
+            if is_ungrouped
+            else []
+        ),
         buttons=[
             button(_("Gradebook"), "gradebook"),
             *([button(_("Release"), "release", column.assignment_id)] if column else []),
