@@ -5303,7 +5303,7 @@ class ThreadPost(_message.Message):
     number: _builtins.int
     """0 for the question. It never changes."""
     text: _builtins.str
-    """Markdown, as typed. Empty if it only passed a question from the tutor to the staff."""
+    """Markdown, as typed. Empty if it only passed a question from the tutor to the staff, or is the question of an erased asker."""
     author: _builtins.str
     """A display name, or a pseudonym for this thread. Empty for the tutor, and in an excerpt."""
     anonymous: _builtins.bool
@@ -5398,7 +5398,7 @@ class Thread(_message.Message):
     unread: _builtins.int
     """The number of posts that the caller has not read."""
     unanswered: _builtins.bool
-    """It waits for an answer. In a class thread, that of a classmate counts."""
+    """It waits for an answer. In a class thread, that of a classmate counts until the asker writes again."""
     answered_by_staff: _builtins.bool
     endorsed: _builtins.bool
     """It has an endorsed answer, and is in the FAQ, also in later terms."""
@@ -10696,20 +10696,24 @@ class NewWording(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     PUBLISH_FIELD_NUMBER: _builtins.int
+    OF_ANSWER_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     text: _builtins.str
     publish: _builtins.bool
     """Also adds the newest answer of an instructor to the FAQ, as NewAnswer does."""
+    of_answer: _builtins.bool
+    """The text replaces the answer in the FAQ entry of a class thread. The endorsed post stays as it is."""
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         text: _builtins.str = ...,
         publish: _builtins.bool = ...,
+        of_answer: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["publish", b"publish", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["of_answer", b"of_answer", "publish", b"publish", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

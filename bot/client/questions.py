@@ -170,10 +170,10 @@ class QuestionCalls(Calls):
         return await self._write(Query, request_id, new)
 
     async def reword(
-        self, request_id: str, query_id: str, text: str, *, publish: bool = False
+        self, request_id: str, query_id: str, text: str, *, publish: bool = False, of_answer: bool = False
     ) -> Receipt[Query]:
         """Changes how the FAQ shows the question. `publish` adds it, with an instructor's newest answer."""
-        new = lms_pb2.NewWording(query_id=query_id, text=text, publish=publish)
+        new = lms_pb2.NewWording(query_id=query_id, text=text, publish=publish, of_answer=of_answer)
         return await self._write(Query, request_id, new)
 
     async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:

@@ -36,7 +36,6 @@ from bot.client import (
 )
 from bot.commands.assignments import sent_earlier
 from bot.commands.materials.notifications import many_published
-from bot.commands.questions.notifications import many_started
 from bot.commands.quizzes.writers import with_losses
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
@@ -276,12 +275,7 @@ class ChatStream:
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
             if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
                 reply = await with_losses(reply, self._lms, event.item, now)
-            if (
-                reply
-                and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED
-                and (self._session.role is Role.STUDENT or self._notifier.adapter.capabilities.draws_forms)
-            ):
-                reply = as_message(many_started())
+            if reply and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED:
                 is_listed = any(each.reply == reply and each.due == due for each in self._pending)
                 reply = reply if state.settings.digest_at and not is_listed else None
         if isinstance(event.item, LivePoll) and (

@@ -35,6 +35,11 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "In this thread you write as {name}. Reply under that name, or start a new thread.",
     ),
+    "FILE_SHOWS_AUTHOR": (
+        Code.FAILED_PRECONDITION,
+        "{name} would be in one post with your name and in one with your pseudonym, which shows who you are. "
+        "Send this post without the file.",
+    ),
     "TOO_MANY_POSTS": (
         Code.FAILED_PRECONDITION,
         "You can post to the class {max} times in an hour. Try again later, or write to the staff.",

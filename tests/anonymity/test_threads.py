@@ -18,6 +18,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.course import Course, token
 from tests.seeds import seeds
 
@@ -26,8 +27,8 @@ THREADS = 6
 """In those with an even number, Ann and Bob write under their names."""
 
 
-def play(course: Course, random: Random, disguise: dict[str, str]) -> Iterator[object]:
-    """Yields the responses to the others."""
+def play(course: Course, random: Random, disguise: dict[str, str], contents: int = 256) -> Iterator[object]:
+    """Yields the responses to the others. The files have so many different `contents`."""
     course.add("cem", lms.ROLE_STUDENT)
     for step in range(150):
         course.now_ms += 1_000
@@ -54,8 +55,8 @@ def play(course: Course, random: Random, disguise: dict[str, str]) -> Iterator[o
         name = "start_thread" if step < THREADS else random.choice(["reply_in_thread", *list(writes)[:-1]])
         who = "grace" if name == "moderate_thread" else who if named else disguise.get(who, who)
         if name in ("start_thread", "reply_in_thread"):
-            file = course.upload(who, bytes([step]), f"{who}.png")
-            writes[name] |= {"text": f"quorum {step}", "named": named, "files": [file]}
+            file = course.upload(who, bytes([step % contents]), f"{who}.png")
+            writes[name] |= {"text": f"quorum {step}, says Ann", "named": named, "files": [file]}
         outcome = course.outcome(who, None, **{name: writes[name]})
         if who in OTHERS:
             yield outcome
@@ -95,3 +96,28 @@ def test_nothing_that_others_read_depends_on_who_is_anonymous(tmp_path: Path, se
     for first, second in zip(*seen, strict=True):
         assert first == second
     assert own[0] != own[1]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(20))
+def test_neither_a_file_nor_an_erasure_shows_whose_a_pseudonym_is(tmp_path: Path, seed: int) -> None:
+    def own_posts(who: str) -> list[lms.ThreadPost]:
+        threads = (course.one(who, lms.KIND_THREAD, id_).thread for id_ in course.ids(who, lms.KIND_THREAD))
+        return [post for thread in threads for post in thread.posts if post.own]
+
+    course = Course(tmp_path / "classroom.db")
+    with closing(course.classroom):
+        list(play(course, Random(seed), {}, contents=THREADS + 1))
+        pseudonyms = set()
+        for who in ("ann", "bob"):
+            posts = own_posts(who)
+            files = {(file.sha256, post.anonymous) for post in posts for file in post.files}
+            assert len(files) == len(dict(files)) > 0
+            pseudonyms |= {post.author for post in posts if post.anonymous}
+            erase(course, who)
+        assert pseudonyms
+        for reader in ("cem", "grace"):
+            responses = (each for each in read(course, reader) if isinstance(each, lms.GetResponse))
+            seen = str([item.thread for each in responses for item in each.items])
+            assert [each for each in ("erased", "Erased", *pseudonyms) if each in seen] == []
+            assert course.ids(reader, lms.KIND_THREAD, filter={"words": "erased"}) == []

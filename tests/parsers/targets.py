@@ -48,8 +48,10 @@ from documents.exercises.trees import unpacked
 from documents.formats import Format
 from documents.formulas.latex import formula_as_text
 from documents.student_copy import student_file
+from documents.without_metadata import without_metadata
 from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
+from lms_cluster.classroom.threads.items import title_of
 from lms_cluster.mail.replies import Reply
 from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.kinds import frameworks, notebook_repair
@@ -366,6 +368,8 @@ PARSERS = (
         ["5.7.1 <ann@example.org>: Email address is not verified.\n5.7.1 See mail.example.org"],
     ),
     Parser("poll", split_sentence, ["Who? one, two or three", "Who?\na) one\nb) two", "So? yes/no"], str),
+    Parser("thread-title", title_of, ["Is $x_1$ in `f`?\n```c\nf()\n```"], str),
+    Parser("metadata", without_metadata, [samples.NOTEBOOK]),
     Parser("formula", formula_as_text, [r"\sqrt[n]{\frac{a}{b}}^{(x_1)} + \sin\bar x \text{ if } y"], str),
     _material(Format.MARKDOWN, samples.MARKDOWN),
     _material(Format.TEXT, samples.MARKDOWN),

@@ -94,6 +94,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         ),
         *_dates(chat, receipt.item.effects.copies, weeks),
         *_staying(receipt.item.effects),
+        *await _faq_hint(chat),
         *map(bold, await _staying_solutions(chat)),
         *_unfinished(receipt.item.effects),
         _("This cannot be undone."),
@@ -180,6 +181,11 @@ def _staying(effects: TermEffects) -> list[str]:
             )
         )
     return lines
+
+
+async def _faq_hint(chat: Chat) -> list[str]:
+    hint = _("/faq shows the answers that go along. Staff can change or remove each, also later.")
+    return [hint] if await chat.lms.faq(limit=1) else []
 
 
 async def _staying_solutions(chat: Chat) -> list[str]:

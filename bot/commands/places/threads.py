@@ -14,6 +14,7 @@ from bot.commands.places import router
 from bot.commands.places.views import PlaceFile, details
 from bot.commands.questions import suggestions, thread_lists, threads
 from bot.commands.questions.answers import answer_text, earlier_turns, passages
+from bot.commands.questions.attachments import upload_post_files
 from bot.commands.questions.class_threads import merge_targets
 from bot.commands.questions.personal_threads import message_lines
 from bot.commands.questions.questions import QUESTION_ID
@@ -26,16 +27,15 @@ from bot.commands.questions.thread_steps import (
     take_step,
 )
 from bot.content.course_folder.sent_files import doubts_about_new
-from bot.content.files.photos import upload_for_post
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.actions import Nothing
 from bot.core.blocks import Badge, Blocks, Row
 from bot.core.chat_state import INVITED_REPLY
 from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Choice
 from bot.core.conversation import ChatConversation, with_term
-from bot.core.errors import unless_failed
+from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
@@ -158,7 +158,14 @@ class ThreadView:
 
 @router.query("thread", MEMBERS)
 async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
-    thread, query = await threads.read_thread(chat, request.thread)
+    try:
+        thread, query = await threads.read_thread(chat, request.thread)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        raise BadValue(
+            _("This thread is private, or does not exist. Staff can make a thread private.")
+        ) from error
     is_staff = chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
     may_reply = thread.may_reply and (is_staff or query is None or query.with_instructors)
@@ -168,15 +175,18 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         replaced.add(f"edit:{thread.id}")
     rows = await threads.private_buttons(chat, query) if query else ()
     buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
+    entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
         thread_lists.title_of(thread),
         thread_lists.state_badge(thread),
         details(
-            threads.state_line(thread), *(earlier_turns(query) + threads.remarks(query) if query else ())
+            threads.state_line(thread),
+            *(earlier_turns(query) + threads.remarks(query) if query else ()),
+            *entry,
         ),
         [_post_view(chat, thread, query, each) for each in thread.posts],
         steps_of_thread(chat.role, thread),
-        buttons,
+        [*buttons, *changes],
         thread.active_at if thread.unread else None,
         may_reply,
         thread.started_for_class and thread.audience is ThreadAudience.CLASS,
@@ -198,6 +208,8 @@ def _post_view(chat: Chat, thread: Thread, query: Query | None, post: ThreadPost
         text, shown = Text(), details(*message_lines(query, chat.calendar))
     elif query and not post.text:
         shown = details(_("Forwarded to the instructors."))
+    elif not post.text:
+        shown = details(str(threads.NO_QUESTION))
     return PostView(
         post.number,
         threads.author_of(post),
@@ -309,10 +321,15 @@ class ChangedThread:
     outcome: str = ""
 
 
-async def _uploaded(chat: Chat, uploads: Sequence[str]) -> tuple[File, ...]:
+async def _uploaded(
+    chat: Chat, uploads: Sequence[str], thread_id: str = "", *, named: bool | None
+) -> tuple[File, ...]:
     if len(chat.incoming.files) < len(uploads):
         raise BadValue(_("The upload was interrupted. Attach the file again."))
-    return await upload_for_post(chat, chat.incoming.files)
+    try:
+        return await upload_post_files(chat, chat.incoming.files, thread_id, named=named)
+    except FileUnavailable as refused:
+        raise BadValue(str(refused)) from refused
 
 
 @router.action("start_thread", MEMBERS)
@@ -323,7 +340,9 @@ async def start_thread(chat: Chat, request: StartThread) -> ChangedThread:
         request.audience,
         named=request.named,
         subject_id=request.subject,
-        files=await _uploaded(chat, request.uploads),
+        files=await _uploaded(
+            chat, request.uploads, named=request.named or request.audience is ThreadAudience.INSTRUCTORS
+        ),
     )
     return ChangedThread(receipt.item)
 
@@ -339,7 +358,7 @@ class ReplyInThread:
 
 @router.action("reply_in_thread", MEMBERS)
 async def reply_in_thread(chat: ChatConversation, request: ReplyInThread) -> ChangedThread:
-    files = await _uploaded(chat, request.uploads)
+    files = await _uploaded(chat, request.uploads, request.thread, named=request.named)
     await chat.lms.reply_in_thread(
         chat.request_id,
         request.thread,

@@ -38,9 +38,9 @@ from bot.commands.questions.homework import has_words_of_sheet
 from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, both_ways, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
-from bot.commands.questions.suggestions import similar_rows
+from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
-from bot.core.blocks import Listing
+from bot.content.files.photos import upload_anonymously
 from bot.core.command import (
     GROUP,
     PREPARED,
@@ -57,7 +57,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, italic, lines, quote
-from bot.replies import as_saved, button, card, in_rows, saved_card, upload_files
+from bot.replies import as_saved, button, card, in_rows, saved_card
 from bot.replies.code_check import Finding, check_code, is_python
 from bot.replies.mark_lines import about_mark
 from bot.replies.python_check.causes import search_words
@@ -298,7 +298,7 @@ def _typed(values: AskArgs) -> str:
 
 async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
-    similar questions have answers, or if the matter sounds personal. A question to the tutor gets none,
+    the course seems to have the answer, or if the matter sounds personal. A question to the tutor gets none,
     because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
     if values["deduction"] or values["step"]:
         return NoCard(_AS_TYPED)
@@ -306,7 +306,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    found = [row for row in await similar_rows(chat, read.text) if row.body]
+    found = await suggestions(chat, read.text, only_answers=True)
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
     buttons = []
@@ -317,7 +317,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
         quote(_typed(values)),
         *(anonymous_file_lines(values["files"]) or [_("Nobody sees who asked.")]),
         PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
-        Listing(found, _("Similar questions have been answered:")),
+        *found,
         buttons=buttons,
     )
     return Card(shown, prepared)
@@ -402,7 +402,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         raise BadValue(WHICH_STEP)
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
-        files = await upload_files(chat, values["files"])
+        files = await upload_anonymously(chat, values["files"], takes_any=True)
         receipt = await asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
         asked = saved_card(
             receipt,

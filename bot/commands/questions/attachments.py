@@ -6,11 +6,12 @@ from collections.abc import Sequence
 
 from bot.chat import Chat
 from bot.client import File, Query
+from bot.content.files.photos import upload_anonymously, upload_for_post
 from bot.core import phrases
 from bot.core.blocks import Attached
 from bot.core.command import Choice, OptionalFiles, WithFiles
 from bot.core.i18n import N_, _
-from bot.core.messages import FileRef
+from bot.core.messages import FileRef, Role
 from bot.core.richtext import Content
 
 ONLY_TEXT = N_("Only text was sent. To add a photo or a file, send it as a reply to this message.")
@@ -22,6 +23,17 @@ FILES = OptionalFiles(
 async def without_text(chat: Chat, values: WithFiles) -> list[Choice]:
     """A voice note needs no words, but lists and notifications need something to show."""
     return [Choice(_("See the attachment."), _("Without text"))] if values["files"] else []
+
+
+async def upload_post_files(
+    chat: Chat, files: Sequence[FileRef], thread_id: str = "", *, named: bool | None
+) -> tuple[File, ...]:
+    """If `named` is None, the student's earlier posts in the thread decide. Raises FileUnavailable."""
+    if files and named is None:
+        named = any(each.own and not each.anonymous for each in (await chat.lms.thread(thread_id)).posts)
+    return await (upload_for_post if named or chat.role is not Role.STUDENT else upload_anonymously)(
+        chat, files
+    )
 
 
 def file_lines(files: Sequence[File | FileRef]) -> list[str]:
@@ -38,7 +50,7 @@ def anonymous_file_lines(files: Sequence[FileRef]) -> list[str]:
     """The files with a warning, for the card before they are sent without the student's name."""
     warning = _(
         "Attachments may show who you are: by your voice, your handwriting, a name in the file or in its "
-        "properties, or because you also hand them in. I remove only the file names. Classmates never get "
-        "them."
+        "properties, or because you also hand them in. I remove only the file names and the properties of "
+        "pictures. Classmates never get them."
     )
     return [*file_lines(files), warning] if files else []

@@ -11,7 +11,7 @@ from bot.chat import Chat
 from bot.client import ForumMode, PostState, Receipt, Thread, ThreadAudience, ThreadPost
 from bot.commands.questions import router
 from bot.commands.questions.ask import asking
-from bot.commands.questions.attachments import FILES, file_lines, without_text
+from bot.commands.questions.attachments import FILES, file_lines, upload_post_files, without_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
 from bot.commands.questions.suggestions import similar_threads, suggestions
 from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
@@ -23,9 +23,8 @@ from bot.commands.questions.thread_steps import (
     take_step,
     text_digest,
 )
-from bot.commands.questions.threads import readers_of, reply_call, signed_post, typed_text
+from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
 from bot.content.course_folder.sent_files import doubts_about_new
-from bot.content.files.photos import upload_for_post
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.command import (
     INSTRUCTORS,
@@ -51,7 +50,10 @@ from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
 """The prepared input of a post. It keeps what the card has promised, also if the thread changes."""
-_FILES_MAY_NAME = N_("Attachments may show who you are. Only their file names are removed.")
+_FILES_MAY_NAME = N_(
+    "Under a pseudonym you can attach pictures and plain text. Check that their content "
+    "does not show who you are."
+)
 _MODE_LABELS = {
     ForumMode.OPEN: N_("Allow posts"),
     ForumMode.HELD: N_("Hold posts for approval"),
@@ -151,7 +153,7 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
         values["text"],
         named=values.get(PREPARED) == _NAMED,
         subject_id=values["about"] or "",
-        files=await upload_for_post(chat, values["files"]),
+        files=await upload_post_files(chat, values["files"], named=values.get(PREPARED) == _NAMED),
     )
     return await _receipt(chat, receipt, values["text"])
 
@@ -164,8 +166,9 @@ async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | N
 
 
 async def send_reply(chat: Chat, thread_id: str, values: Posting, *, endorses: bool = False) -> Reply:
-    files, chosen = await upload_for_post(chat, values["files"]), values.get(PREPARED)
+    chosen = values.get(PREPARED)
     named = chosen == _NAMED if chosen in {_NAMED, _UNNAMED} else None
+    files = await upload_post_files(chat, values["files"], thread_id, named=named)
     receipt = await asking(chat).reply_in_thread(
         chat.request_id, thread_id, values["text"], named=named, private=chosen == _PRIVATE, files=files
     )
@@ -254,7 +257,10 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
 
 async def saved_step(chat: Chat, thread_id: str, step: ThreadStep, number: int = 0, text: str = "") -> Reply:
     receipt = await take_step(chat, thread_id, step, number, text)
-    return saved_card(receipt, outcome_of(step, number), buttons=[_open_button(thread_id)])
+    thread = await unless_failed(chat.lms.thread(thread_id)) if step is ThreadStep.ENDORSE else None
+    entry, changes = await faq_entry(chat, thread) if thread else ([], [])
+    buttons = [*(changes if entry else ()), _open_button(thread_id)]
+    return saved_card(receipt, outcome_of(step, number), *entry, buttons=buttons)
 
 
 def _steps_card(chat: Chat, headline: str, thread: Thread, chosen: ThreadPost) -> Reply:

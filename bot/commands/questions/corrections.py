@@ -16,18 +16,20 @@ from bot.client import Part as ListPart
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
-from bot.commands.questions.threads import private_query
+from bot.commands.questions.threads import class_thread, private_query
 from bot.core import phrases
 from bot.core.command import (
     PREPARED,
     STAFF,
     Arg,
     BadValue,
+    ButtonOption,
     Card,
     Choice,
     Part,
     Prepared,
 )
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
@@ -94,10 +96,14 @@ async def _ask_for_text(chat: Chat, values: EditSoFar) -> Part | None:
     if values["text"] is not None or values["item"] is None:
         return None
     now = await _published(chat, values["item"], values["answer"])
+    return _asking_for_correction(now.text)
+
+
+def _asking_for_correction(text: str) -> Part:
     prompt = _(
         "The text is:\n{text}\n\nWhat is the correct text? To replace only a part of it, type for "
         "example: 10:15 -> 11:15",
-        text=now.text,
+        text=text,
     )
     return Part(prompt, str, whole=True)
 
@@ -149,10 +155,26 @@ async def edit(chat: Chat, values: EditArgs) -> Reply:
 
 class RephraseArgs(Prepared):
     question: str
+    part: str | None
     text: str
 
 
+async def _text_in_entry(chat: Chat, thread_id: str, part: str | None) -> str | None:
+    """The question or the answer that the FAQ has of a class thread. None for another thread."""
+    if (thread := await class_thread(chat, thread_id)) is None:
+        return None
+    if not thread.endorsed:
+        raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
+    entry = await chat.lms.known_answer(thread_id)
+    return entry.answer.text if part else entry.question
+
+
 async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
+    if before := await _text_in_entry(chat, values["question"], values["part"]):
+        text = corrected(before, values["text"])
+        names = await names_warning(chat, *(("", text) if values["part"] else (text, "")))
+        headline = _("Change this text in the FAQ? The thread stays as it is.")
+        return Card(card(headline, *marked_changes(before, text), *names), json.dumps([text, False]))
     query = await _public_question(chat, values["question"])
     text = corrected(query.public_text, values["text"])
     if text == query.public_text:
@@ -173,12 +195,15 @@ async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
 
 class RephraseSoFar(TypedDict):
     question: str
+    part: str | None
     text: str | None
 
 
 async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     if values["text"] is not None or values["question"] is None:
         return None
+    if before := await _text_in_entry(chat, values["question"], values["part"]):
+        return _asking_for_correction(before)
     query = await _public_question(chat, values["question"])
     prompt = _(
         "The question is:\n{text}\n\nHow should it read in the FAQ? To replace only a part of it, type "
@@ -194,6 +219,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     "/rephrase Q1 Ben -> my partner",
     STAFF,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions),
+    ButtonOption("part", arguments.one_of("answer")),
     Arg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
@@ -206,8 +232,13 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
 )
 async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
     text, publishes = json.loads(values[PREPARED])
-    receipt = await chat.lms.reword(chat.request_id, values["question"], text, publish=publishes)
+    receipt = await chat.lms.reword(
+        chat.request_id, values["question"], text, publish=publishes, of_answer=bool(values["part"])
+    )
     query = receipt.item
+    if await unless_failed(class_thread(chat, query.id)):
+        opens = button(_("Open the thread"), "questions", query.id)
+        return saved_card(receipt, _("In the FAQ, also for later classes:"), quote(text), buttons=[opens])
     return saved_card(
         receipt,
         _("The question is in the FAQ") if query.published else _("The FAQ will show the question like this"),

@@ -33,6 +33,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
 )
 from bot.commands.questions.threads import class_thread
+from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
 from bot.core.i18n import N_, _
@@ -147,7 +148,12 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
         _WITHOUT_EARLIER_FILES,
     }
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
-    files = await upload_files(chat, [*earlier_files, *values["files"]])
+    attached = [*earlier_files, *values["files"]]
+    query = await own_question(chat, values["question"]) if attached else None
+    is_named = query is not None and query.is_personal
+    files = await (
+        upload_files(chat, attached) if is_named else upload_anonymously(chat, attached, takes_any=True)
+    )
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.follow_up(
             chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier

@@ -154,12 +154,7 @@ def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
 
 @router.notification(Thread, lms.EVENT_KIND_THREAD_STARTED)
 def started(event: Event, thread: Thread, calendar: Calendar) -> Notice:
-    """For staff outside the page, which shows a count. Others get `many_started` in their digest."""
-    opens = open_item_button("questions", thread.id, thread.title)
-    return Notice(_("New thread in the class"), excerpt_of(thread.title), opens, f"answer:{thread.id}")
-
-
-def many_started() -> Notice:
+    """Only a digest has it, and only once."""
     return Notice(_("The class has new threads"), buttons=view_button("unread"))
 
 

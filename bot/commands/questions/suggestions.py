@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Citation, PostState, Thread, TutorPassage
+from bot.client.threads import TUTOR_SECONDS
 from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
 from bot.core import phrases
@@ -27,9 +28,9 @@ WAIT_SECONDS = 5.0
 EXCERPT_CHARACTERS = 160
 
 
-async def _in_time(call: Awaitable[T]) -> T | None:
+async def _in_time(call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | None:
     with suppress(TimeoutError):
-        return await asyncio.wait_for(unless_failed(call), WAIT_SECONDS)
+        return await asyncio.wait_for(unless_failed(call), seconds)
     return None
 
 
@@ -38,7 +39,7 @@ async def similar_threads(chat: Chat, question: str) -> list[Thread]:
 
 
 async def tutor_passage(chat: Chat, question: str) -> TutorPassage | None:
-    return await _in_time(chat.lms.tutor_passage(question[:QUESTION_CHARACTERS_MAX]))
+    return await _in_time(chat.lms.tutor_passage(question[:QUESTION_CHARACTERS_MAX]), TUTOR_SECONDS)
 
 
 async def _similar_ids(chat: Chat, question: str) -> list[str]:
@@ -53,7 +54,7 @@ async def _similar_ids(chat: Chat, question: str) -> list[str]:
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
 
 
-async def similar_rows(chat: Chat, question: str) -> list[Row]:
+async def _similar_rows(chat: Chat, question: str) -> list[Row]:
     """The body of a row is the beginning of the thread's best answer, if it has one."""
     reads = (unless_failed(chat.lms.thread(each)) for each in await _similar_ids(chat, question))
     return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
@@ -70,10 +71,16 @@ def _with_answer(thread: Thread) -> Row:
     return replace(row, body=quote(phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)))
 
 
-async def suggestions(chat: Chat, question: str) -> list[Content]:
-    """The tutor finds an unsure passage for most questions, so that alone does not stop the student."""
-    rows, passage = await asyncio.gather(similar_rows(chat, question), tutor_passage(chat, question))
-    found: list[Content] = [Listing(rows, _("Similar threads"))] if rows else []
+async def suggestions(chat: Chat, question: str, *, only_answers: bool = False) -> list[Content]:
+    """The tutor finds an unsure passage for most questions, so that alone does not stop the student.
+    `only_answers` is for /ask, whose scripts expect no card for a passage."""
+    if only_answers and chat.incoming.may_be_program and not chat.began_plainly:
+        rows, passage = await _similar_rows(chat, question), None
+    else:
+        rows, passage = await asyncio.gather(_similar_rows(chat, question), tutor_passage(chat, question))
+    rows = [row for row in rows if row.body or not only_answers]
+    heading = _("Similar questions have been answered:") if only_answers else _("Similar threads")
+    found: list[Content] = [Listing(rows, heading)] if rows else []
     listed = {row.button.data.partition(":")[2] for row in rows if row.button and row.body}
     cited = [each for each in passage.citations if each.material_id not in listed] if passage else []
     if passage and cited and (passage.sure or rows):

@@ -32,7 +32,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Tone
 from bot.core.command import BadValue
-from bot.core.errors import LmsError, ignoring
+from bot.core.errors import LmsError, ignoring, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, code, italic, lines, quote
@@ -51,6 +51,7 @@ _OWN_RATINGS = {
     "wrong": N_("You rated the tutor's answer as wrong."),
     "unhelpful": N_("You rated the tutor's passages as not helpful."),
 }
+NO_QUESTION = N_("Only the replies are available.")
 DRAFT = "draft"
 """Typed as the text of an answer, it means the tutor's answer."""
 
@@ -133,7 +134,12 @@ def _signature(post: ThreadPost) -> str:
 
 def signed_post(post: ThreadPost) -> Text:
     heading = " · ".join([_signature(post), *(each.words for each in post_badges(post))])
-    return lines(italic(heading), typed_text(post.text), *file_lines(post.files), *report_lines(post))
+    return lines(
+        italic(heading),
+        typed_text(post.text) if post.text else NO_QUESTION,
+        *file_lines(post.files),
+        *report_lines(post),
+    )
 
 
 def readers_of(thread: Thread) -> str:
@@ -151,8 +157,27 @@ def readers_of(thread: Thread) -> str:
 
 
 def state_line(thread: Thread) -> str:
-    closed = _("The thread is closed.") if thread.closed and thread.started_for_class else ""
-    return " ".join(filter(None, (readers_of(thread), closed, me_too_count(thread))))
+    why = ""
+    if thread.started_for_class and thread.closed:
+        why = _("The thread is closed.")
+    elif thread.started_for_class and not thread.may_reply:
+        why = _("Replies are not possible: posts to the class are turned off, or the term has ended.")
+    return " ".join(filter(None, (readers_of(thread), why, me_too_count(thread))))
+
+
+async def faq_entry(chat: Chat, thread: Thread) -> tuple[list[Text], list[Button]]:
+    """For staff: what later classes get of a class thread if that differs from its posts, and the buttons
+    that change it."""
+    has_entry = chat.role is Role.INSTRUCTOR and thread.started_for_class and thread.endorsed
+    if not (has_entry and (entry := await unless_failed(chat.lms.known_answer(thread.id)))):
+        return [], []
+    texts = [entry.question, entry.answer.text]
+    is_same = texts == [each.text for each in thread.posts if each.endorsed or not each.number]
+    shown = [italic(_("In the FAQ, also for later classes:")), *map(typed_text, texts)]
+    return [] if is_same else shown, [
+        button(_("Change the FAQ's question"), "rephrase", thread.id),
+        button(_("Change the FAQ's answer"), "rephrase", thread.id, "part=answer"),
+    ]
 
 
 def links(thread: Thread) -> list[Button]:
@@ -167,24 +192,26 @@ def links(thread: Thread) -> list[Button]:
 
 
 async def thread_card(chat: Chat, thread: Thread, query: Query | None, page: int | None) -> Reply:
-    shown = await _private_card(chat, thread, query) if query else _class_card(chat, thread, page)
+    shown = await _private_card(chat, thread, query) if query else await _class_card(chat, thread, page)
     if thread.excerpt:
         return shown
     is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
     return replace(shown, on_reply=reply_call(chat.role, thread.id), invites_reply=is_answered)
 
 
-def _class_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
+async def _class_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
     """It begins at the page with the first unread reply, or else at the last."""
     question, *replies = thread.posts
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
     shown = paginate(replies, page or unread // PAGE_ITEMS + 1, "questions", thread.id)
     steps = [*steps_of_thread(chat.role, thread), *steps_of_post(chat.role, thread, question)]
     reply = Button(_("Write a reply"), reply_call(chat.role, thread.id))
+    entry, changes = await faq_entry(chat, thread)
     return shown.card(
         state_line(thread),
         signed_post(question),
         *(lines("", signed_post(each)) for each in shown.items),
+        *entry,
         buttons=[
             *([reply] if thread.may_reply else []),
             *links(thread),
@@ -194,6 +221,7 @@ def _class_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
                 for each in shown.items
                 if steps_of_post(chat.role, thread, each)
             ),
+            *changes,
             view_button("all"),
         ],
     )

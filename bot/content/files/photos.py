@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
@@ -25,6 +26,7 @@ from documents.errors import ExtractionError
 from documents.large_files import Content
 from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
 from documents.released_photos import with_page
+from documents.without_metadata import without_metadata
 from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 from protos.shared.text_caches import text_cache
 
@@ -112,6 +114,36 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
         is_of_camera = _is_heic(file) or file.name.lower().endswith((".jpg", ".jpeg"))
         if is_of_camera and (jpeg := await _converted(ready.content)):
             ready = ReadyFile(await described(f"{PurePath(file.name).stem}.jpg", JPEG, jpeg), jpeg, file)
+        uploads.append(ready)
+    return await upload_ready(chat, uploads)
+
+
+async def upload_anonymously(
+    chat: Chat, files: Sequence[FileRef], *, takes_any: bool = False
+) -> tuple[File, ...]:
+    """Uploads pictures without their metadata, and plain text. Raises FileUnavailable for another file,
+    unless `takes_any`: a question to the staff can be a voice note."""
+    if REHEARSING.get():
+        return await upload_files(chat, files)
+    uploads = []
+    for file in files:
+        ready, media_type, picture = await ready_file(chat, file), "", b""
+        with suppress(ExtractionError):
+            job = partial(without_metadata, ready.content)
+            media_type, picture = await asyncio.wrap_future(_converting.submit(worker.run, job))
+        if picture:
+            name, content = (
+                PurePath(file.name).stem + (".jpg" if media_type == JPEG else ".png"),
+                await spooled(picture),
+            )
+            ready = ReadyFile(await described(name, media_type, content), content, file)
+        elif not (media_type or takes_any):
+            why = _(
+                "{name} can have your name in its properties. Under a pseudonym, attach only photos, "
+                "screenshots, and plain text such as code.",
+                name=file.name,
+            )
+            raise FileUnavailable(why, file)
         uploads.append(ready)
     return await upload_ready(chat, uploads)
 

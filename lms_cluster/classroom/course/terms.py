@@ -26,7 +26,7 @@ from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.standing.stored_rules import course_rules, store_rules
 from lms_cluster.classroom.submissions.submissions import awaits_grade
-from lms_cluster.classroom.threads.answers import carry_into_next_term
+from lms_cluster.classroom.threads.answers import delete_provisional_answers
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -151,7 +151,7 @@ def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> Course
     unlink_groups()
     end_invitation()
     delete_known_answers(_dated_faq())
-    carry_into_next_term(ended.number)
+    delete_provisional_answers()
     return ended
 
 

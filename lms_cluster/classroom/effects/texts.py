@@ -10,6 +10,7 @@ from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
+from lms_cluster.classroom.questions.answers import text_to_reword
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.visibility import faq_question, readable_question, shared_question
 from lms_cluster.classroom.times import utc
@@ -111,7 +112,7 @@ def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effe
 @effects_of("reword_question")
 def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
     query = faq_question(data.query_id, context.author)
-    yield Effect("CURRENT_TEXT", text=query.wording or query.text)
+    yield Effect("CURRENT_TEXT", text=text_to_reword(query, data))
     if data.publish:
         yield from _faq_entry(query, with_answer=True)
 

@@ -75,7 +75,7 @@ def unseen_events(principal: Principal, recipient: Recipient, after_index: int) 
         for event in events:
             cursor, topic = Cursor(event.log_index, event.place + 1), TOPIC_OF_EVENT.get(event.kind)
             is_wanted = topic is not None and topic not in recipient.settings.muted
-            if event.kind == lms.EVENT_KIND_THREAD_STARTED and not principal.is_staff:
+            if event.kind == lms.EVENT_KIND_THREAD_STARTED:
                 is_wanted &= bool(recipient.settings.digest_at)
             if is_wanted and event.kind not in _PASSING and not recipient.has_seen(cursor):
                 yield event

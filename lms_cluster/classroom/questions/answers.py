@@ -14,7 +14,12 @@ from lms_cluster.classroom.past_terms import faq_existed_in
 from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.conversations import continue_conversation
-from lms_cluster.classroom.questions.faq_copies import quotable_text, replace_copies, require_current_wording
+from lms_cluster.classroom.questions.faq_copies import (
+    quotable_text,
+    replace_copies,
+    require_current_wording,
+    retract_quotes,
+)
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.next_steps import ABOUT_ITEMS, REPLIES, step_columns
@@ -224,17 +229,20 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
     action="reword questions in the FAQ",
     label="{author} rewords a question",
     since=8,
+    new_fields={"NewWording.of_answer": 13},
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""
     query = faq_question(data.query_id, context.author)
     id_ = ids.QUERY.id(query.number)
+    if data.of_answer:
+        return _reword_answer(query, data.text, context)
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
     require_text("text", data.text, QUESTION_CHARACTERS_MAX)
     _require_public(data.text, [query])
-    replace_text(id_, ITEM, query.wording or query.text, data.text, context)
+    replace_text(id_, ITEM, text_to_reword(query, data), data.text, context)
     query.wording = data.text
     query.save()
     known = KnownAnswer.get_or_none(KnownAnswer.query == query)
@@ -245,6 +253,23 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     _reword_copies(query, context, is_in_faq=known is not None)
     if known is None and data.publish:
         return _publish_newest(query, context)
+    return context.accepted(question_item(query))
+
+
+def text_to_reword(query: Query, data: lms.NewWording) -> str:
+    if not query.for_class:
+        return str(query.wording or query.text)
+    entry = KnownAnswer.get_by_id(query.number)
+    return str(entry.answer if data.of_answer else entry.question)
+
+
+def _reword_answer(query: Query, text: str, context: ApplyContext) -> lms.PostResponse:
+    if not query.for_class:
+        raise lms_error("NO_CLASS_THREAD", question=ids.QUERY.id(query.number))
+    require_text("text", text, TEXT_CHARACTERS_MAX)
+    entry = KnownAnswer.get_by_id(query.number)
+    store_known_answer(query.number, entry.question, text, entry.answer_place, True, entry.known_ms)
+    retract_quotes(query.number, entry.question, text, context)
     return context.accepted(question_item(query))
 
 

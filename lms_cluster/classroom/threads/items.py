@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
 from peewee import SQL, fn
 
+from documents.formulas.latex import formula_as_text
+from documents.formulas.typed import typed_formulas
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.files import file_message
@@ -20,7 +23,7 @@ from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Th
 from lms_cluster.classroom.threads.visibility import SeenPost, seen_posts
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from protos.shared.fences import starts_with_fence
+from protos.shared import fences
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
@@ -32,6 +35,7 @@ TITLE_CHARACTERS: Final = 120
 REPORTS_SHOWN: Final = 5
 """For each post."""
 
+_INLINE_CODE = re.compile(r"`{1,3}([^`\n]+)`{1,3}")
 _marks = CompiledSelect(
     ThreadMark.select(ThreadMark.query, ThreadMark.read_ms, ThreadMark.follows).where(
         ThreadMark.user == PARAMETER, ThreadMark.query.in_(LIST_PARAMETER)
@@ -62,8 +66,14 @@ _files = CompiledSelect(
 
 
 def title_of(question: str) -> str:
-    lines = (" ".join(line.split()) for line in question.splitlines() if not starts_with_fence(line))
-    title = " ".join(filter(None, lines)) or " ".join(question.split())
+    """The beginning as plain text. It has blocks of code only if there is nothing else."""
+    blocks = (each for each in fences.typed_blocks(question) if "\n" in question[each.start : each.end])
+    parts = list(fences.split(question, blocks))
+    prose = " ".join(each for each in parts if isinstance(each, str)).strip()[: 5 * TITLE_CHARACTERS]
+    for start, end in reversed(typed_formulas(prose)):
+        prose = prose[:start] + formula_as_text(prose[start:end].strip("$")) + prose[end:]
+    code = " ".join(each.body for each in parts if not isinstance(each, str))
+    title = " ".join(_INLINE_CODE.sub(r"\1", prose).split() or code.split() or question.split())
     return title if len(title) <= TITLE_CHARACTERS else f"{title[: TITLE_CHARACTERS - 1]}…"
 
 
@@ -175,7 +185,7 @@ class _Page:
         question = self._questions.get(thread.id)
         if question is not None and question.HasField("time_request"):
             item.time_request.CopyFrom(question.time_request)
-        item.title = title_of(item.posts[0].text)
+        item.title = title_of(item.posts[0].text or next((each.post.text for each in current[1:]), "…"))
         return item
 
     def _current(self, thread: Thread, seen: Sequence[SeenPost]) -> list[SeenPost]:
@@ -196,6 +206,8 @@ class _Page:
 
     def _post(self, thread: Thread, seen: SeenPost, unread: set[int]) -> lms.ThreadPost:
         post, number = seen.post, thread.row.number
+        if thread.row.for_class and not post.text:
+            return lms.ThreadPost(state=post.state)  # the question of an erased asker
         item = lms.ThreadPost(
             number=post.number,
             text=post.text,

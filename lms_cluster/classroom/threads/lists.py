@@ -7,6 +7,7 @@ have to look at every match, and would depend on the words of private threads.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any, Final
 
 from peewee import JOIN, Expression, ModelSelect, Tuple, fn
@@ -125,8 +126,16 @@ def _page(search: Search) -> list[int]:
 
 
 def _matches(search: Search) -> list[int]:
+    """If nothing has the words, the last one can be the beginning of a word. That search is slower."""
+    whole = _with_words(search, "")
+    if whole or (search.after is not None and _with_words(replace(search, after=None), "")):
+        return whole
+    return _with_words(search, "*")
+
+
+def _with_words(search: Search, wildcard: str) -> list[int]:
     def found(index: Any, table: Any, key: Any, readable: Expression) -> list[int]:
-        words = match_all(search.filter.words, spaced=index is ThreadIndex)
+        words = match_all(search.filter.words, spaced=index is ThreadIndex) + wildcard
         rows = index.select(index.rowid).join(Query, JOIN.CROSS).join(table, JOIN.CROSS)
         rows = rows.where(index.match(words), Query.number == index.rowid, key == Query.number)
         rows = rows.where(readable, *_selected(search))

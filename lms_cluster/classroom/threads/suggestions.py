@@ -33,7 +33,9 @@ NEWEST: Final = 400
 
 def questions_after(number: int) -> dict[int, str]:
     """The next class threads of this term, by number."""
-    threads = Query.select(Query.number, Query.text).where(is_public(), Query.past_term == 0)
+    threads = Query.select(Query.number, Query.text).where(
+        is_public(), Query.past_term == 0, Query.text != ""
+    )
     return dict(tuples(threads.where(Query.number > number).order_by(Query.number).limit(BY_WORDS)))
 
 
@@ -50,7 +52,7 @@ def compared_questions(search: Search) -> dict[int, str]:
         matches = matches.where(index.match(words), key == index.rowid, readable)
         by_words += tuples(matches.order_by(index.bm25()).limit(BY_WORDS))
         newest += tuples(key.model.select(key, text).where(readable).order_by(key.desc()).limit(NEWEST))
-    return {number: text for number, text, *_ in (*sorted(by_words, key=lambda row: row[2]), *newest)}
+    return {number: text for number, text, *_ in (*sorted(by_words, key=lambda row: row[2]), *newest) if text}
 
 
 def similar_threads(search: Search) -> list[int]:

@@ -16,7 +16,7 @@ from lms_cluster.classroom.past_terms import faq_existed_in
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.questions.questions import pseudonym
 from lms_cluster.classroom.questions.visibility import existing_question, is_readable_by
-from lms_cluster.classroom.threads.posts import PRIVATE, SHOWN, Post, Thread, load_threads
+from lms_cluster.classroom.threads.posts import PRIVATE, REMOVED, SHOWN, Post, Thread, load_threads
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.questions import FollowUp, KnownAnswer, Query
@@ -60,7 +60,7 @@ def seen_posts(thread: Thread, reader: Principal) -> list[SeenPost]:
     for post in thread.posts:
         first = first_posts.setdefault(post.author, post.number)
         is_addressed = reader.username == (asker if post.state == PRIVATE else post.author)
-        if post.state == SHOWN or reader.is_staff or is_addressed:
+        if post.state == SHOWN or (post.state != REMOVED and (reader.is_staff or is_addressed)):
             name = "" if post.shows_name else pseudonym(thread.row.number, first)
             # An anonymous asker may have joined the staff since, and answer under their name.
             seen.append(SeenPost(post, name, post.table in (Query, FollowUp) and first == 0))

@@ -229,6 +229,8 @@ def _replace_text(thread: Thread, post: Post, text: str, context: ApplyContext) 
     if not row.for_class:
         return
     _require_room(thread, posts=0, characters=len(text) - len(post.text))
+    if post.number == 0:
+        thread.change(post, wording="")
     if thread.endorsed is not None and post.number in (0, thread.endorsed.number):
         # Staff vouch only for the texts that they have read.
         delete_known_answer(row.number)

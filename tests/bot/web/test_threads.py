@@ -9,6 +9,7 @@ import pytest
 from PIL import ExifTags, Image
 
 from tests.bot.web.client import buttons_of, text_of
+from tests.documents.test_without_metadata import NAME, signed_picture
 
 pytestmark = pytest.mark.slow
 
@@ -92,7 +93,7 @@ async def test_classmates_do_not_get_what_a_camera_has_noted_in_a_photo(room) ->
     notes[ExifTags.Base.Artist] = "Ada Lovelace"
     Image.new("RGB", (800, 600)).save(photo := BytesIO(), "JPEG", exif=notes)
     upload = await ada.upload("desk.jpeg", photo.getvalue())
-    await result(ada, "start_thread", text="Is this right?", audience="class", uploads=[upload])
+    await result(ada, "start_thread", text="Is this right?", audience="class", named=True, uploads=[upload])
     (file,) = (await result(linus, "thread", thread="Q1"))["posts"][0]["files"]
     received = await linus.download({"url": f"api/view/download?item=Q1&sha256={file['sha256']}"})
     assert Image.open(BytesIO(received)).size == (800, 600)
@@ -152,3 +153,50 @@ async def test_staff_see_which_waiting_question_was_asked_in_the_class(room) -> 
     await grace.say("/answer")
     await grace.press("In the class: “Why?”")
     assert "nobody else sees" in text_of(await grace.say("/answer Q1 faq=yes Because."))
+
+
+async def test_under_a_pseudonym_no_file_keeps_its_metadata(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    picture = await ada.upload("ada.webp", signed_picture("WEBP"))
+    await result(ada, "start_thread", text="Is this right?", audience="class", uploads=[picture])
+    (file,) = (await result(grace, "thread", thread="Q1"))["posts"][0]["files"]
+    received = await grace.download({"url": f"api/view/download?item=Q1&sha256={file['sha256']}"})
+    assert (file["name"], NAME in received) == ("file-1.png", False)
+    post = {"text": "And this?", "uploads": [await ada.upload("ada.pdf", b"%PDF-1.4")]}
+    assert "ada.pdf can have your name" in str(await ada.act("reply_in_thread", {"thread": "Q1", **post}))
+    await result(ada, "start_thread", audience="class", named=True, **post)
+
+
+async def test_staff_see_and_change_what_later_classes_get(room) -> None:
+    _ada, grace = await answered(room, "class")
+    await grace.say("/answer Q1 Ask Linus or Zoe.")
+    assert "Ask […] or Zoe." in text_of(await grace.say("/thread Q1 endorse post=2"))
+    await grace.press("Change the FAQ's answer")
+    await grace.say("Ask the help desk.")
+    await grace.press("Confirm")
+    await grace.say("/rephrase Q1 It -> Python")
+    await grace.press("Confirm")
+    shown = str((await result(grace, "thread", thread="Q1"))["details"])
+    assert "Python does not start." in shown
+    assert "Ask the help desk." in shown
+    assert (await posts(grace))[::2] == ["It does not start.", "Ask Linus or Zoe."]
+
+
+async def test_a_student_is_told_why_a_thread_takes_no_reply_or_is_gone(room) -> None:
+    _ada, grace = await answered(room, "class")
+    linus = await room.open("linus")
+    await grace.say("/forum off")
+    assert "turned off" in str(await result(linus, "thread", thread="Q1"))
+    await grace.say("/thread Q1 hide")
+    for thread in ("Q1", "Q2"):
+        assert "is private, or does not exist" in str(await linus.act("thread", {"thread": thread}))
+
+
+async def test_a_person_sees_the_tutors_passage_before_asking_the_instructors(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await grace.say("/newquiz Clocks +2h Do they drift?\n* yes\n- no")
+    await grace.press("Confirm")
+    await ada.shows("Clocks")
+    line = "/ask instructor When is Clocks due?"
+    assert text_of(await ada.say(line)).startswith("Asked the instructors")  # as scripts expect
+    assert "The tutor found this" in json.dumps(await ada.say(line, blocks=True))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
@@ -139,6 +140,56 @@ def test_the_next_term_gets_the_endorsed_answers_without_names(forum: Forum, cou
     assert forum.listed("ann") == ["Q2", "Q1"]
 
 
+def test_an_entry_loses_the_names_of_the_courses_people_and_keeps_other_words(
+    forum: Forum, course: Course
+) -> None:
+    people = {"wtaylor": "Will Taylor", "mm42": "Max Müller", "wang": "王 小明", "li": "Li Long"}
+    for username, name in people.items():
+        course.add(f"{username}0", lms.ROLE_STUDENT)
+        course.accepted(
+            "root", rename_user={"username": f"{username}0", "new_username": username, "display_name": name}
+        )
+    course.material("Series", "A Taylor series approximates a function. See Taylor's theorem.")
+    forum.start("ann")
+    named = [
+        "As <Cem> and <Grace> said, use <Bob>'s.",
+        "<will taylor> and <Mueller, Max> agree, as do <MÜLLER> and <Li>.",
+        "thanks <max>, it works. -<bob>",
+        "Ask <wtaylor>, <mm42> or <Will>.",
+        "我和<王小明>同意",
+        "```\n# <Max Müller>\nopen('/Users/<cem>/a', Math.Max(a, b))\n```",
+        "Will a long Taylor series reach the max by Taylor's theorem? Hi, will it?",
+    ]
+    for number, text in enumerate(named, start=1):
+        forum.reply("bob", re.sub("[<>]", "", text))
+        forum.moderate("ENDORSE", number)
+        assert course.one("cem", lms.KIND_FAQ, "Q1").query.answers[0].text == re.sub("<.*?>", "[…]", text)
+
+
+def test_later_classes_get_an_entry_as_staff_have_changed_it(forum: Forum, course: Course) -> None:
+    forum.start("ann", "Why, Grace?")
+    forum.reply("bob", "My aunt Zoe says so.")
+    forum.moderate("ENDORSE", 1)
+    course.accepted("", record_tutor_answer=quoting(course, "Why, […]?", "Zoe says so."))
+    course.accepted("grace", reword_question={"query_id": "Q1", "text": "It is so.", "of_answer": True})
+    assert "Zoe" not in str(forum.read("cem", "Q2"))
+    forum.reply("ann", "Thanks.")
+    course.accepted("grace", start_term={"name": "Next", "starts": at(course.now_ms)})
+    course.accepted("grace", reword_question={"query_id": "Q1", "text": "Why, Grace?"})
+    course.add("dana", lms.ROLE_STUDENT)
+    assert forum.texts("dana") == ["Why, Grace?", "It is so."]
+    assert forum.texts("grace")[1] == "My aunt Zoe says so."
+
+
+def test_an_erased_reply_leaves_its_thread_as_it_was_before(forum: Forum, course: Course) -> None:
+    forum.start("ann")
+    before = [forum.read(who) for who in ("cem", "grace")]
+    forum.reply("bob", "Because.")
+    forum.write("ann", "report_post", post=1)
+    erase(course, "bob")
+    assert [forum.read(who) for who in ("cem", "grace")] == before
+
+
 @pytest.mark.parametrize(("person", "post"), [("ann", 0), ("bob", 1)])
 def test_an_erasure_leaves_the_posts_of_the_others(
     forum: Forum, course: Course, person: str, post: int
@@ -152,9 +203,11 @@ def test_an_erasure_leaves_the_posts_of_the_others(
     course.accepted("", record_tutor_answer=quoting(course, *texts[:2]))
     lonely = forum.start(person)
     erase(course, person)
-    texts[post] = "[erased]"
-    assert forum.texts("cem") == texts
-    assert [len(each.files) for each in forum.read("cem").posts[:2]] == [post, 1 - post]
+    assert (
+        forum.texts("cem") == forum.texts("grace") == [*([texts[0]] if post else ["", texts[1]]), *texts[2:]]
+    )
+    assert [each.number for each in forum.read("cem").posts if each.files] == [1 - post]
+    assert forum.read("cem").title == texts[1 - post]
     assert lonely not in forum.listed("grace")
     left = " ".join(left_in_files(course))
     assert [name for name in ("ann", "bob") if name not in left] == [person]

@@ -8,6 +8,7 @@ from lms_cluster.classroom.chats.recipients import Recipient
 from lms_cluster.classroom.mail.notifications import unseen_events
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import file_of
+from lms_cluster.classroom.threads.items import title_of
 from lms_cluster.classroom.threads.writing import POSTS_AN_HOUR, THREAD_CHARACTERS_MAX
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
@@ -89,7 +90,7 @@ def test_followers_are_notified_and_the_others_get_a_count(forum: Forum, course:
     assert [(each.unread, each.unanswered) for each in counts] == [(1, 0), (1, 0), (0, 0), (0, 0)]
 
 
-@pytest.mark.parametrize(("words", "order"), [("", "21543"), ("quorum", "54321")])
+@pytest.mark.parametrize(("words", "order"), [("", "21543"), ("quorum", "54321"), ("majority quo", "54321")])
 def test_pages_have_each_thread_once(forum: Forum, course: Course, words: str, order: str) -> None:
     for _ in range(5):
         forum.start("ann")
@@ -173,12 +174,44 @@ def test_rates_and_sizes_are_bounded(forum: Forum, course: Course) -> None:
 
 
 @pytest.mark.parametrize(
-    ("who", "digest_at", "count"), [("bob", "", 0), ("bob", "18:00", 1), ("grace", "", 1)]
+    ("who", "digest_at", "count"),
+    [("bob", "", 0), ("bob", "18:00", 1), ("grace", "", 0), ("grace", "18:00", 1)],
 )
-def test_a_new_thread_is_mailed_to_students_only_in_a_digest(
-    forum: Forum, who: str, digest_at: str, count: int
-) -> None:
+def test_a_new_thread_is_mailed_only_in_a_digest(forum: Forum, who: str, digest_at: str, count: int) -> None:
     forum.start("ann")
     recipient = Recipient(settings=Settings(digest_at=digest_at))
     with forum.course.classroom.reading():
         assert len(list(unseen_events(principal_of(token(who)), recipient, 0))) == count
+
+
+@pytest.mark.parametrize("named", [False, True])
+def test_one_file_is_not_posted_under_both_a_name_and_a_pseudonym(
+    forum: Forum, course: Course, named: bool
+) -> None:
+    files = [course.upload(who, b"print(1)", "a.py") for who in ("ann", "bob")][:1]
+    forum.start("cem", named=not named)
+    forum.reply("ann", "Look.", files=files, named=named)
+    for audience in (CLASS, STAFF):
+        new = {"text": "Why?", "audience": audience, "files": files, "named": not named}
+        assert course.refused("ann", start_thread=new).reason == "FILE_SHOWS_AUTHOR"
+    forum.start("ann", files=files, named=named)
+    forum.start("bob", files=files, named=not named)
+
+
+@pytest.mark.parametrize(
+    ("question", "title"),
+    [
+        ("Is $\\alpha \\le 1$ in `f()`?\n```python\nf()\n```\nWhy?", "Is α ≤ 1 in f()? Why?"),
+        ("Is it $5 or $10, or `$a$`?", "Is it $5 or $10, or $a$?"),
+        ("```python\nf()\n```", "f()"),
+    ],
+)
+def test_a_title_is_plain_text(question: str, title: str) -> None:
+    assert title_of(question) == title
+
+
+def test_a_classmates_reply_answers_a_thread_only_until_its_asker_writes_again(forum: Forum) -> None:
+    forum.start("ann")
+    for who, waiting in (("bob", []), ("ann", ["Q1"]), ("grace", []), ("ann", [])):
+        forum.reply(who, "Well.")
+        assert forum.listed("alan", "UNANSWERED") == waiting
