@@ -88,15 +88,32 @@ def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
 
 
 def retract_quotes(number: int, question: str, replies: str, context: ApplyContext) -> None:
-    """Leaves in the tutor's answers only what these texts of a class thread still say."""
+    """Leaves in the tutor's answers only what these texts of a class thread still say. An endorsed answer of
+    the tutor can have passed a quote on to further answers."""
+    sources = [(number, question, replies)]
+    while sources:
+        changed = map(ids.QUERY.id, _retract_direct_quotes(*sources.pop(), context))
+        cited = AnswerCitation.select(AnswerCitation.material_id).where(
+            among(AnswerCitation.material_id, changed)
+        )
+        for id_ in sorted(set(values(cited))):
+            row = ids.QUERY.existing(Query, id_)
+            texts = values(Answer.select(Answer.text).where(Answer.query == row).order_by(Answer.place))
+            sources.append((row.number, row.wording or row.text, "\n\n".join(texts)))
+
+
+def _retract_direct_quotes(number: int, question: str, replies: str, context: ApplyContext) -> list[int]:
+    """Returns the questions whose answers have lost a quote."""
     id_ = ids.QUERY.id(number)
-    cited = AnswerCitation.select(AnswerCitation.heading, AnswerCitation.quote)
+    cited = AnswerCitation.select(AnswerCitation.query, AnswerCitation.heading, AnswerCitation.quote)
     copies = tuples(cited.where(AnswerCitation.material_id == id_))
-    is_same_question = all(heading in ("", question) for heading, _ in copies)
-    if not (is_same_question and all(find_quote(replies, quote) for _, quote in copies)):
+    is_same_question = all(heading in ("", question) for _, heading, _ in copies)
+    changed = [query for query, _, quote in copies if quote != ERASED and not find_quote(replies, quote)]
+    if changed or not is_same_question:
         mark_replaced(id_, replies)
-        _erase_lost_quotes(id_, "\n".join(quote for _, quote in copies), replies)
+        _erase_lost_quotes(id_, "\n".join(quote for *_, quote in copies), replies)
         replace_copies({number: question if is_same_question else ERASED}, context)
+    return changed
 
 
 def _clear_erased_threads(queries: Iterable[int]) -> None:
@@ -164,7 +181,7 @@ def _erase_lost_quotes(item_id: str, before: str, after: str) -> None:
             lost = of_item & (AnswerCitation.quote == quote)
             quoting = Answer.query.in_(AnswerCitation.select(AnswerCitation.query).where(lost))
             without = fn.REPLACE(Answer.text, quote, ERASED)
-            Answer.update(text=without).where(quoting, Answer.author.is_null()).execute()
+            Answer.update(text=without, next_term="").where(quoting, Answer.author.is_null()).execute()
             AnswerCitation.update(quote=ERASED).where(lost).execute()
 
 

@@ -12,7 +12,7 @@ from functools import cache
 from typing import Final
 
 from lms_cluster.classroom.people.accounts import is_person
-from protos.shared import fences, fixed_unicode
+from protos.shared import fixed_unicode
 from protos.shared.stop_words import STOP_WORDS
 from protos.texts import search_words, without_umlauts
 from storage.state.models.people import User
@@ -24,13 +24,12 @@ _ID_CHARACTERS_MIN: Final = 4
 _CONTEXT_CHARACTERS: Final = 20
 
 _WORD = fixed_unicode.Pattern(r"[^\W_]+")
-_ID = re.compile(r"[A-Za-z0-9]++(?:[._@+-][A-Za-z0-9]++)*+")
-_CODE = re.compile(rf"{fences.TYPED_BLOCK}|`[^`\n]*`", re.MULTILINE | re.ASCII)
+_ID = re.compile(r"[A-Za-z0-9]+(?:[._@+-][A-Za-z0-9]+)*")
+_CODE = re.compile(r"`[^`]+`")
 _WITHIN_NAME: Final = (" ", ", ", "-", "_", ".", ". ", "'", "’")
 _BEFORE_PERSON = re.compile(
-    r"(?:\b(?:hi|hey|hello|dear|thanks|thank you|thx|cheers|regards|hallo|danke)[,!]?\s+"
-    r"|@|\b(?:users|home)[/\\]+)\Z",
-    re.ASCII | re.IGNORECASE,
+    r"(?<![a-z])(?:(?:hi|hey|hello|dear|thanks|thank you|thx|cheers|regards|hallo|danke)[,!]?[ \n]+"
+    r"|@|(?:users|home)[/\\]+)\Z"
 )
 _BEFORE_SIGNATURE = re.compile(r"(?:[.?!] |\n)[-–—~ ]*\Z")
 
@@ -86,7 +85,7 @@ class TypedNames:
 
     def _is_name(self, word: re.Match[str], following: list[re.Match[str]], is_code: bool) -> bool:
         """One word of a name can mean something else: "Will it", "max", "Taylor series"."""
-        before = word.string[max(0, word.start() - _CONTEXT_CHARACTERS) : word.start()]
+        before = fixed_unicode.lower(word.string[max(0, word.start() - _CONTEXT_CHARACTERS) : word.start()])
         lower = fixed_unicode.lower(word[0])
         goes_on = bool(following) and word.string[word.end() : following[0].start()] in (" ", "-", "'", "’")
         if len(lower) < 2 or (lower in STOP_WORDS and goes_on):

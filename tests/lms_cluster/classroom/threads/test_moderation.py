@@ -118,7 +118,11 @@ def test_a_private_thread_leaves_the_answers_of_the_tutor(forum: Forum, course: 
     forum.reply("grace", "Yes, zqxcode works.")
     given, on_its_way = (quoting(course, *forum.texts("cem")) for _ in range(2))
     course.accepted("", record_tutor_answer=given)
-    assert "zqx" in str(forum.read("cem", "Q2"))
+    course.accepted("grace", endorse={"query_id": "Q2"})
+    passed_on = quoting(course, "", "zqxcode works.")
+    passed_on["answer"]["citations"][0]["material_id"] = "Q2"
+    course.accepted("", record_tutor_answer=passed_on)
+    assert all("zqx" in str(forum.read("cem", id_)) for id_ in ("Q2", "Q4"))
     forum.moderate("HIDE")
     assert course.refused("", record_tutor_answer=on_its_way).reason == "ANSWER_OUTDATED"
     assert "zqx" not in str([course.get("cem", lms.KIND_QUERY), course.events("cem")])
