@@ -265,6 +265,7 @@ async def assignment_card(
             *earlier_button("assignments", assignment),
             *previews,
             *_next_steps(chat, assignment),
+            *await _poll_button(chat, assignment),
         ],
         files=[*instructions.pictures, *sent],
         document=document,
@@ -329,6 +330,13 @@ async def _extensions(chat: Chat, assignment: Assignment) -> Listing:
 def _change_row(chat: Chat, change: AssignmentChange) -> Row:
     changed = lines(*describe_change(change, chat.calendar))
     return Row(change.author, when=chat.calendar.when(change.changed_at), body=changed)
+
+
+async def _poll_button(chat: Chat, assignment: Assignment) -> list[Button]:
+    is_quiz = assignment.questions and not (assignment.withdrawn or assignment.past_term)
+    if is_quiz and chat.role is Role.INSTRUCTOR and (await chat.lms.quiz(assignment.id)).practice:
+        return [button(_("Ask in the lecture"), "poll", f"quiz={assignment.id}")]
+    return []
 
 
 def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
