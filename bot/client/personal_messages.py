@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
@@ -12,8 +11,8 @@ import grpc
 
 from bot.client.connection import Calls, Unreachable, exhausted, item_of, post_request, receipt
 from bot.client.derived import Query
-from bot.client.types import Receipt, to_file, to_timestamp
-from bot.client.values import Extension, File
+from bot.client.types import Receipt, to_timestamp
+from bot.client.values import Extension
 from bot.core.errors import LmsError
 from protos import lms_pb2
 
@@ -29,13 +28,6 @@ class TimeDecision:
 
 
 class PersonalMessageCalls(Calls):
-    async def send_personal_message(
-        self, request_id: str, text: str, files: Sequence[File] = ()
-    ) -> Receipt[Query]:
-        """Sends a message to the instructors under the student's name."""
-        new = lms_pb2.NewPersonalMessage(text=text, files=map(to_file, files))
-        return await self._write(Query, request_id, new)
-
     async def request_time(
         self, request_id: str, assignment_id: str, due: datetime, text: str = ""
     ) -> Receipt[Query]:

@@ -56,6 +56,8 @@ class ApplyContext:
     """Whether no other work of the author for that assignment was refused in this way since."""
     detail: str = ""
     """Details for the audit record."""
+    action: str = ""
+    """The command that the audit log names, if this one has done its work."""
     object: str = ""
     """The object of the audit record, if it is not the item of the response."""
     releases_drafts: bool = False

@@ -158,7 +158,7 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
     if getattr(data, "dry_run", False):
         undo_entry_changes()
     elif declared.audit is not AuditPolicy.NOT:
-        record_action(context, declared.name, accepted.item.id)
+        record_action(context, context.action or declared.name, accepted.item.id)
     return Outcome(accepted=accepted)
 
 

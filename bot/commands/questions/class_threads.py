@@ -1,4 +1,4 @@
-"""Writing to the class from the chat: /post, replies, /thread and /forum."""
+"""Writing in threads from the chat: /post, replies, /thread and /forum."""
 
 from __future__ import annotations
 
@@ -11,7 +11,14 @@ from bot.chat import Chat
 from bot.client import ForumMode, PostState, Receipt, Thread, ThreadAudience, ThreadPost
 from bot.commands.questions import router
 from bot.commands.questions.ask import asking
-from bot.commands.questions.attachments import FILES, file_lines, upload_post_files, without_text
+from bot.commands.questions.attachments import (
+    FILES,
+    anonymous_file_lines,
+    file_lines,
+    upload_post_files,
+    without_text,
+)
+from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
 from bot.commands.questions.suggestions import similar_threads, suggestions
 from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
@@ -23,8 +30,16 @@ from bot.commands.questions.thread_steps import (
     take_step,
     text_digest,
 )
-from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
+from bot.commands.questions.threads import (
+    faq_entry,
+    read_thread,
+    readers_of,
+    reply_call,
+    signed_post,
+    typed_text,
+)
 from bot.content.course_folder.sent_files import doubts_about_new
+from bot.content.files.photos import upload_anonymously
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.command import (
     INSTRUCTORS,
@@ -45,7 +60,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content, bold
-from bot.replies import PAGE_ITEMS, button, card, saved_card
+from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
@@ -75,7 +90,10 @@ async def _post_card(
     files, is_student = values["files"], chat.role is Role.STUDENT
     notes: list[Content] = [*file_lines(files)]
     if is_student:
-        notes += [_FILES_MAY_NAME] if files else []
+        if thread and not thread.started_for_class:
+            notes = [*anonymous_file_lines(files)] if thread.posts[0].anonymous else notes
+        elif files and not (thread and any(each.own and not each.anonymous for each in thread.posts)):
+            notes.append(_FILES_MAY_NAME)
         notes.append(
             _("You write as {name}.", name=own_name)
             if own_name
@@ -104,17 +122,19 @@ def _open_button(thread_id: str) -> Button:
 
 
 async def _receipt(chat: Chat, receipt: Receipt[str], text: str) -> Reply:
-    thread = await unless_failed(chat.lms.thread(receipt.item))
+    thread, query = await unless_failed(read_thread(chat, receipt.item)) or (None, None)
     own = [each for each in thread.posts if each.own] if thread else []
     is_held = own and own[-1].state is PostState.HELD
     sent = saved_card(
         receipt,
         _("Posted as {name}", name=own[-1].author) if own else _("Posted"),
         typed_text(text),
+        *file_lines(own[-1].files if own else ()),
+        *([readers_of(thread)] if thread and thread.audience is not ThreadAudience.CLASS else []),
         _("The class sees it when the staff have approved it.")
         if is_held
         else _("You will be notified of replies."),
-        buttons=[_open_button(receipt.item)],
+        buttons=[_open_button(receipt.item), *(withdrawal_buttons(query) if query else ())],
     )
     return replace(sent, on_reply=reply_call(chat.role, receipt.item))
 
@@ -165,10 +185,15 @@ async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | N
     return await _post_card(chat, headline, values, thread, readers_of(thread))
 
 
-async def send_reply(chat: Chat, thread_id: str, values: Posting, *, endorses: bool = False) -> Reply:
-    chosen = values.get(PREPARED)
+async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: bool = False) -> Reply:
+    thread_id, chosen = thread.id, values.get(PREPARED)
     named = chosen == _NAMED if chosen in {_NAMED, _UNNAMED} else None
-    files = await upload_post_files(chat, values["files"], thread_id, named=named)
+    if thread.started_for_class:
+        files = await upload_post_files(chat, values["files"], thread_id, named=named)
+    elif thread.posts[0].anonymous:
+        files = await upload_anonymously(chat, values["files"], takes_any=True)
+    else:
+        files = await upload_files(chat, values["files"])
     receipt = await asking(chat).reply_in_thread(
         chat.request_id, thread_id, values["text"], named=named, private=chosen == _PRIVATE, files=files
     )

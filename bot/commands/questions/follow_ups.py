@@ -1,4 +1,4 @@
-"""/followup: adds to a question, or hands it from the tutor to the instructors."""
+"""/followup: replies in a thread, or hands a question from the tutor to the instructors."""
 
 from __future__ import annotations
 
@@ -7,14 +7,13 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Query, Recipient
+from bot.client import LmsError, Query, Recipient, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
     FILES,
     ONLY_TEXT,
     anonymous_file_lines,
-    file_lines,
     without_text,
 )
 from bot.commands.questions.class_threads import preview_reply, send_reply
@@ -32,14 +31,15 @@ from bot.commands.questions.questions import (
     as_choices,
     explaining_not_own,
 )
-from bot.commands.questions.threads import class_thread
+from bot.commands.questions.threads import read_thread
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
-from bot.replies import button, card, saved_card, upload_files
+from bot.replies import button, card, saved_card
 from protos.limits import FILES_MAX, QUESTION_CHARACTERS_MAX
 
 _WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES = "with_earlier_files", "without_earlier_files"
@@ -86,12 +86,22 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     return files[max(0, excess) :]
 
 
+async def _thread_of_reply(chat: Chat, values: FollowUpArgs) -> Thread | None:
+    """Returns None for a question to the tutor. Its write also explains why a thread takes no reply."""
+    with ignoring("NOT_FOUND"):
+        thread, query = await read_thread(chat, values["question"])
+        is_reply = query and query.recipient is Recipient.INSTRUCTOR and values["text"] and thread.may_reply
+        return thread if is_reply or thread.started_for_class else None
+    return None
+
+
 async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard | Reply | None:
     """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
     that the tutor was sent."""
+    if thread := await _thread_of_reply(chat, values):
+        return await preview_reply(chat, thread, values)
     if (query := await own_question(chat, values["question"])) is None:
-        thread = await class_thread(chat, values["question"])
-        return await preview_reply(chat, thread, values) if thread else None
+        return None
     earlier, earlier_files = earlier_lines(query), await _files_sent_to_tutor(chat, values)
     # The tutor may yet take it for a later turn, whose earlier messages no card has shown.
     is_waiting = not (query.answers or query.with_instructors)
@@ -102,11 +112,6 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
             return card(_("Send this as a reply to {thread}?", thread=query.label), quote(values["text"]))
         return None
     words = quote(values["text"] or query.text)
-    if query.is_personal:
-        readers = personal_threads.readers(asks_for_time=query.time_request is not None)
-        return card(
-            _("Send this to the instructors under your name?"), words, *file_lines(values["files"]), readers
-        )
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")
     with_files, without_files = (
         (_ALONE_WITH_FILES, ALONE) if is_waiting else (_WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES)
@@ -139,8 +144,8 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     recipient=with_item(lambda item: _("Reply to {item}", item=item)),
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
-    if await class_thread(chat, values["question"]):
-        return await send_reply(chat, values["question"], values)
+    if thread := await _thread_of_reply(chat, values):
+        return await send_reply(chat, thread, values)
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}
     has_seen_earlier = values.get(PREPARED) in {
         WITH_CONVERSATION,
@@ -148,44 +153,27 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
         _WITHOUT_EARLIER_FILES,
     }
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
-    attached = [*earlier_files, *values["files"]]
-    query = await own_question(chat, values["question"]) if attached else None
-    is_named = query is not None and query.is_personal
-    files = await (
-        upload_files(chat, attached) if is_named else upload_anonymously(chat, attached, takes_any=True)
-    )
+    files = await upload_anonymously(chat, [*earlier_files, *values["files"]], takes_any=True)
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.follow_up(
             chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier
         )
-    if receipt.item.is_personal:
-        sent = saved_card(
-            receipt,
-            _("Sent to the instructors under your name"),
-            quote(values["text"]),
-            *file_lines(files),
-            buttons=[
-                personal_threads.thread_button(receipt.item),
-                *personal_threads.withdrawal_buttons(receipt.item),
-            ],
-        )
-    else:
-        sent = saved_card(
-            receipt,
-            _("Sent to the instructors: {query}", query=receipt.item.label),
-            *((quote(values["text"]),) if values["text"] else ()),
-            *((WITH_EARLIER,) if receipt.item.continues else ()),
-            *sent_lines(receipt.item.follow_ups[-1].files),
-            *((ONLY_TEXT,) if _hands_over_without_files(receipt.item) else ()),
-            buttons=[
-                button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
-                *personal_threads.withdrawal_buttons(receipt.item),
-            ],
-        )
+    sent = saved_card(
+        receipt,
+        _("Sent to the instructors: {query}", query=receipt.item.label),
+        *((quote(values["text"]),) if values["text"] else ()),
+        *((WITH_EARLIER,) if receipt.item.continues else ()),
+        *sent_lines(receipt.item.follow_ups[-1].files),
+        *((ONLY_TEXT,) if _hands_over_without_files(receipt.item) else ()),
+        buttons=[
+            button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
+            *personal_threads.withdrawal_buttons(receipt.item),
+        ],
+    )
     return replace(sent, on_reply=f"followup:{receipt.item.id}")
 
 
 def _hands_over_without_files(query: Query) -> bool:
     """The conversation may have had files that this chat does not know, or has forgotten."""
     first, *later = query.follow_ups
-    return query.recipient is Recipient.TUTOR and not (first.files or later)
+    return not (first.files or later)

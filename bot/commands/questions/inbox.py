@@ -204,14 +204,18 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
-    if await class_thread(chat, query_id):
-        return await send_reply(chat, query_id, values, endorses=bool(values["faq"]))
+    thread, query = await read_thread(chat, query_id)
+    if query is None:
+        return await send_reply(chat, thread, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
         words = await _draft(chat, query_id)
     files = await upload_files(chat, values["files"])
-    receipt = await chat.lms.answer(chat.request_id, query_id, words, bool(values["faq"]), files)
-    query = receipt.item
+    receipt = (
+        await chat.lms.answer(chat.request_id, query_id, words, True, files)
+        if values["faq"]
+        else await chat.lms.reply_in_thread(chat.request_id, query_id, words, files=files)
+    )
     if query.is_personal:
         decisions = personal_threads.decision_buttons(query)
         return saved_card(

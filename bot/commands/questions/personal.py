@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Query, Receipt, Recipient
+from bot.client import Query, Receipt, Recipient, ThreadAudience
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
@@ -16,6 +16,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
 from bot.replies import (
+    button,
     card,
     saved_card,
     upload_files,
@@ -63,19 +64,31 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
 )
 async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
     files = await upload_files(chat, values["files"])
-    return sent_card(chat, await chat.lms.send_personal_message(chat.request_id, values["text"], files))
+    receipt = await chat.lms.start_thread(
+        chat.request_id, values["text"], ThreadAudience.INSTRUCTORS, files=files
+    )
+    sent = saved_card(
+        receipt,
+        _("Sent to the instructors under your name"),
+        quote(values["text"]),
+        *file_lines(files),
+        _("You will be notified when it is answered."),
+        buttons=[
+            button(_("Open the conversation"), "questions", receipt.item),
+            button(_("Withdraw the message"), "resolve", receipt.item).dangerous,
+        ],
+    )
+    return replace(sent, on_reply=f"followup:{receipt.item}")
 
 
 def sent_card(chat: Chat, receipt: Receipt[Query]) -> Reply:
-    """A reply to it is a follow-up."""
+    """The receipt of a request for more time. A reply to it is a follow-up."""
     query = receipt.item
     sent = saved_card(
         receipt,
         _("Sent to the instructors under your name"),
         *message_lines(query, chat.calendar),
-        _("Your due date stays the same until the request is granted. You will be notified of the decision.")
-        if query.time_request
-        else _("You will be notified when it is answered."),
+        _("Your due date stays the same until the request is granted. You will be notified of the decision."),
         buttons=[thread_button(query), *withdrawal_buttons(query)],
     )
     return replace(sent, on_reply=f"followup:{query.id}")

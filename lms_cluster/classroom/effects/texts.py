@@ -12,7 +12,12 @@ from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
 from lms_cluster.classroom.questions.answers import text_to_reword
 from lms_cluster.classroom.questions.gaps import named_questions
-from lms_cluster.classroom.questions.visibility import faq_question, readable_question, shared_question
+from lms_cluster.classroom.questions.visibility import (
+    existing_question,
+    faq_question,
+    readable_question,
+    shared_question,
+)
 from lms_cluster.classroom.times import utc
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
@@ -25,7 +30,7 @@ without_effects("publish_material", "read_material", "record_sync", "set_tutorin
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
 # An approval names the text that it is for, and each step of moderation can be undone.
-without_effects("start_thread", "reply_in_thread", "edit_post", "mark_thread", "report_post")
+without_effects("start_thread", "edit_post", "mark_thread", "report_post")
 without_effects("moderate_thread", "set_forum_mode")
 
 
@@ -90,6 +95,12 @@ def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
         questions = [query, *named_questions("same_query_ids", data.same_query_ids)]
         for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
             yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
+
+
+@effects_of("reply_in_thread")
+def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
+    if context.author.is_staff and not existing_question(data.thread_id).for_class:
+        yield from _answering(lms.NewAnswer(query_id=data.thread_id, text=data.text), context)
 
 
 @effects_of("resolve")

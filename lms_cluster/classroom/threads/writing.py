@@ -80,6 +80,7 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
     if for_class:
         announce_post(thread, thread.posts[0], context)
     else:
+        context.action = "send_personal_message" if is_personal else "ask"
         notify_instructors(lms.EVENT_KIND_QUERY_ASKED, row, context)
     return _follow(thread, context)
 
@@ -142,8 +143,10 @@ def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostRespon
         thread = update_answer(thread.row.number)
         announce_post(thread, thread.posts[-1], context)
     elif is_staff:
+        context.action = "answer"
         answer(lms.NewAnswer(query_id=thread.id, text=data.text, files=data.files), context)
     else:
+        context.action = "follow_up"
         follow_up(lms.NewFollowUp(query_id=thread.id, text=data.text, files=data.files), context)
     return _follow(thread, context)
 

@@ -197,6 +197,13 @@ async def test_a_person_sees_the_tutors_passage_before_asking_the_instructors(ro
     await grace.say("/newquiz Clocks +2h Do they drift?\n* yes\n- no")
     await grace.press("Confirm")
     await ada.shows("Clocks")
+    assert "is graded" in text_of(await grace.say("/poll quiz=A1"))
     line = "/ask instructor When is Clocks due?"
     assert text_of(await ada.say(line)).startswith("Asked the instructors")  # as scripts expect
     assert "The tutor found this" in json.dumps(await ada.say(line, blocks=True))
+
+
+async def test_a_reply_in_a_signed_thread_for_the_staff_promises_no_anonymity(room) -> None:
+    ada = await room.open("ada")
+    await result(ada, "start_thread", text="Why?", audience="staff", named=True)
+    assert text_of(await ada.say("/followup Q1 And how?")).startswith("Posted as Ada")

@@ -206,7 +206,7 @@ async def test_a_personal_message_keeps_its_files_and_their_names(course: Course
 
 async def test_a_student_at_the_limit_of_files_can_still_get_one(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
-    for count, reply in ((10, "Sent to"), (10, "Sent to"), (1, "at most 20 files")):
+    for count, reply in ((10, "Posted as"), (10, "Posted as"), (1, "at most 20 files")):
         await amara.say("/followup Q2 More.", *["page.jpg"] * count)
         assert reply in await amara.press("Send")
     await staff.say("/answer Q2 See here.", "hint.pdf")
