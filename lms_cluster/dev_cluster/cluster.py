@@ -216,6 +216,19 @@ class LocalCluster:
         (self.folder / SECRET_FILE).unlink()
         (self.folder / CLUSTER_FILE).unlink()
 
+    def start_node(self, node_id: str, seconds: float = READY_SECONDS) -> None:
+        """Waits until the node serves, and longer if it has a leader to copy from. Raises ClusterError."""
+        process, address = self.node(node_id), self.address(node_id)
+        process.start()
+        try:
+            self.wait_ready([process], [address], seconds)
+        except ClusterError:
+            if not (process.pid() and self.leader()):
+                raise
+            print(f"{node_id} is still catching up. {COMMAND} logs {node_id} shows the progress.", flush=True)
+            self.wait_ready([process], [address], CATCH_UP_SECONDS)
+        self.wait_in_contact()
+
     def start_joining(self, node_id: str) -> None:
         """Starts the node with --join."""
         joining = self._node_process(node_id, "--join")

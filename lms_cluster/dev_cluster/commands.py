@@ -87,9 +87,7 @@ def restart(arguments: argparse.Namespace) -> None:
     elif process == cluster.runner.process:
         cluster.start_runner()
     else:
-        process.start()
-        cluster.wait_ready([process], [cluster.address(arguments.node)])
-        cluster.wait_in_contact()
+        cluster.start_node(arguments.node)
     show(cluster)
 
 

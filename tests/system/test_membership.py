@@ -93,7 +93,7 @@ async def test_a_member_whose_disk_is_empty_is_given_everything_anew(cluster: Lo
         follower = next(node_id for node_id in cluster.nodes if node_id != cluster.wait_for_leader())
         await asyncio.to_thread(cluster.node(follower).kill)
         shutil.rmtree(cluster.config.node(follower).data)
-        cluster.node(follower).start()
+        await asyncio.to_thread(cluster.start_node, follower, 0)  # the copy outlasts an ordinary start
         await asyncio.to_thread(cluster.wait_caught_up, follower)
     assert "this node is new or has lost its disk" in cluster.node(follower).last_lines(50)
     await asyncio.to_thread(cluster.wait_equal_state)
