@@ -105,6 +105,7 @@ def test_an_id_that_a_spreadsheet_has_rounded_is_refused() -> None:
         ("username,firstname,lastname,idnumber,suspended,deleted", "ann,Ann,Lee,7,0,0", "bo,Bo,Kim,8,1,0"),
         ("Last Name,First Name,Username,Student ID,Availability", "Lee,Ann,ann,7,Yes", "Kim,Bo,bo,8,No"),
         ("Name,SID,Email,Role,Section", "Ann Lee,7,ann@x.example,Student,", "Pa Lee,9,pa@x.example,Parent,"),
+        ("UID,Name,Email", "7,Ann Lee,ann@x.example"),
         ("SAP export 2026-12-01", "", "Vorname;Nachname;Kennung;Matrikelnummer", "Ann;Lee;ann;7"),
     ],
 )
