@@ -214,7 +214,7 @@ async def test_a_personal_matter_has_the_name_unless_the_student_says_otherwise(
     assert "instructors under your name?" in await amara.say("I have cancer and will miss the exam")
     await amara.say("/cancel")
     assert "cancer" not in repr(amara.state)
-    assert "[Send under my name]" in await amara.say("/ask instructor I'm sick and can't make the deadline")
+    assert "[Add my name]" in await amara.say("/ask instructor I'm sick and can't make the deadline")
     await amara.say("/cancel")
     assert "without your name?" in await amara.say("tell the instructor anonymously that I am ill")
 

@@ -311,7 +311,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
         return NoCard(prepared)
     buttons = []
     if chat.role is Role.STUDENT:
-        buttons.append(chat.instead(_("Send under my name"), "personal", {"text": _typed(values)}))
+        buttons.append(chat.instead(_("Add my name"), "personal", {"text": _typed(values)}))
     shown = card(
         _("Send this to the instructors without your name?"),
         quote(_typed(values)),

@@ -45,7 +45,7 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
         quote(values["text"]),
         *file_lines(values["files"]),
         readers(asks_for_time=False),
-        buttons=[chat.instead(_("Send without my name"), "ask", anonymous)],
+        buttons=[chat.instead(_("Remove my name"), "ask", anonymous)],
     )
 
 

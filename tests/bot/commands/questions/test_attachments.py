@@ -198,7 +198,7 @@ async def test_a_file_that_replaces_a_refused_one_gets_the_warning(course: Cours
 async def test_a_personal_message_keeps_its_files_and_their_names(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("/ask instructor Is this enough?", "certificate.pdf")
-    assert WARNING not in await amara.press("Send under my name")
+    assert WARNING not in await amara.press("Add my name")
     await amara.press("Send")
     await staff.say("/questions Q4")
     assert list(received(staff)) == ["certificate.pdf"]

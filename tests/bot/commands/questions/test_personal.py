@@ -39,7 +39,7 @@ async def test_a_question_that_began_as_a_plain_message_says_that_it_has_no_name
         "Nobody sees who asked.",
         "An instructor may add it to the FAQ, which the whole class reads.",
     ]
-    assert labels(card) == ["Send under my name"]
+    assert labels(card) == ["Add my name"]
 
 
 @pytest.mark.parametrize(

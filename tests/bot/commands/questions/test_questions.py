@@ -109,7 +109,7 @@ async def test_at_most_three_similar_questions_are_shown_each_once(chat: Chats, 
         await grace.run("answer", question=f"Q{number + 1}", text="By heat.", faq=True)
     card = await similar(ada, "Why do clocks drift in this room?")
     assert card is not None
-    assert labels(card)[3:] == ["Send under my name"]
+    assert labels(card)[3:] == ["Add my name"]
     assert len({button.data for row in card.buttons for button in row}) == 4
     assert card.text.plain.count("By heat.") == 3
 
