@@ -197,6 +197,8 @@ class Arg:
     """A file with such an ending starts this command if it is sent without words."""
     unasked: bool = False
     """Optional files that the bot does not ask for."""
+    offered: bool = False
+    """Although they are `unasked`, the command is offered for files that come without one."""
     asked_for: Callable[[Mapping[str, str]], AnyText] | None = None
     """The question for files, from the other arguments as typed. If it is empty, `unasked` files are not
     needed, and others get the `prompt`."""

@@ -75,7 +75,8 @@ T = TypeVar("T")
 
 _KEPT_FOR = "kept_for"
 """The only word of an offer that holds files for `keep_files`. Its value is the item id."""
-REPEATABLE_MAX = 8
+REPEATABLE_MAX = 12
+"""Each answer to "What is this file for?" takes one."""
 PAGES_READ_MAX = 50
 TOKEN_BYTES = 32
 RETRY_SECONDS = 300.0

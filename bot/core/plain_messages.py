@@ -383,7 +383,11 @@ class PlainMessages:
 
     def _commands_with_files(self) -> list[Command]:
         allowed = self._registry.for_roles(self.conversation.roles)
-        return [each for each in allowed if any(arg.files and not arg.unasked for arg in each.args)]
+        return [
+            each
+            for each in allowed
+            if any(arg.offered or (arg.files and not arg.unasked) for arg in each.args)
+        ]
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""

@@ -79,10 +79,10 @@ async def test_offers_do_not_push_out_a_request_with_an_unknown_outcome(course: 
     amara = await course.sign_in("amara")
     unknown = Dialog("submit", "request", "amara", 0.0, intent="submit", timing=Timing(first_sent=1.0))
     course.store.save(amara.chat, replace(amara.state, repeatable=(unknown,)))
-    for _round in range(12):
+    for _round in range(16):
         await amara.say("what are my grades")
     assert unknown in amara.state.repeatable
-    assert len(amara.state.repeatable) == 9
+    assert len(amara.state.repeatable) == 13
 
 
 @pytest.mark.parametrize(

@@ -378,6 +378,7 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 first = button(_("Results"), "quiz", assignment.id)
             else:
                 first = menu_button("pending", assignment.id)
+            add_tests = button(_("Add tests"), "tests", assignment.id, "set")
             takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
             is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
             return [
@@ -387,6 +388,7 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 button(_("Grant an extension"), "extend", assignment.id),
                 *_change_buttons(assignment),
                 *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
+                *([] if assignment.autograded or assignment.questions else [add_tests.in_page]),
             ]
         case _:
             return [others]

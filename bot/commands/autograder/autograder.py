@@ -205,6 +205,7 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
         _TESTS_QUESTION,
         sent_together=True,
         unasked=True,
+        offered=True,
         asked_for=_files_question,
         label=N_("Files"),
         hint=N_("A zip of the tests' folder, or their files."),

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import GradeWeights, Part
+from bot.client import Assignment, GradeWeights, Part
 from bot.commands.assignments import sent_earlier
 from bot.commands.routing import menu_button
 from bot.content.tables.gradebook import zeros_left_out
@@ -45,8 +46,11 @@ async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
         buttons.append(menu_button("pending"))
     missed = await chat.lms.assignments_lacking_zeros()
     notes += zeros_left_out(missed)
-    buttons += [
+    return notes, [*buttons, *missing_work_buttons(missed)]
+
+
+def missing_work_buttons(missed: Sequence[Assignment]) -> list[Button]:
+    return [
         button(_("Missing work: {assignment}", assignment=each.label), "missing", each.id)
         for each in missed[:BUTTONS_MAX]
     ]
-    return notes, buttons

@@ -17,6 +17,7 @@ from bot.commands.assignments.assignments import (
 )
 from bot.commands.assignments.staff_tasks import message_buttons
 from bot.commands.gradebook.grade_requests import import_all
+from bot.commands.gradebook.open_work import missing_work_buttons
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
@@ -172,6 +173,7 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
             raise
         changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
         raise LmsError(error.code, error.reason, changed) from error
+    others = [each for each in await chat.lms.assignments_lacking_zeros() if each.id != assignment_id]
     return saved_card(
         receipt,
         ngettext(
@@ -181,7 +183,11 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
             assignment=phrases.item_label(assignment_id),
         ),
         _ARE_DRAFTS,
-        buttons=[*await release_buttons(chat, [assignment_id]), menu_button("pending")],
+        buttons=[
+            *await release_buttons(chat, [assignment_id]),
+            *missing_work_buttons(others),
+            menu_button("pending"),
+        ],
     )
 
 

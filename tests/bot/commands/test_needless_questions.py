@@ -65,6 +65,11 @@ async def test_scripts_keep_their_questions(say, monkeypatch):
     assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
 
 
+async def test_the_first_answer_about_a_file_works_with_the_most_roles_and_tests_are_among_them(say):
+    assert "title" in await say("root: /teach | test_leap.py | [New assignment]")
+    assert "Test all work for Leap with these tests?" in await say("grace: test_leap.py | [Tests]")
+
+
 async def test_only_the_next_message_is_taken_for_the_tests(say):
     assert "What is this file for?" in await say("grace: /tests | /assignments | test_leap.py")
     assert "Test all work for Leap with these tests?" in await say("grace: /tests | test_leap.py")

@@ -128,3 +128,21 @@ async def test_the_time_of_a_page_counts_only_if_somebody_with_the_permission_ac
         shown += [await page.say(f"/submissions {words}") for words in ("S1", "waiting=yes")]
         offers = [any("Accept" in button["label"] for button in buttons_of(each)) for each in shown]
         assert offers == [page is grace] * 3
+
+
+async def test_zeros_lead_to_the_next_assignment_with_missing_work(room):
+    grace = await room.open("grace")
+    for title in ("Essay", "Proof"):
+        await confirm(grace, f"/newassignment {title} 10 +1h Write.")
+    room.ahead_seconds = 2 * HOUR
+    await confirm(grace, "/missing A1", "Give 0 points")
+    assert "0 points for Proof?" in text_of(await grace.press("Missing work"))
+
+
+async def test_an_assignment_without_tests_offers_to_add_them(room):
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Leap 10 +1h Write.")
+    await grace.say("A1", blocks=True)
+    await grace.press("Add tests")
+    tests = await grace.upload("test_leap.py", b"def test_leap(): pass")
+    assert "Test all work for Leap" in text_of(await grace.say(files=[tests]))
