@@ -80,7 +80,9 @@ class Dispatcher:
         asked_secret = self._starter.asks_secret()
         expired = self._drop_expired()
         opened = self._dialog
-        call = parse_command(self._incoming.text.strip())
+        text = self._incoming.text.strip()
+        text = text if self._conversation.state.session else parser.link_as_command(text)
+        call = parse_command(text)
         if self._incoming.edited or self._incoming.press:
             await moves.holds(self._conversation, self._now, may_be_answer=False)
         try:
@@ -92,7 +94,7 @@ class Dispatcher:
                     await self._plain.guesses.follow_after_command(self._conversation.to_follow)
             elif self._incoming.forwarded and call is not None and call.name in self._commands:
                 await self._refuse_forwarded(call)
-            elif linked := parse_linked_command(self._incoming.text, self._registry):
+            elif linked := parse_linked_command(text, self._registry):
                 await self._start_linked(linked, expired)
             else:
                 await self._line(call, asked_secret, expired)

@@ -122,6 +122,12 @@ def start_code(data: str) -> str:
     return code
 
 
+def link_as_command(line: str) -> str:
+    """A visitor who pastes a link of the web chat wants to open it. Any other line is returned unchanged."""
+    link = re.fullmatch(r"https?://[^\s#]+#start=([\w-]+)", line.strip())
+    return f"/start {link[1]}" if link else line
+
+
 def parse_start_code(code: str) -> Call | None:
     """The call that `start_code` describes; None for the code of a sign-in link."""
     match = _START_CODE.fullmatch(code.strip())

@@ -43,7 +43,7 @@ from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef, Incoming, Moment, View
-from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
+from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line, link_as_command
 from bot.state.history import IDS_PER_SECOND, Json, Message
 from protos.limits import FILE_BYTES_MAX
 from protos.shared.web_addresses import is_loopback
@@ -61,7 +61,6 @@ COMPLETED_CHARACTERS_MAX = 500
 REQUEST_ID = re.compile(r"[A-Za-z0-9-]{16,64}")
 _MESSAGE_ID = re.compile(r"[0-9]{1,18}")
 _UPLOAD_ID = re.compile(r"[0-9a-f]{32}")
-_LINK = re.compile(r"https?://[^\s#]+#start=([\w-]+)")
 _FILE_FIELDS = ("name", "mediaType", "size", "picture")
 _PROXY_HEADERS = ("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via")
 
@@ -419,14 +418,15 @@ def _repetition(chat: str, body: Json) -> tuple[str, int]:
 
 
 def _text_in(body: Json, state: ChatState) -> str:
-    """A visitor who pastes a link wants to open it. Raises Refusal for a text that the core would not read,
-    so that it is not kept."""
+    """A visitor's link becomes its command, whose code is not kept. Raises Refusal for a text that the core
+    would not read, so that it is not kept either."""
     text = field_of(body, "text", "")
     try:
-        link = _LINK.fullmatch(clean_line(text))
+        line = clean_line(text)
     except BadLine as bad:
         raise Refusal(400, str(bad)) from None
-    return f"/start {link[1]}" if link and state.session is None else text
+    command = link_as_command(line)
+    return command if command != line and state.session is None else text
 
 
 def _view_in(body: Json) -> View | None:

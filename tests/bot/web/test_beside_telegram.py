@@ -89,6 +89,20 @@ async def test_each_address_is_shown_with_its_qr_code(both: Both) -> None:
     assert [row["username"] for row in rows] == ["ada", "linus"]
 
 
+async def test_a_link_for_the_browser_can_be_pasted_in_telegram(both: Both) -> None:
+    async with Page(both.url) as root:
+        await root.sign_in("root")
+        (link,) = re.findall(r"http://\S+", text_of(await root.say("/linkcode ada")))
+        (invitation,) = re.findall(r"http://\S+", text_of(await root.say("/invite")))
+    ada, newcomer = Person(both.telegram, 1), Person(both.telegram, 2)
+    ada.say(link, forwarded=True)
+    await ada.hears("send it yourself")
+    ada.say(link)
+    await ada.hears("Signed in as ada")
+    newcomer.say(invitation)
+    await newcomer.hears("full name")
+
+
 async def test_a_student_joins_in_the_browser_and_uses_telegram_too(both: Both) -> None:
     async with Page(both.url) as root, Page(both.url) as grace, Page(both.url) as student:
         await root.sign_in("root")
