@@ -10,23 +10,23 @@ from typing import Any, TypedDict
 
 from bot import arguments
 from bot.arguments import spelling
-from bot.arguments.titles import id_of, items_of
+from bot.arguments.titles import id_of, items_of, title_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
-from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt
+from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
-from bot.commands.materials.replacement import REPLACES, UploadArgs, uploaded_material
+from bot.commands.materials.replacement import REPLACES, UploadArgs, named_alike, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import doubts_about_material, notes_about_material
 from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.blocks import Block, missing_files
-from bot.content.reading.display import Display, material_document
+from bot.content.reading.display import Display, material_document, published_materials
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core import phrases
-from bot.core.blocks import Attached, Listing, facts, in_panel
+from bot.core.blocks import Attached, Listing, Row, facts, in_panel
 from bot.core.command import (
     GROUP,
     MAY_PUBLISH,
@@ -60,6 +60,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
 log = logging.getLogger(__name__)
 
 SKIPPED_SHOWN_MAX = 20
+UPLOADS_MAX = 50
 _OPEN_AS_TEXT = frozenset(
     {
         Format.MARKDOWN,
@@ -307,10 +308,25 @@ async def _without_students(chat: Chat, values: UploadSoFar) -> str | None:
 
 
 async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
+    if len(values["file"]) > 1:
+        return await _preview_several(chat, values)
     new = await uploaded_material(chat, File(name=values["file"][0].name), values)
     is_chosen = bool(values["title"] or values["replaces"])
     doubts = await doubts_about_material(chat, new.title, values["file"][0], is_chosen=is_chosen)
     return card(_("Publish this file?"), *doubts).dangerous if doubts else None
+
+
+async def _preview_several(chat: Chat, values: UploadArgs) -> Reply | None:
+    if values["title"] or values["replaces"]:
+        raise BadValue(
+            _("Several files become new materials under their own names. Send one alone to change that.")
+        )
+    published, doubts = await published_materials(chat), []
+    for file in values["file"]:
+        doubts += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
+        if named_alike(published, file):
+            doubts.append(_("{file} is already published. To replace it, send it alone.", file=file.name))
+    return card(_("Publish these files?"), *doubts).dangerous if doubts else None
 
 
 @router.command(
@@ -353,7 +369,8 @@ async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
         "file",
         N_("Please send the file, such as a PDF, slides, a text or a video."),
         files=True,
-        files_max=1,
+        files_max=UPLOADS_MAX,
+        sent_together=True,
         label=N_("File"),
         hint=N_("Such as a PDF, slides, a text or a video."),
     ),
@@ -369,6 +386,8 @@ async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
 async def upload(chat: Chat, values: UploadArgs) -> Reply:
     if values["at"] and values["replaces"]:
         raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
+    if len(values["file"]) > 1:
+        return await _upload_several(chat, values)
     (file,) = await upload_files(chat, values["file"])
     new = await uploaded_material(chat, file, values)
     notes = await notes_about_material(chat, new.title, values["file"][0])
@@ -393,6 +412,30 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
             button(_("Open"), "materials", material.id),
             button(_("Upload another"), "upload"),
         ],
+    )
+
+
+async def _upload_several(chat: Chat, values: UploadArgs) -> Reply:
+    """All files are stored first, so that a refused one publishes none."""
+    files = [file for sent in values["file"] for file in await upload_files(chat, [sent])]
+    at, rows = values["at"], []
+    receipt: Receipt[Material] | Receipt[Scheduled]
+    for number, (sent, file) in enumerate(zip(values["file"], files, strict=True)):
+        new, request_id = await uploaded_material(chat, file, values), f"{chat.request_id}-{number}"
+        notes = await notes_about_material(chat, new.title, sent)
+        if at:
+            receipt = await chat.lms.schedule_material(request_id, at, new)
+        else:
+            receipt = await chat.lms.add_material(request_id, new)
+        removed = await removed_from_stored(chat, receipt.item.id, file)
+        rows.append(Row(new.title, [*removed, *notes, *_unread_file_lines(receipt)]))
+    headline = (
+        _("Scheduled these materials for {when}", when=chat.calendar.absolute(at))
+        if at
+        else _("Published these materials")
+    )
+    return saved_card(
+        receipt, headline, Listing(rows), buttons=[menu_button("scheduled" if at else "materials")]
     )
 
 

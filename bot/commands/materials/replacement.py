@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import TypedDict
 
@@ -50,7 +51,7 @@ async def uploaded_material(chat: Chat, file: File, values: UploadArgs) -> NewMa
 
 async def _question(chat: Chat, values: UploadArgs) -> Part | None:
     """Asks whether the upload replaces a material, if one has its file name or title."""
-    if values["replaces"] is not None or values["at"]:
+    if values["replaces"] is not None or values["at"] or len(values["file"]) > 1:
         return None
     found = await _matching(chat, values)
     if not found:
@@ -74,15 +75,18 @@ async def _matching(chat: Chat, values: UploadArgs) -> list[Material]:
     """The newest materials with the same file name or title; none before there is a file."""
     if not values["file"]:
         return []
-    (file,) = values["file"]
-    title = values["title"] or title_of(file.name)
-    found = [
+    return named_alike(await published_materials(chat), values["file"][0], values["title"])[:OFFERED_MAX]
+
+
+def named_alike(materials: Sequence[Material], file: FileRef, title: str | None = None) -> list[Material]:
+    """Returns the newest first."""
+    title = title or title_of(file.name)
+    return [
         each
-        for each in reversed(await published_materials(chat))
+        for each in reversed(materials)
         if each.title.casefold() == title.casefold()
         or (each.file and each.file.name.casefold() == file.name.casefold())
     ]
-    return found[:OFFERED_MAX]
 
 
 async def _has_own_title(chat: Chat, values: UploadArgs) -> bool:

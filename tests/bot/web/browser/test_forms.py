@@ -102,7 +102,7 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
     await tab.sign_in("grace")
     await expect(tab.box).to_have_value(re.compile("Title: Unannounced test"))
 
-    await tab.say("/upload notify=no", "Choose a file")
+    await tab.say("/upload notify=no", "Add files")
     await form.get_by_label("Title").fill("Week 1")
     picker = tab.page.locator(".composer input[type=file][multiple]")
     await picker.set_input_files({"name": "notes.md", "mimeType": "text/markdown", "buffer": b"# Notes"})
