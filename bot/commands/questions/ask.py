@@ -8,6 +8,7 @@ import time
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import spelling
@@ -342,6 +343,16 @@ async def _known_recipient(chat: Chat, values: object) -> str | None:
     return Recipient.TUTOR.value if chat.role is Role.GROUP else None
 
 
+class AskSoFar(TypedDict):
+    anon: bool | None
+    question: str | None
+
+
+def _to_the_class(chat: Chat, values: AskSoFar) -> list[Button]:
+    words = {"text": values["question"]} if values["question"] else {}
+    return [] if values["anon"] else [chat.instead(_("Post to the class"), "post", words)]
+
+
 async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     return await without_text(chat, values) if values["to"] is Recipient.INSTRUCTOR else []
 
@@ -363,6 +374,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
         other_prompt=_without_tutor,
         check=_require_on,
         known=_known_recipient,
+        other_ways=_to_the_class,
     ),
     Arg(
         "anon",
