@@ -1,6 +1,7 @@
 // The files of a draft with their thumbnails. The student arranges them, and marks the pages of each question.
 
 import { act, actions } from "./actions.js";
+import { refresh } from "./chat.js";
 import { withinLimits } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { IconButton, icon } from "./icons.js";
@@ -25,7 +26,7 @@ const PIXELS = 400;
 const PAGES_MAX = 200;
 
 /** The draft whose preview opens once its changes have arrived. A new card can replace its sheet meanwhile. */
-const awaited = new Store({ draft: "" });
+const awaited = new Store({ draft: "", isCurrent: true });
 
 /**
  * The files as they will be after an action that is still in the queue.
@@ -62,9 +63,11 @@ export function Sheet({ block, controls }) {
     waiting.length > 0;
   useEffect(() => {
     if (!isAwaited || isChanging) return;
+    // The response to an upload can overtake its card.
+    if (!awaited.state.isCurrent) return void refresh().then(() => awaited.set({ isCurrent: true }));
     awaited.set({ draft: "" });
     openFromChat({ document: /** @type {MessageDocument} */ ({ item }) });
-  }, [isAwaited, isChanging]);
+  }, [isAwaited, isChanging, awaited.state.isCurrent]);
   // An element that moves loses the focus.
   useLayoutEffect(() => {
     const element = /** @type {HTMLElement | null} */ (focused.current);
@@ -139,7 +142,7 @@ export function Sheet({ block, controls }) {
         ${criterion && html`<p role="status">${_("Tap the pages with your answer to:")}</p>`}
         ${criterion && criteria.map(question)}
         ${!criterion && html`<${Picker} arePhotos onPick=${add} /><${Picker} arePhotos=${false} onPick=${add} />`}
-        ${!criterion && files.length > 0 && html`<button type="button" class="button" aria-busy=${isAwaited} onClick=${() => awaited.set({ draft })}>${icon(isAwaited ? "clock" : "panel")}${_("Preview")}</button>`}
+        ${!criterion && files.length > 0 && html`<button type="button" class="button" aria-busy=${isAwaited} onClick=${() => awaited.set({ draft, isCurrent: !isChanging })}>${icon(isAwaited ? "clock" : "panel")}${_("Preview")}</button>`}
         ${(canMark || criterion) && html`<button type="button" key="mark" class="button" onClick=${() => setCriterion(criterion ? "" : criteria[0])}>${criterion ? _("Back to the files") : [icon("tasks"), _("Mark pages")]}</button>`}
       </div>
     </div>`;
