@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from types import MappingProxyType
@@ -21,12 +22,15 @@ from bot.client import (
     Receipt,
     User,
 )
-from bot.commands.gradebook import router
+from bot.commands.gradebook import new_columns, router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
 from bot.content.tables.grade_changes import Change, find_changes, parse_selected
 from bot.content.tables.grade_columns import (
+    NEW,
+    NO_NEW_COLUMN,
+    POINTS,
     GuessedColumns,
     guess_columns,
     parse_grade_columns,
@@ -37,7 +41,7 @@ from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
+from bot.core.command import MAY_ASSIGN, PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, with_formulas
@@ -73,20 +77,39 @@ class ImportGradesArgs(Prepared):
 
 
 async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> Part | None:
-    guessed = await _guessed(chat, values)
+    columns = values["columns"] or {}
+    if NEW in columns and POINTS not in columns:
+        with suppress(BadValue):  # the card reports it
+            return new_columns.ask_for_points(await _new_titles(chat, values, columns[NEW]), columns[NEW])
+    guessed = None if columns else await _guessed(chat, values)
     return None if guessed is None else guessed.question()
 
 
 async def _column_choices(chat: Chat, values: ImportGradesArgs) -> list[Choice]:
-    guessed = await _guessed(chat, values)
-    return [Choice("yes", _("Yes"))] if guessed is not None and guessed.is_complete else []
+    if columns := values["columns"]:
+        return [Choice("100", "100")] if NEW in columns else []
+    if (guessed := await _guessed(chat, values)) is None:
+        return []
+    create = ngettext("Create {count} assignment", "Create {count} assignments", len(guessed.new))
+    return [
+        *([Choice("yes", _("Yes"))] if guessed.is_complete else []),
+        *([Choice(NEW, create)] if guessed.new else []),
+    ]
+
+
+async def _new_titles(chat: Chat, values: ImportGradesArgs, chosen: str) -> list[str]:
+    if (guessed := await _guessed(chat, values)) is None:
+        raise BadValue(str(NO_NEW_COLUMN))
+    return guessed.new_titles(chosen)
 
 
 async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | None:
-    if not values["file"] or values["columns"]:
+    if not values["file"]:
         return None
     sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
-    return guess_columns(sheet, *await _assignments_and_users(chat, sheet, {}))
+    # A script gets no question about columns that it expects to be skipped.
+    may_create = bool(chat.roles & MAY_ASSIGN and (values["columns"] or not chat.incoming.may_be_program))
+    return guess_columns(sheet, *await _assignments_and_users(chat, sheet, {}), may_create=may_create)
 
 
 async def _assignments_and_users(
@@ -100,6 +123,10 @@ async def _assignments_and_users(
 async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
     (file,) = values["file"]
     columns = values["columns"] or {}
+    if NEW in columns:
+        return new_columns.preview(
+            chat, await _new_titles(chat, values, columns[NEW]), columns.get(POINTS, "")
+        )
     checked = await check_sheet(chat, await chat.fetch(file), columns)
     if checked.nothing is not None:
         raise checked.nothing
@@ -140,6 +167,8 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
     label=N_("Import grades"),
 )
 async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
+    if NEW in (values["columns"] or {}):
+        return await new_columns.create(chat, values[PREPARED])
     (file,) = values["file"]
     receipt, assignments = await run_import(
         chat, await chat.fetch(file), values[PREPARED], values["columns"] or {}
@@ -211,6 +240,7 @@ async def check_sheet(
             if each.id in found.other_maxima
         ),
         *reasons_shown,
+        *([_("Scores are rounded to two decimals.")] if found.has_rounded else []),
         *_warnings(changed, book, sum(map(is_of_other, changed))),
         Listing([_change_row(chat, change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]]),
         *phrases.and_more(len(shown) - CHANGES_SHOWN),

@@ -22,7 +22,7 @@ from bot.commands.places.views import (
 )
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import ADMINISTRATORS, STAFF, STUDENTS
+from bot.core.command import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.replies import button
@@ -46,7 +46,10 @@ async def _student(chat: Chat, progress: Progress) -> PlaceView:
     rows = [
         _graded_work(chat, each) for each in sorted(grades, key=lambda each: each.graded_at, reverse=True)
     ]
-    return replace(view, groups=[Listing(rows, _("Grades"))] if rows else [])
+    extra_time = [button(_("Extra time"), "extratime", progress.student)] if chat.roles & MAY_EXTEND else []
+    return replace(
+        view, buttons=[*view.buttons, *extra_time], groups=[Listing(rows, _("Grades"))] if rows else []
+    )
 
 
 def _graded_work(chat: Chat, grade: Grade) -> Row:
@@ -60,10 +63,11 @@ def _graded_work(chat: Chat, grade: Grade) -> Row:
 
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await chat.lms.progress_part(request.rows(), request.words)
+    roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
     return PlaceView(
         _("Students"),
         details(ngettext("{count} student", "{count} students", found.total)),
-        [menu_button("invite"), menu_button("teams")],
+        [menu_button("invite"), *roster, menu_button("teams")],
         search=_("Search by name"),
         groups=[Listing([*map(student_row, found.items)])],
         has_more=has_more(request.rows(), found.total),
@@ -86,7 +90,7 @@ async def _users(chat: Chat, request: PlaceRequest) -> PlaceView:
     return PlaceView(
         _("Users"),
         details(ngettext("{count} user", "{count} users", found.total)),
-        [menu_button("adduser"), menu_button("invite")],
+        [menu_button("adduser"), menu_button("importusers"), menu_button("invite")],
         search=_("Search by name"),
         groups=[Listing([*map(user_row, found.items)])],
         has_more=has_more(request.rows(), found.total),

@@ -26,7 +26,7 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
     "family_name": ("familyname", "lastname", "surname", "nachname", "familienname"),
     "sourced_id": (
         *("sourcedid", "sisid", "sisuserid", "studentid", "studentnumber", "idnumber", "idnummer", "sid"),
-        *("matrikelnummer", "matrikelnr.", "matrikelnr", "userid", "id", "uid"),
+        *("matrikelnummer", "matrikelnr.", "matrikelnr", "userid", "id", "uin", "uid"),
     ),
 }
 """The usual names of columns by meaning, normalised by `plain`. If a file has several, the first one here

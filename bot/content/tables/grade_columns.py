@@ -28,12 +28,20 @@ from bot.core import phrases
 from bot.core.command import BadValue, Part
 from bot.core.i18n import N_, _
 from documents.tables import Row
+from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import plain_words
 
 STUDENT = "student"
 """The meaning of the column with the students. The others are ids of assignments."""
+NEW = "new"
+"""Instead of those meanings: the columns that become assignments, separated by commas."""
+POINTS = "points"
+"""The points of the NEW columns."""
+NEW_COLUMNS_MAX = 100
+_ALL = "*"
 
 _EXAMPLE = N_("Type the columns like this: student: Login, “Clocks”: Homework 1")
+NO_NEW_COLUMN = N_("Only a column with grades and without an assignment can become a new assignment.")
 _ID_AFTER_TITLE = re.compile(r".*\((A[1-9]\d{0,8})\)(?:\s*\(\d+\))?", re.IGNORECASE)
 """`Clocks (A1)`, or `Clocks (A1) (448213)`: Canvas appends its own id to the name."""
 _ID_AT_START = re.compile(r"(A[1-9]\d{0,8})(?::.*)?", re.IGNORECASE)
@@ -100,7 +108,7 @@ def find_grade_columns(
     named = [
         (meant if meant.startswith("A") else id_of(meant, assignments) or meant, places[name])
         for meant, name in chosen.items()
-        if meant != STUDENT and name in places
+        if meant not in {STUDENT, NEW, POINTS} and name in places
     ]
     free = [place for place in places.values() if place not in student.values()]
     if not named:
@@ -128,7 +136,7 @@ def is_about_students(name: str) -> bool:
 
 def parse_grade_columns(words: str) -> Mapping[str, str]:
     """Reads "student: Login, A1: HW 1", also with a title in quotes for the id. Raises BadValue."""
-    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}", r'["“„][^"“”]+["“”]'), _EXAMPLE)
+    found = parse_columns(words, (STUDENT, NEW, POINTS, r"A[1-9]\d{0,8}", r'["“„][^"“”]+["“”]'), _EXAMPLE)
     return {meaning.upper() if meaning[0] in "aA" else meaning: name for meaning, name in found.items()}
 
 
@@ -144,8 +152,27 @@ class GuessedColumns:
     """The columns with grades, and the likeliest assignment of each."""
     known: Mapping[str, str]
     """The other columns, as in `find_grade_columns`."""
+    new: Sequence[str]
+    """The columns for which the user can create assignments."""
 
     def question(self) -> Part:
+        lines = self._guess_lines()
+        if len(self.new) > 1:
+            example = f"{NEW}: {', '.join(self.new[:2])}"
+            lines.append(_("To create only some assignments, type for example: {example}", example=example))
+        return Part("\n".join(lines), self._read_answer)
+
+    def new_titles(self, chosen: str) -> list[str]:
+        """The titles for the chosen NEW columns. Raises BadValue."""
+        if chosen == _ALL:
+            names = self.new
+        else:
+            names = [chosen] if chosen in self.new else [each.strip() for each in chosen.split(",")]
+        if not names or not set(names) <= set(self.new):
+            raise BadValue(str(NO_NEW_COLUMN))
+        return list(dict.fromkeys(map(_title_in, names)))
+
+    def _guess_lines(self) -> list[str]:
         examples = [f"{phrases.quoted(each.title)}: {name}" for name, each in self.grades.items() if each]
         examples += [f"{phrases.quoted(_('Title'))}: {name}" for name in self.grades]
         example = examples[0] if examples else f"{STUDENT}: {self.student}"
@@ -156,9 +183,9 @@ class GuessedColumns:
                 names=names,
                 example=example,
             )
-            return Part(ask, self._read_answer)
+            return [ask]
         students, skipped = _("the students"), _("not imported")
-        lines = [
+        return [
             _("I do not know these columns. Is this right?"),
             *([f"{phrases.shorten(self.student)}: {students}"] if self.student else []),
             *(
@@ -167,7 +194,6 @@ class GuessedColumns:
             ),
             _("To change this, type all columns to import, for example: {example}", example=example),
         ]
-        return Part("\n".join(lines), self._read_answer)
 
     @property
     def is_complete(self) -> bool:
@@ -178,16 +204,20 @@ class GuessedColumns:
         student = {STUDENT: self.student} if self.student else {}
         if self.is_complete and answer.strip().lower() in YES_WORDS:
             chosen = {**self.known} | {each.id: name for name, each in self.grades.items() if each}
+        elif self.new and answer.strip().lower() == NEW:
+            chosen = {NEW: _ALL}
         else:
             chosen = {**parse_grade_columns(answer)}
-            for name in chosen.values():
-                if name not in self.names:
+            for meaning, name in chosen.items():
+                if meaning == NEW:
+                    self.new_titles(name)
+                elif meaning != POINTS and name not in self.names:
                     raise BadValue(unknown_column(name, self.names))
         return ", ".join(f"{meaning}: {name}" for meaning, name in {**student, **chosen}.items())
 
 
 def guess_columns(
-    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User]
+    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User], *, may_create: bool = False
 ) -> GuessedColumns | None:
     """Guesses what unknown columns contain. Returns None if there is nothing to ask the user."""
     if has_row_per_grade(long_columns(sheet.columns)):
@@ -197,10 +227,14 @@ def guess_columns(
     unmatched = [each for each in assignments if each.id not in known and not each.withdrawn]
     others = [sheet.columns[place] for place in columns.others if _has_numbers(sheet.rows, place)]
     named = [name for name in others if not _COMPUTED.fullmatch(_shortened(name))]
+    new = [name for name in named if may_create and 0 < len(_title_in(name)) <= TITLE_CHARACTERS_MAX]
     if not named and not known:  # the export of one assignment, where the total is its points
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
     # If "Lab 1" is known to be A6, the numbers of the other columns say nothing about their ids.
     by_number = all(_id_by_number(name) in {"", id_} for id_, name in known.items())
+    # Nor do they if "HW 2" would be A2, whose title is "Test 1".
+    titles = {each.id: each.title for each in assignments}
+    by_number &= all(_numbers_agree(name, titles.get(_id_by_number(name), "")) for name in named)
     grades = {}
     for name in named:
         grades[name] = guess = _most_similar(name, unmatched, by_number=by_number)
@@ -211,8 +245,10 @@ def guess_columns(
         student = next(
             (sheet.columns[place] for place in free if _student_identifier(sheet.rows, place, students)), ""
         )
-    has_question = (student or any(grades.values())) if known else grades
-    return GuessedColumns(sheet.columns, student, grades, known) if has_question else None
+    has_question = (student or new or any(grades.values())) if known else grades
+    return (
+        GuessedColumns(sheet.columns, student, grades, known, new[:NEW_COLUMNS_MAX]) if has_question else None
+    )
 
 
 def column_name(assignment: Assignment, assignments: Sequence[Assignment]) -> str:
@@ -250,10 +286,21 @@ def _shortened(name: str) -> str:
     return " ".join(name[:NAME_CHARACTERS_READ].split())
 
 
+def _title_in(name: str) -> str:
+    return _AFTER_TITLE.sub("", _shortened(name))
+
+
+def _numbers_agree(name: str, title: str) -> bool:
+    """False if the column and the title both have numbers, but share none."""
+    of_name, of_title = ({*map(int, re.findall(r"\d+", each))} for each in (_title_in(name), title))
+    return not (of_name and of_title and of_name.isdisjoint(of_title))
+
+
 def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bool) -> Assignment | None:
     """The likeliest assignment for a column, by words of its title or by a number: "HW 2" may be A2."""
-    words = set(plain_words(_AFTER_TITLE.sub("", _shortened(name))))
-    shared = {each.id: len(words & set(plain_words(each.title))) for each in assignments}
+    assignments = [each for each in assignments if _numbers_agree(name, each.title)]
+    words = plain_words(_title_in(name))
+    shared = {each.id: _shared_words(words, plain_words(each.title)) for each in assignments}
     best = max(assignments, key=lambda each: shared[each.id], default=None)
     if best is not None and 2 * shared[best.id] >= len(plain_words(best.title)):
         return best
@@ -261,8 +308,17 @@ def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bo
     return next((each for each in assignments if each.id == id_), None)
 
 
+def _shared_words(of_name: Sequence[str], of_title: Sequence[str]) -> int:
+    """A number alone counts only with an abbreviation: "HW 4" may be "Homework 4", but not "Lab 4"."""
+    shared = set(of_name) & set(of_title)
+    short, long = sorted(([*filter(str.isalpha, "".join(each))] for each in (of_name, of_title)), key=len)
+    remaining = iter(long)
+    is_abbreviation = all(letter in remaining for letter in short)
+    return len(shared) if is_abbreviation or not all(map(str.isdecimal, shared)) else 0
+
+
 def _id_by_number(name: str) -> str:
-    number = re.search(r"\d+", _AFTER_TITLE.sub("", _shortened(name)))
+    number = re.search(r"\d+", _title_in(name))
     return f"A{int(number[0])}" if number else ""
 
 

@@ -6,12 +6,13 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal
 from types import MappingProxyType
 
 from bot.arguments import EXCUSED_WORDS
 from bot.arguments.titles import id_of
 from bot.client import Assignment, RubricScore, User
+from bot.content.tables.columns import find_columns, plain
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet
 from bot.content.tables.grade_columns import (
     find_grade_columns,
@@ -35,12 +36,20 @@ from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import AnyText, _, decimal
 from documents.tables import Row
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
-from protos.shared.numbers import AmbiguousNumber, TooManyDecimals, parse_hundredths, split_number
+from protos.shared.numbers import (
+    AmbiguousNumber,
+    TooManyDecimals,
+    parse_decimal,
+    parse_hundredths,
+    split_number,
+)
 from protos.texts import search_words
 
 _NO_GRADE = frozenset({"", "n/a", "na", "-", "–", "—", "(read only)"})
 _MAXIMUM_ROWS = [search_words(name) for name in (POINTS_POSSIBLE, "points", "punkte")]
 """What Canvas and Google Classroom call the row with the maximum points."""
+_STAFF_ROLES = frozenset({"staff", "instructor", "teacher", "ta"})
+"""Exercise platforms also list the staff who have tried an exercise."""
 _VERSION = re.compile(r"(\d{1,5})(?:[.,]0*)?", re.ASCII)
 """Spreadsheets can turn "4" into "4.0"."""
 _EDITABLE = frozenset({"username", "assignment", "submission", "points", "version", "feedback"})
@@ -83,6 +92,7 @@ class FoundGrades:
     """Skipped columns, and disabled students."""
     other_maxima: Mapping[str, str]
     """By assignment id: the maximum points that the file states, if the assignment has another maximum."""
+    has_rounded: bool
 
 
 def students_by_assignment(grades: Iterable[FoundGrade]) -> dict[str, list[str]]:
@@ -106,6 +116,7 @@ class GradeReader:
         self.problems: list[Problem] = []
         self.disabled: list[str] = []
         self.other_maxima: dict[str, str] = {}
+        self.has_rounded = False
         self.assignments: Mapping[str, Assignment] = {each.id: each for each in book.assignments}
         self._students = StudentRows({}, book.students)
         # The file may be older than the user name.
@@ -150,13 +161,16 @@ class GradeReader:
         self.found.append(grade)
         return True
 
-    def hundredths(self, line: int, field: str, words: str, points_max: int) -> int | None:
+    def hundredths(
+        self, line: int, field: str, words: str, points_max: int, *, rounds: bool = False
+    ) -> int | None:
         """The points in hundredths, or None if the number is invalid or ambiguous."""
         try:
             if _SCIENTIFIC.fullmatch(words):
                 words = f"{Decimal(split_number(words, thousands_marks='')[0]):f}"
             # Spreadsheets can turn "4" into "4.".
-            hundredths = parse_hundredths(re.sub(r"^(\d+)[.,]$", r"\1", words), points_max)
+            digits = re.sub(r"^(\d+)[.,]$", r"\1", words)
+            hundredths = self._rounded(digits, points_max) if rounds else parse_hundredths(digits, points_max)
         except AmbiguousNumber as number:
             large, small = number.as_thousands, decimal(number.as_decimal.rstrip("0").rstrip("."))
             problem = _(
@@ -173,6 +187,13 @@ class GradeReader:
         self.wrong(line, field, problem)
         return None
 
+    def _rounded(self, digits: str, points_max: int) -> int:
+        """The gradebooks of other systems have calculated scores, such as 66.66666666666667."""
+        exact = 100 * parse_decimal(digits, points_max)
+        hundredths = int(exact.to_integral_value(ROUND_HALF_UP))
+        self.has_rounded |= hundredths != exact
+        return hundredths
+
     def compare_maximum(self, assignment_id: str, stated: str) -> None:
         """Records a maximum that differs from the assignment's. Ignores a text that is no number."""
         with suppress(ValueError):
@@ -185,8 +206,8 @@ class GradeReader:
 
 
 def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str]) -> list[str]:
-    """A column for each assignment, as in the gradebook of Canvas. Returns the names of skipped columns, and
-    "Test Student"."""
+    """A column for each assignment, as in the gradebook of Canvas. Returns the names of skipped columns, of
+    staff, and "Test Student"."""
     everyone = [*reader.book.students, *reader.book.disabled.values()]
     columns = find_grade_columns(sheet, reader.book.assignments, everyone, chosen)
     places: dict[str, int] = {}
@@ -209,7 +230,9 @@ def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str])
     if places and not columns.student:
         reader.wrong(1, "", _("no column has the students; add a column username"))
         return left_out
-    students = _GradebookRows(columns.student, everyone)
+    students = _GradebookRows(
+        {**columns.student, **find_columns(sheet.columns, {"role": ["role"]})}, everyone
+    )
     for row in sheet.rows:
         given = {id_: row.cells[place] for id_, place in places.items()}
         given = {id_: words for id_, words in given.items() if words.casefold() not in _NO_GRADE}
@@ -218,8 +241,8 @@ def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str])
                 for id_, words in given.items():
                     reader.compare_maximum(id_, words)
             continue
-        if students.is_test_student(row):
-            left_out.append(students.name(row))
+        if students.is_test_student(row) or students.is_staff(row):
+            left_out.append(students.name(row) or students.cell(row, "role"))
             continue
         try:
             _read_row(row, students.username(row), given, reader)
@@ -249,6 +272,15 @@ class _GradebookRows(StudentRows):
             return "email" in self.columns and not self._has_met_somebody and not self.called(family_name)
         return all(each.endswith("Posting") for each in cells)
 
+    def is_staff(self, row: Row) -> bool:
+        """Somebody who is a student here keeps their grades, whatever their role is in the other system."""
+        if plain(self.cell(row, "role")) not in _STAFF_ROLES:
+            return False
+        try:
+            return self.username(row) not in self.usernames
+        except BadValue:
+            return True
+
     def is_test_student(self, row: Row) -> bool:
         """Canvas has one in every course. It is no student here."""
         name = sorted(search_words(self.name(row)))
@@ -261,7 +293,7 @@ def _read_row(row: Row, student: str, given: Mapping[str, str], reader: GradeRea
             reader.add(FoundGrade(row.line, student, id_, excused=True))
             continue
         points_max = reader.assignments[id_].points
-        score = reader.hundredths(row.line, reader.assignments[id_].title, words, points_max)
+        score = reader.hundredths(row.line, reader.assignments[id_].title, words, points_max, rounds=True)
         if score is not None:
             bonus = score > reader.assignments[id_].maximum
             reader.add(FoundGrade(row.line, student, id_, score_hundredths=score, bonus=bonus))
@@ -414,4 +446,4 @@ def read_grades(
             )
         )
     left_out += [_("{student} (disabled)", student=username) for username in dict.fromkeys(reader.disabled)]
-    return FoundGrades(reader.found, left_out, reader.other_maxima)
+    return FoundGrades(reader.found, left_out, reader.other_maxima, reader.has_rounded)

@@ -420,6 +420,15 @@ def test_no_id_is_guessed_from_a_number_if_a_known_column_is_numbered_otherwise(
     assert guess_columns(sheet, assignments, BOOK.students) is None
 
 
+def test_no_assignment_is_guessed_for_columns_whose_numbers_contradict_the_titles() -> None:
+    titles = {"A1": "Lab 1", "A2": "Test 1", "A3": "Final", "A4": "Homework 1"}
+    assignments = [replace(assignment(id_), title=title) for id_, title in titles.items()]
+    sheet = csv_files.read(b"username,LL1,LL2,LL3,Test 2,HW1\nada,7,8,9,6,5")
+    guessed = guess_columns(sheet, assignments, BOOK.students)
+    assert guessed is not None
+    assert guessed.grades == dict.fromkeys(["LL1", "LL2", "LL3", "Test 2"]) | {"HW1": assignments[3]}
+
+
 def test_the_total_of_one_assignment_is_asked_about_and_not_its_questions() -> None:
     sheet = csv_files.read(b"username,Total Score,1: Proof (5.0 pts),2.1: Code (5.0 pts)\nada,7,3,4")
     guessed = guess_columns(sheet, TITLED.assignments, TITLED.students)

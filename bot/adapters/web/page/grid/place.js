@@ -66,6 +66,7 @@ export function Place({ address, isShown }) {
             undo.length === 0,
           )}
           ${view?.mayRelease && menu("release", _("Release drafts"))}
+          ${!view?.pastTerm && button(_("Import"), () => choose("importgrades"))}
           ${menu("export", _("Totals and export"))}
           ${button(_("Keys"), () => setDialog(html`<${Keys} onClose=${onClose} />`))}
         </div>

@@ -111,9 +111,10 @@ export function Table({ showHistory }) {
   ];
   const direction = shownFilter.descending ? "descending" : "ascending";
   const waiting = unsaved();
+  const totalLength = Math.max(0, ...Array.from(book.state.rows.values(), ({ total }) => total.length));
   return html`
     <div class="score-grid" ref=${frame} role="grid" aria-label=${_("Scores")} aria-busy=${!view || filter !== shownFilter}
-      aria-rowcount=${students.length + 1} aria-colcount=${headings.length} style=${{ "--columns": Math.max(1, columns.length) }}
+      aria-rowcount=${students.length + 1} aria-colcount=${headings.length} style=${{ "--columns": Math.max(1, columns.length), "--total-length": totalLength }}
       onScroll=${measure} onClick=${onClick} onKeyDown=${onKeyDown}>
       <div class="score-row grid-head" role="row" aria-rowindex="1">
         ${headings.map(
