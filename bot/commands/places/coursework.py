@@ -16,7 +16,7 @@ from bot.commands.places.views import PlaceRequest, PlaceView, card_view, detail
 from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import SIGNED_IN
+from bot.core.command import MAY_ASSIGN, SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.richtext import lines
@@ -32,10 +32,11 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         view = await _with_threads(chat, card_view(card, menu_button("assignments")), assignment.id)
         has_work = chat.role is Role.STUDENT and assignment.submissions
         own_attempts = [menu_button("submissions", assignment.id)] if has_work else []
+        copy = [button(_("Make a copy"), "copyassignment", assignment.id)] if chat.roles & MAY_ASSIGN else []
         return replace(
             view,
             badge=urgent_badge(chat, assignment),
-            buttons=[*view.buttons, *own_attempts],
+            buttons=[*view.buttons, *own_attempts, *copy],
             notes_look=chat.role is Role.STUDENT,
         )
     found, own = await chat.lms.assignments(), await own_work(chat)

@@ -314,7 +314,7 @@ def _shared_words(of_name: Sequence[str], of_title: Sequence[str]) -> int:
     short, long = sorted(([*filter(str.isalpha, "".join(each))] for each in (of_name, of_title)), key=len)
     remaining = iter(long)
     is_abbreviation = all(letter in remaining for letter in short)
-    return len(shared) if is_abbreviation or not all(map(str.isdecimal, shared)) else 0
+    return len(shared) if is_abbreviation or any(map(str.isalpha, shared)) else 0
 
 
 def _id_by_number(name: str) -> str:

@@ -195,3 +195,21 @@ async def test_the_form_of_a_material_says_how_it_gets_into_a_week(room) -> None
     assert "For example Week 5." in json.dumps(await grace.say("/upload"))
     await grace.say('/upload Clocks topic="Week 5" notify=no', files=[await grace.upload("a.md", b"Tick.")])
     assert "Week 5 · This week" in str((await place(grace, "materials"))["groups"])
+
+
+async def test_places_lead_to_a_copy_to_extra_time_and_to_the_roster(room) -> None:
+    grace, ada, root = [await room.open(name) for name in ("grace", "ada", "root")]
+    await grace.say("/newassignment Essay 10 +1d Write.")
+    await grace.press("Confirm")
+    for page, name, item, label, reply in (
+        (grace, "assignments", "A1", "Make a copy", "title of the new assignment"),
+        (grace, "progress", "ada", "Extra time", "Ada: No extra time"),
+        (root, "users", "", "Import a roster", "list of people"),
+    ):
+        buttons = {each["label"]: each["data"] for each in (await place(page, name, item=item))["buttons"]}
+        await page.post(press=buttons[label])
+        await page.poll()
+        assert reply in text_of(page.last)
+        await page.say("/cancel")
+    assert "Make a copy" not in json.dumps(await place(ada, "assignments", item="A1"))
+    assert "Import a roster" not in json.dumps(await place(grace, "progress"))

@@ -8,9 +8,9 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import Locator, expect
 
-from bot.client import RosterRow
+from bot.client import ImportedGrade, RosterRow
 from tests.bot.web.browser.tabs import Tab
-from tests.bot.web.documents import Course
+from tests.bot.web.documents import Course, in_days
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -152,3 +152,27 @@ async def test_the_grid_and_a_form_with_rows_keep_their_layouts_side_by_side(sit
     assert first["y"] + first["height"] <= second["y"]
     name, total = [await grace.view.get_by_role("columnheader").nth(at).bounding_box() for at in (0, 1)]
     assert name["x"] + name["width"] == total["x"]
+
+
+async def test_a_long_total_keeps_its_first_digit_while_the_import_is_open(site) -> None:
+    lms = await Course(site.client).of("grace")
+    await lms.add_assignment(str(uuid4()), "Project", "Build.", 1_000, in_days(7))
+    await Course(site.client).assign()
+    await lms.import_grades(
+        str(uuid4()),
+        [
+            ImportedGrade(id_, "ada", version=0, earned=earned, recorded=True)
+            for id_, earned in (("A1", 99_988), ("A2", 2_000))
+        ],
+        dry_run=False,
+    )
+    grace = await open_grid(site)
+    await grace.view.get_by_role("button", name="Import").click()
+    await expect(grace.page.get_by_role("region", name="Messages")).to_contain_text("Please send the grades")
+    total = grace.view.locator("[role=gridcell][aria-colindex='2']").first
+    await expect(total).to_contain_text("1019.88 / 1020")
+    assert await total.evaluate("""(cell) => {
+        const text = document.createRange();
+        text.selectNodeContents(cell);
+        return text.getBoundingClientRect().left >= cell.getBoundingClientRect().left;
+    }""")
