@@ -66,8 +66,8 @@ export function Place({ address, isShown }) {
             undo.length === 0,
           )}
           ${view?.mayRelease && menu("release", _("Release drafts"))}
-          ${!view?.pastTerm && button(_("Import"), () => choose("importgrades"))}
           ${menu("export", _("Totals and export"))}
+          ${!view?.pastTerm && button(_("Import"), () => choose("importgrades"))}
           ${button(_("Keys"), () => setDialog(html`<${Keys} onClose=${onClose} />`))}
         </div>
       </div>
