@@ -289,9 +289,12 @@ async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_
     if with_state:
         pairs.append(state_fact(chat, assignment, await own_work(chat, assignment.id)))
     teams = _("up to {count} students", count=assignment.team_max) if assignment.team_max > 1 else None
+    minutes = assignment.limit_minutes
+    limit = ngettext("{count} minute, plus any extra time", "{count} minutes, plus any extra time", minutes)
     return facts(
         *pairs,
         *assignment_rules.rule_facts(rules, due, calendar, assignment.questions),
+        (_("Time limit"), limit if minutes else None),
         (_("Teams"), teams),
         (_("Tests"), _testing(assignment)),
     )

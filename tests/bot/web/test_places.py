@@ -213,3 +213,10 @@ async def test_places_lead_to_a_copy_to_extra_time_and_to_the_roster(room) -> No
         await page.say("/cancel")
     assert "Make a copy" not in json.dumps(await place(ada, "assignments", item="A1"))
     assert "Import a roster" not in json.dumps(await place(grace, "progress"))
+
+
+async def test_the_page_of_a_quiz_has_its_time_limit(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await grace.say("/newquiz Motion +1d minutes=45\nWhich is a vector?\n* Velocity\n- Speed")
+    await grace.press("Confirm")
+    assert "45 minutes" in json.dumps(await place(ada, "assignments", item="A1"))
