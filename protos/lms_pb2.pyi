@@ -5289,7 +5289,6 @@ class ThreadPost(_message.Message):
     ANONYMOUS_FIELD_NUMBER: _builtins.int
     BY_STAFF_FIELD_NUMBER: _builtins.int
     BY_TUTOR_FIELD_NUMBER: _builtins.int
-    BY_ASKER_FIELD_NUMBER: _builtins.int
     OWN_FIELD_NUMBER: _builtins.int
     POSTED_AT_FIELD_NUMBER: _builtins.int
     EDITED_FIELD_NUMBER: _builtins.int
@@ -5309,7 +5308,6 @@ class ThreadPost(_message.Message):
     anonymous: _builtins.bool
     by_staff: _builtins.bool
     by_tutor: _builtins.bool
-    by_asker: _builtins.bool
     own: _builtins.bool
     edited: _builtins.bool
     endorsed: _builtins.bool
@@ -5341,7 +5339,6 @@ class ThreadPost(_message.Message):
         anonymous: _builtins.bool = ...,
         by_staff: _builtins.bool = ...,
         by_tutor: _builtins.bool = ...,
-        by_asker: _builtins.bool = ...,
         own: _builtins.bool = ...,
         posted_at: _timestamp_pb2.Timestamp | None = ...,
         edited: _builtins.bool = ...,
@@ -5355,7 +5352,7 @@ class ThreadPost(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["posted_at", b"posted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["anonymous", b"anonymous", "author", b"author", "by_asker", b"by_asker", "by_staff", b"by_staff", "by_tutor", b"by_tutor", "citations", b"citations", "edited", b"edited", "endorsed", b"endorsed", "files", b"files", "may_edit", b"may_edit", "number", b"number", "own", b"own", "posted_at", b"posted_at", "reports", b"reports", "state", b"state", "text", b"text", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["anonymous", b"anonymous", "author", b"author", "by_staff", b"by_staff", "by_tutor", b"by_tutor", "citations", b"citations", "edited", b"edited", "endorsed", b"endorsed", "files", b"files", "may_edit", b"may_edit", "number", b"number", "own", b"own", "posted_at", b"posted_at", "reports", b"reports", "state", b"state", "text", b"text", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

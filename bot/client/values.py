@@ -1898,7 +1898,6 @@ class ThreadPost:
     anonymous: bool = False
     by_staff: bool = False
     by_tutor: bool = False
-    by_asker: bool = False
     own: bool = False
     posted_at: datetime | None = None
     edited: bool = False

@@ -105,7 +105,7 @@ def excerpt_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]
             reply_count=1,
             endorsed=True,
             excerpt=True,
-            posts=[lms.ThreadPost(text=entry.query.text, anonymous=True, by_asker=True, state=SHOWN)],
+            posts=[lms.ThreadPost(text=entry.query.text, anonymous=True, state=SHOWN)],
         )
         if search.keys is not None:
             reply = thread.posts.add(number=1, text=given.text, citations=given.citations, state=SHOWN)
@@ -215,7 +215,6 @@ class _Page:
             anonymous=bool(seen.pseudonym),
             by_staff=post.is_staff_reply or (not seen.pseudonym and post.author in self._staff),
             by_tutor=post.author is None,
-            by_asker=seen.by_asker,
             own=post.author == self._reader.username,
             posted_at=timestamp(post.posted_ms),
             edited=bool(post.edited_ms),

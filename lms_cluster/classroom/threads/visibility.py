@@ -19,7 +19,7 @@ from lms_cluster.classroom.questions.visibility import existing_question, is_rea
 from lms_cluster.classroom.threads.posts import PRIVATE, REMOVED, SHOWN, Post, Thread, load_threads
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from storage.state.models.questions import FollowUp, KnownAnswer, Query
+from storage.state.models.questions import KnownAnswer, Query
 
 CLASSMATE: Final = Principal("", "", lms.ROLE_STUDENT)
 """A student who has written nothing."""
@@ -29,7 +29,6 @@ class SeenPost(NamedTuple):
     post: Post
     pseudonym: str
     """Empty if the author's name is shown."""
-    by_asker: bool
 
 
 def is_public() -> Expression:
@@ -62,8 +61,7 @@ def seen_posts(thread: Thread, reader: Principal) -> list[SeenPost]:
         is_addressed = reader.username == (asker if post.state == PRIVATE else post.author)
         if post.state == SHOWN or (post.state != REMOVED and (reader.is_staff or is_addressed)):
             name = "" if post.shows_name else pseudonym(thread.row.number, first)
-            # An anonymous asker may have joined the staff since, and answer under their name.
-            seen.append(SeenPost(post, name, post.table in (Query, FollowUp) and first == 0))
+            seen.append(SeenPost(post, name))
     return seen
 
 

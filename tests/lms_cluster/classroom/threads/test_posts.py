@@ -30,7 +30,6 @@ def test_each_student_keeps_one_name_or_pseudonym_within_a_thread(forum: Forum) 
         asker, helper = posts[0].author, posts[1].author
         assert [post.author for post in posts] == [asker, helper, "Grace", "Cem", asker, helper, "Cem"]
         assert len({asker, helper, "Ann", "Bob"}) == 4
-        assert [post.number for post in posts if post.by_asker] == [0, 4]
     assert forum.refusal("cem", "reply_in_thread", text="Secret", named=False) == "NAME_CHOSEN"
     assert forum.read("cem", forum.start("ann")).posts[0].author != asker
     reveal = {"query_id": "Q1", "post": 1, "reason": "Abuse"}
