@@ -29,6 +29,8 @@ async def course(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Course]:
     async def fetch(file: FileRef) -> bytes:
         if file.name == "lost.jpg":
             raise FileUnavailable("It is gone.")
+        if file.name == "signed.pdf":
+            return b"%PDF-1.4"
         return PROGRAMS.get(file.name, f"content of {file.name}").encode()
 
     monkeypatch.setattr(code_check, "SECONDS_MAX", 300)
@@ -284,3 +286,12 @@ async def test_a_voice_note_in_reply_to_a_question_is_its_answer(course: Course)
     await staff.say("", "voice-1.ogg", reply_to=course.place.ids[-1])
     assert "voice-1.ogg" in await staff.press("Without text")
     assert "handwritten diagrams" in await staff.press("Confirm")
+
+
+@pytest.mark.slow
+async def test_a_file_that_cannot_be_cleaned_is_refused_and_the_post_is_kept(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/post Is this right?", "signed.pdf", "loop.py")
+    assert "signed.pdf can have your name" in await amara.press("Send")
+    assert "loop.py" in await amara.press("Done")
+    assert "Is this right? file-1.py" in await amara.press("Send")
