@@ -3473,10 +3473,15 @@ class Attendee(_message.Message):
     STUDENT_NAME_FIELD_NUMBER: _builtins.int
     PRESENCE_FIELD_NUMBER: _builtins.int
     CORRECTED_FIELD_NUMBER: _builtins.int
+    POLLS_FIELD_NUMBER: _builtins.int
+    ANSWERED_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     presence: Global___Presence.ValueType
     corrected: _builtins.bool
+    polls: _builtins.int
+    """The lecture's polls that have any vote, and those of them with a vote of this student."""
+    answered: _builtins.int
     def __init__(
         self,
         *,
@@ -3484,10 +3489,12 @@ class Attendee(_message.Message):
         student_name: _builtins.str = ...,
         presence: Global___Presence.ValueType = ...,
         corrected: _builtins.bool = ...,
+        polls: _builtins.int = ...,
+        answered: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["corrected", b"corrected", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "corrected", b"corrected", "polls", b"polls", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3503,9 +3510,11 @@ class AttendanceColumn(_message.Message):
     POINTS_FIELD_NUMBER: _builtins.int
     FREE_ABSENCES_FIELD_NUMBER: _builtins.int
     GRADED_AT_FIELD_NUMBER: _builtins.int
+    POLLS_PERCENT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     points: _builtins.int
     free_absences: _builtins.int
+    polls_percent: _builtins.int
     @_builtins.property
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(
@@ -3515,10 +3524,11 @@ class AttendanceColumn(_message.Message):
         points: _builtins.int = ...,
         free_absences: _builtins.int = ...,
         graded_at: _timestamp_pb2.Timestamp | None = ...,
+        polls_percent: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["graded_at", b"graded_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "free_absences", b"free_absences", "graded_at", b"graded_at", "points", b"points"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "free_absences", b"free_absences", "graded_at", b"graded_at", "points", b"points", "polls_percent", b"polls_percent"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3565,25 +3575,34 @@ class NewAttendanceGrades(_message.Message):
     TITLE_FIELD_NUMBER: _builtins.int
     POINTS_FIELD_NUMBER: _builtins.int
     FREE_ABSENCES_FIELD_NUMBER: _builtins.int
+    POLLS_PERCENT_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     """Of the assignment on paper that is used or created if the term has no AttendanceColumn."""
     points: _builtins.int
     free_absences: _builtins.int
     """Absent: as before."""
+    polls_percent: _builtins.int
+    """The share of a lecture's polls that a student must answer, unless staff have entered the presence. Absent: as before."""
     def __init__(
         self,
         *,
         title: _builtins.str = ...,
         points: _builtins.int = ...,
         free_absences: _builtins.int | None = ...,
+        polls_percent: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "free_absences", b"free_absences"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "_polls_percent", b"_polls_percent", "free_absences", b"free_absences", "polls_percent", b"polls_percent"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "free_absences", b"free_absences", "points", b"points", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "_polls_percent", b"_polls_percent", "free_absences", b"free_absences", "points", b"points", "polls_percent", b"polls_percent", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__free_absences: _TypeAlias = _typing.Literal["free_absences"]  # noqa: Y015
     _WhichOneofArgType__free_absences: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences"]  # noqa: Y015
+    _WhichOneofReturnType__polls_percent: _TypeAlias = _typing.Literal["polls_percent"]  # noqa: Y015
+    _WhichOneofArgType__polls_percent: _TypeAlias = _typing.Literal["_polls_percent", b"_polls_percent"]  # noqa: Y015
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__free_absences) -> _WhichOneofReturnType__free_absences | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__polls_percent) -> _WhichOneofReturnType__polls_percent | None: ...
 
 Global___NewAttendanceGrades: _TypeAlias = NewAttendanceGrades  # noqa: Y015
 

@@ -47,9 +47,11 @@ class PollCalls(Calls):
         return receipt(await self._post(post_request(request_id, new)), None)
 
     async def grade_attendance(
-        self, request_id: str, title: str, points: int, free_absences: int | None
+        self, request_id: str, title: str, points: int, free_absences: int | None, polls_percent: int | None
     ) -> Receipt[int]:
         """Returns the number of new drafts."""
-        new = lms_pb2.NewAttendanceGrades(title=title, points=points, free_absences=free_absences)
+        new = lms_pb2.NewAttendanceGrades(
+            title=title, points=points, free_absences=free_absences, polls_percent=polls_percent
+        )
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.changed)

@@ -354,6 +354,7 @@ class AttendanceColumn:
     points: int = 0
     free_absences: int = 0
     graded_at: datetime | None = None
+    polls_percent: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -362,6 +363,8 @@ class Attendee:
     student_name: str = ""
     presence: Presence
     corrected: bool = False
+    polls: int = 0
+    answered: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments import people
+from bot.arguments import assignment_rules, people
 from bot.chat import Chat
 from bot.client import AttendanceColumn, Attendee, Lecture, Presence
 from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import MAY_ASSIGN, STAFF, STUDENTS, Arg, BadValue, ButtonOption
+from bot.core.command import MAY_ASSIGN, STAFF, STUDENTS, Arg, BadValue, ButtonOption, Option
 from bot.core.errors import unless_failed
-from bot.core.i18n import N_, _
+from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
 from bot.core.phrases import item_label
@@ -52,10 +52,16 @@ def _turnout(lecture: Lecture) -> str:
 
 
 def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
-    others = [] if chat.role is Role.STUDENT else [each for each in Presence if each is not attendee.presence]
+    is_partial = (
+        attendee.presence is Presence.PRESENT
+        and not attendee.corrected
+        and attendee.answered < attendee.polls
+    )
+    others = [each for each in Presence if is_partial or each is not attendee.presence]
+    answered = _("Polls answered: {answered} of {polls}", answered=attendee.answered, polls=attendee.polls)
     return Row(
         title,
-        [_("entered by staff") if attendee.corrected else ""],
+        [_("entered by staff") if attendee.corrected else "", answered if is_partial else ""],
         badge=Badge(str(_WORDS[attendee.presence]), _TONES[attendee.presence]),
         actions=[
             button(
@@ -63,6 +69,7 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
                 *("attendance", f"day={lecture.id}", attendee.student, each.value),
             )
             for each in others
+            if chat.role is not Role.STUDENT
         ],
     )
 
@@ -194,9 +201,18 @@ async def _points_of_column(chat: Chat, values: object) -> str | None:
     return str(column.points) if (column := await _column(chat)) else None
 
 
+async def _free_of_column(chat: Chat, values: object) -> str | None:
+    return str(column.free_absences) if (column := await _column(chat)) else None
+
+
+async def _percent_of_column(chat: Chat, values: object) -> str | None:
+    return str(column.polls_percent) if (column := await _column(chat)) else None
+
+
 class GradeAttendanceArgs(TypedDict):
     points: int
     free: int | None
+    answered: int | None
 
 
 async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
@@ -210,11 +226,15 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
             )
         )
     free = column.free_absences if values["free"] is None else values["free"]
+    percent = column.polls_percent if values["answered"] is None else values["answered"]
     return card(
         _("Put the attendance so far into the gradebook?"),
-        facts((_("Points"), points), (_("Absences that cost nothing"), str(free))),
+        facts(
+            (_("Points"), points),
+            (_("Absences that cost nothing"), str(free)),
+            (_("Polls to answer in each lecture"), percentage(percent) if percent else "1"),
+        ),
         _("Students get the share of the lectures that they attended. Excused ones are left out."),
-        *([] if free else [_("To allow two absences: /gradeattendance {points} 2", points=points)]),
     )
 
 
@@ -228,19 +248,32 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         N_("How many points is full attendance worth?"),
         arguments.whole_number(0, POINTS_MAX),
         known=_points_of_column,
+        label=N_("Points"),
     ),
     Arg(
         "free",
         N_("How many absences cost nothing?"),
         arguments.whole_number(0, FREE_ABSENCES_MAX),
         required=False,
+        known=_free_of_column,
+        label=N_("Absences that cost nothing"),
+    ),
+    Option(
+        "answered",
+        N_(
+            "Which share of a lecture's polls must a student answer? For example 75%. With 0%, one is enough."
+        ),
+        assignment_rules.percent,
+        label=N_("Polls to answer in each lecture (%)"),
+        known=_percent_of_column,
+        is_prominent=True,
     ),
     confirm=_preview,
     label=N_("Put into the gradebook"),
 )
 async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     receipt = await chat.lms.grade_attendance(
-        chat.request_id, _("Attendance"), values["points"], values["free"]
+        chat.request_id, _("Attendance"), values["points"], values["free"], values["answered"]
     )
     column, weights = await _column(chat), await unless_failed(chat.lms.grade_weights())
     is_ungrouped = column and weights and column.assignment_id in weights.ungrouped

@@ -16,6 +16,8 @@ without_effects("open_poll", "change_poll", "vote", "correct_attendance")
 @effects_of("grade_attendance")
 def _grading(data: lms.NewAttendanceGrades, context: ApplyContext) -> Iterator[Effect]:
     plan = plan_grades(data)
-    yield Effect("GRADES_ATTENDANCE", plan.grades, plan.free_absences, count=len(plan.grades))
+    yield Effect(
+        "GRADES_ATTENDANCE", plan.grades, plan.free_absences, plan.polls_percent, count=len(plan.grades)
+    )
     if plan.kept:
         yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)

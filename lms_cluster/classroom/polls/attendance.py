@@ -11,7 +11,15 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.polls.attendance_grades import column_message
-from lms_cluster.classroom.polls.lectures import LECTURE, PRESENCE, counting_lectures, expect, seat_of
+from lms_cluster.classroom.polls.lectures import (
+    ANSWERED,
+    LECTURE,
+    POLLS,
+    PRESENCE,
+    counting_lectures,
+    expect,
+    seat_of,
+)
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
@@ -78,11 +86,16 @@ def find_lectures(search: Search) -> list[lms.Item]:
         for number, present, expected in tuples(sums.group_by(Attendance.lecture)):
             lectures[number].present, lectures[number].expected = present, expected
     if student or search.in_full:
-        seats = seats.select_extend(Attendance.student, PRESENCE, Attendance.correction)
+        seats = seats.select_extend(Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED)
         found = tuples(seats.order_by(Attendance.student))
         names = shown_names(row[1] for row in found)
-        for number, username, presence, correction in found:
+        for number, username, presence, correction, polls, answered in found:
             lectures[number].attendees.add(
-                student=username, student_name=names[username], presence=presence, corrected=bool(correction)
+                student=username,
+                student_name=names[username],
+                presence=presence,
+                corrected=bool(correction),
+                polls=polls,
+                answered=answered,
             )
     return [lms.Item(id=LECTURE.id(number), lecture=data) for number, data in lectures.items()]

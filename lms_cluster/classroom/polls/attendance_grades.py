@@ -12,7 +12,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.gradebook.grade_import import import_rows
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.polls.lectures import PRESENCE, counting_lectures, students_of
+from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE, counting_lectures, students_of
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -28,6 +28,7 @@ from storage.state.sets import among, tuples, values
 class Plan(NamedTuple):
     assignment: Assignment | None
     free_absences: int
+    polls_percent: int
     grades: list[lms.ImportedGrade]
     """Those that change, without the assignment's id."""
     kept: list[str]
@@ -60,6 +61,7 @@ def column_message() -> lms.AttendanceColumn | None:
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
         points=assignment.points,
         free_absences=last.free_absences,
+        polls_percent=last.polls_percent,
         graded_at=timestamp(last.graded_ms) if last.assignment == assignment else None,
     )
 
@@ -74,6 +76,7 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     fields, last = Fields(), _last_grading()
     check_task(lms.NewAssignment(title=data.title, points=data.points), fields)
     fields.points("free_absences", data.free_absences, FREE_ABSENCES_MAX)
+    fields.between("polls_percent", data.polls_percent, 0, 100)
     fields.done()
     if not (lectures := counting_lectures()):
         raise lms_error("NO_ATTENDANCE")
@@ -82,14 +85,16 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     if assignment and assignment.points != data.points:
         raise lms_error("ATTENDANCE_POINTS", assignment=ids.ASSIGNMENT.id(number), points=assignment.points)
     free = last.free_absences if last and not data.HasField("free_absences") else data.free_absences
-    sums = Attendance.select(
-        Attendance.student, fn.SUM(PRESENCE == lms.PRESENCE_PRESENT), fn.SUM(PRESENCE != lms.PRESENCE_EXCUSED)
-    )
+    percent = last.polls_percent if last and not data.HasField("polls_percent") else data.polls_percent
+    has_credit = PRESENCE == lms.PRESENCE_PRESENT
+    if percent:
+        has_credit &= (Attendance.correction > 0) | (percent * POLLS <= 100 * ANSWERED)
+    sums = Attendance.select(Attendance.student, fn.SUM(has_credit), fn.SUM(PRESENCE != lms.PRESENCE_EXCUSED))
     sums = sums.join(Lecture).where(among(Attendance.lecture, lectures)).group_by(Attendance.student)
     counts = {row[0]: row[1:] for row in tuples(sums)}
     stored = {each.student: each for each in newest_grades(Submission.assignment == number).values()}
     own_times = set(values(AttendanceGrading.select(AttendanceGrading.graded_ms)))
-    plan = Plan(assignment, free, [], [])
+    plan = Plan(assignment, free, percent, [], [])
     for student in students_of(""):
         (present, expected), old = counts.get(student, (0, 0)), stored.get(student)
         earned = _earned(100 * data.points, present, expected - free) if expected else 0
@@ -123,7 +128,10 @@ def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lm
     for grade in plan.grades:
         grade.assignment_id = context.object
     AttendanceGrading.create(
-        assignment=assignment, free_absences=plan.free_absences, graded_ms=context.now_ms
+        assignment=assignment,
+        free_absences=plan.free_absences,
+        polls_percent=plan.polls_percent,
+        graded_ms=context.now_ms,
     )
     import_rows(plan.grades, lms.NewGradeImport(), context)
     return context.accepted(changed=len(plan.grades))

@@ -15,7 +15,7 @@ from lms_cluster.classroom.times import HOUR_MS
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.people import User
-from storage.state.models.polls import Attendance, Lecture
+from storage.state.models.polls import Attendance, Lecture, Poll, Vote
 from storage.state.sets import insert_rows, values
 
 LECTURE = ids.IdKind("D", "lecture")
@@ -29,6 +29,11 @@ PRESENCE = Case(
     lms.PRESENCE_ABSENT,
 )
 """For a query that joins Attendance and Lecture."""
+_polls = Poll.select(fn.COUNT(Poll.number)).where(Poll.lecture == Attendance.lecture)
+_votes = Vote.select(Vote.poll).where(Vote.poll == Poll.number)
+POLLS = fn.COALESCE(_polls.where(fn.EXISTS(_votes)), 0)
+"""For a query of Attendance, like ANSWERED. A poll without votes was opened by mistake."""
+ANSWERED = fn.COALESCE(_polls.where(fn.EXISTS(_votes.where(Vote.student == Attendance.student))), 0)
 _seat = CompiledSelect(
     Attendance.select(
         PRESENCE, Attendance.has_voted, Attendance.knows_code, Attendance.wrong_codes, Attendance.correction

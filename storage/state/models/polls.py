@@ -103,6 +103,7 @@ class AttendanceGrading(BaseModel):
     assignment = ForeignKeyField(Assignment, column_name="assignment")
     free_absences = IntegerField()
     graded_ms = PastTimeField()
+    polls_percent = IntegerField(default=0)
 
     class Meta:
         since = 12

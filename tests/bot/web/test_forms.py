@@ -40,6 +40,7 @@ FILLED = {
     "/announce": {"text": TEXT, "section": "Lab", "at": DUE},
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
+    "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
     "/regradewindow": {"days": "7"},
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
@@ -154,6 +155,8 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
     await grace.press("Confirm")
     await grace.say("/sections Lab add=ada")
     await grace.say("/upload notify=no", files=[await grace.upload("notes.md", b"# Notes")])
+    await grace.say("/poll Clear? yes / no")
+    await ada.say("/vote a")
     for line, words in FILLED.items():
         page = {"/adduser": root, "/moretime": ada}.get(line, grace)
         kept = {}

@@ -178,3 +178,19 @@ def test_a_grade_that_staff_have_entered_stays(course: Course) -> None:
     )
     lecture(course, "bob")
     assert graded(course) == {"ann": 7, "bob": 5}
+
+
+def test_a_lecture_earns_credit_from_a_share_of_its_polls_or_by_a_correction(course: Course) -> None:
+    lecture(course, "ann", "bob")
+    lecture(course, "ann", "bob")
+    for voters in (["ann"], ["ann"], ["bob"], []):
+        poll = ask(course)
+        for student in voters:
+            vote(course, student, poll, 0)
+    (own,) = course.one("bob", lms.KIND_LECTURE, "D2").lecture.attendees
+    assert (own.answered, own.polls) == (2, 4)
+    assert graded(course, polls_percent=75) == graded(course) == {"ann": 10, "bob": 5}
+    assert graded(course, polls_percent=0) == {"ann": 10, "bob": 10}
+    correction = {"lecture_id": "D2", "student": "bob", "presence": lms.PRESENCE_PRESENT}
+    course.accepted("grace", correct_attendance=correction)
+    assert graded(course, polls_percent=76) == {"ann": 5, "bob": 10}
