@@ -6,11 +6,11 @@ import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from types import MappingProxyType
 
-from bot.arguments import EXCUSED, number_of
+from bot.arguments import EXCUSED, number_of, yes_or_no
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -26,13 +26,20 @@ from bot.commands.gradebook import new_columns, router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
-from bot.content.tables.grade_changes import Change, find_changes, parse_selected
+from bot.content.tables.grade_changes import (
+    Change,
+    before_penalty,
+    changes_late_work,
+    find_changes,
+    parse_selected,
+)
 from bot.content.tables.grade_columns import (
     NEW,
     NO_NEW_COLUMN,
     POINTS,
     GuessedColumns,
     guess_columns,
+    has_exported_columns,
     parse_grade_columns,
     student_columns,
 )
@@ -74,6 +81,7 @@ class CheckedSheet:
 class ImportGradesArgs(Prepared):
     file: tuple[FileRef, ...]
     columns: Mapping[str, str] | None
+    deduct: bool | None
 
 
 async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> Part | None:
@@ -112,6 +120,29 @@ async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | Non
     return guess_columns(sheet, *await _assignments_and_users(chat, sheet, {}), may_create=may_create)
 
 
+async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> Part | None:
+    columns = values["columns"] or {}
+    if values["deduct"] is not None or not values["file"] or NEW in columns or chat.incoming.may_be_program:
+        return None
+    try:
+        sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
+        if has_exported_columns(sheet):
+            return None
+        if not any(each.rules.late for each in await chat.lms.assignments(counts=False)):
+            return None
+        book = await _gradebook_for(chat, sheet, columns)
+    except BadValue:  # the card reports it
+        return None
+    if not await changes_late_work(chat.lms, read_grades(sheet, book, columns).grades, book):
+        return None
+    question = _("Some of this work was late. Deduct the late penalty from the points in the file?")
+    return Part(question, lambda answer: "yes" if yes_or_no(answer) else "no", whole=True)
+
+
+async def _penalty_choices(chat: Chat, values: ImportGradesArgs) -> list[Choice]:
+    return [Choice("yes", _("Deduct the penalty")), Choice("no", _("It is already deducted"))]
+
+
 async def _assignments_and_users(
     chat: Chat, sheet: Sheet, columns: Mapping[str, str]
 ) -> tuple[list[Assignment], list[User]]:
@@ -127,7 +158,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         return new_columns.preview(
             chat, await _new_titles(chat, values, columns[NEW]), columns.get(POINTS, "")
         )
-    checked = await check_sheet(chat, await chat.fetch(file), columns)
+    checked = await check_sheet(chat, await chat.fetch(file), columns, deduct=bool(values["deduct"]))
     if checked.nothing is not None:
         raise checked.nothing
     headline = ngettext(
@@ -162,6 +193,14 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         parts=_ask_for_columns,
         choices=_column_choices,
     ),
+    Option(
+        "deduct",
+        N_("Deduct late penalties from the points in the file: yes or no?"),
+        parse=yes_or_no,
+        after_files=True,
+        parts=_ask_about_penalty,
+        choices=_penalty_choices,
+    ),
     confirm=preview_import,
     confirm_label=N_("Import"),
     label=N_("Import grades"),
@@ -171,7 +210,11 @@ async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
         return await new_columns.create(chat, values[PREPARED])
     (file,) = values["file"]
     receipt, assignments = await run_import(
-        chat, await chat.fetch(file), values[PREPARED], values["columns"] or {}
+        chat,
+        await chat.fetch(file),
+        values[PREPARED],
+        values["columns"] or {},
+        deduct=bool(values["deduct"]),
     )
     counts = receipt.item.counts
     return saved_card(
@@ -184,15 +227,18 @@ async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
 
 
 async def check_sheet(
-    chat: Chat, content: bytes, columns: Mapping[str, str] = MappingProxyType({})
+    chat: Chat, content: bytes, columns: Mapping[str, str] = MappingProxyType({}), *, deduct: bool = False
 ) -> CheckedSheet:
-    """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
+    """What an import would change. `columns`: as in `read_grades`. With `deduct`, the scores lack the late
+    penalty. Raises BadSheet with all errors."""
     sheet = await asyncio.to_thread(csv_files.read, content)
     try:
         book = await _gradebook_for(chat, sheet, columns)
     except NoGrades as nothing:
         return CheckedSheet(nothing=nothing)
     found = read_grades(sheet, book, columns)
+    if deduct:
+        found = replace(found, grades=before_penalty(found.grades))
     names = ", ".join(map(phrases.shorten, found.left_out))
     left_out = [_("Skipped: {columns}.", columns=names)] if found.left_out else []
     changed_rows = await find_changes(chat.lms, found.grades, book)
@@ -258,6 +304,8 @@ async def run_import(
     prepared: str,
     columns: Mapping[str, str] = MappingProxyType({}),
     send: Sending | None = None,
+    *,
+    deduct: bool = False,
 ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
     """Imports what `check_sheet` has found, and also returns the ids of the assignments. `send` replaces the
     request, to import more with it."""
@@ -265,6 +313,8 @@ async def run_import(
     sheet = await asyncio.to_thread(csv_files.read, content)
     book = await _gradebook_for(chat, sheet, columns)
     found = read_grades(sheet, book, columns).grades
+    if deduct:
+        found = before_penalty(found)
     if fingerprint != _fingerprint(content, found):
         raise BadValue(_("The file has changed since I checked it. Please start again with /importgrades."))
     # Import what the card has shown, so that a retry sends the same request.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.client import Grade, ImportedGrade, LmsClient
 from bot.content.tables.csv_files import Problem
@@ -133,6 +133,29 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
         is_ended, any_attempt = is_old_zero or grade.submission in zeros, grade.assignment_id in best
         changes.append(Change(grade, chosen, before, submission, known, any_attempt, rival, is_ended))
     return changes
+
+
+async def changes_late_work(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> bool:
+    """Whether a new score is for work with a late penalty, which the file may or may not have deducted."""
+    with_policy = {each.id for each in book.assignments if each.rules.late}
+    scores = [each for each in found if each.score_hundredths and each.assignment_id in with_policy]
+    changes = [each for each in await find_changes(lms, scores, book) if each.newest]
+    meant = {each.chosen.submission for each in changes}
+    for assignment_id, students in students_by_assignment(each.found for each in changes).items():
+        attempts = await lms.submissions_of(assignment_id, students)
+        if any(each.id in meant and each.late_percent for each in attempts):
+            return True
+    return False
+
+
+def before_penalty(found: Sequence[FoundGrade]) -> list[FoundGrade]:
+    """Takes the scores as earned points, from which the nodes deduct the late penalty."""
+    return [
+        each
+        if each.score_hundredths is None
+        else replace(each, earned=each.score_hundredths, score_hundredths=None)
+        for each in found
+    ]
 
 
 def _is_zero(found: FoundGrade) -> bool:

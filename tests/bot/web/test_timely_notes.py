@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
+import pytest
 import pytest_asyncio
 
 from tests.bot.web.client import Page, buttons_of, text_of
@@ -146,3 +147,25 @@ async def test_an_assignment_without_tests_offers_to_add_them(room):
     await grace.press("Add tests")
     tests = await grace.upload("test_leap.py", b"def test_leap(): pass")
     assert "Test all work for Leap" in text_of(await grace.say(files=[tests]))
+
+
+@pytest.mark.slow
+async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_score(room):
+    async def send(content: bytes, *, blocks: bool = True) -> str:
+        await grace.say("/cancel")
+        file = await grace.upload("grades.csv", content)
+        return text_of(await grace.say("/importgrades", files=[file], blocks=blocks))
+
+    grace, ada, linus = [await room.open(each) for each in ("grace", "ada", "linus")]
+    await confirm(grace, "/newassignment Essay 10 +1h late=10%/day Write.")
+    await confirm(linus, "/submit A1 In time.", "Hand in")
+    room.ahead_seconds = 2 * HOUR
+    await confirm(ada, "/submit A1 Late.", "Hand in")
+    assert "Import 1 grade" in await send(b"username,Essay\nlinus,7")
+    assert "= 7" in await send(b"username,Essay (A1)\nada,7")
+    assert "= 7" in await send(b"username,Essay\nada,7", blocks=False)
+    for points, answer, score in ((10, "Deduct", 9), (7, "It is already", 7)):
+        assert "this work was late" in await send(b"username,Essay\nlinus,7\nada,%d" % points)
+        await grace.press(answer)
+        await grace.press("Import")
+        assert "up to date" in await send(b"username,Essay\nlinus,7\nada,%d" % score)
