@@ -9,7 +9,7 @@ from pathlib import Path
 import structlog
 
 from bot.understanding.current_model import load_model
-from tests.docs.conversations import with_conversations
+from tests.docs.conversations import replies_of, stored_replies, with_conversations
 from tests.docs.pages import PAGES, with_contents
 
 
@@ -22,12 +22,17 @@ def main() -> None:
     load_model()  # learning new examples can take longer than a conversation waits for a reply
     for page in map(Path.resolve, arguments.pages):
         current = page.read_text("utf-8")
-        updated = with_contents(page, asyncio.run(with_conversations(page, current)))
-        if updated == current:
+        text, replies = asyncio.run(with_conversations(page, current))
+        updated = with_contents(page, text)
+        if updated == current and replies == stored_replies(page):
             continue
         if arguments.check:
             raise SystemExit(f"{page} is outdated; run `python -m tests.docs`")
         page.write_text(updated, "utf-8")
+        if replies:
+            replies_of(page).write_text(replies, "utf-8")
+        else:
+            replies_of(page).unlink(missing_ok=True)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 Each page has its own transcript and its own classroom: `tests/docs/a/b.txt` belongs to `docs/a/b.md`. In a
 transcript, a section begins with `# === NAME`. Lines before the first section and in sections named `-` are
 played, but not recorded. In a page, `<!-- played: NAME -->` is followed by the code block with the section.
-After `<!-- typed: NAME -->`, the block has only the messages, and the transcript checks the replies.
+After `<!-- typed: NAME -->`, the block has only the messages, and `tests/docs/a/b.replies` has the section.
 """
 
 from __future__ import annotations
@@ -62,8 +62,17 @@ def transcript_of(page: Path) -> Path:
     return TRANSCRIPTS / page.relative_to(DOCS).with_suffix(".txt")
 
 
-async def with_conversations(page: Path, text: str) -> str:
-    """The text of a page with its current conversations.
+def replies_of(page: Path) -> Path:
+    return transcript_of(page).with_suffix(".replies")
+
+
+def stored_replies(page: Path) -> str:
+    path = replies_of(page)
+    return path.read_text("utf-8") if path.exists() else ""
+
+
+async def with_conversations(page: Path, text: str) -> tuple[str, str]:
+    """The text of a page with its current conversations, and the text of its file of replies.
 
     Raises TranscriptFailed, and ValueError if page and transcript have different sections.
     """
@@ -78,7 +87,8 @@ async def with_conversations(page: Path, text: str) -> str:
         lines = _TYPED.findall(recorded[name]) if "typed:" in opening else [recorded[name].strip()]
         return opening + "\n".join([*lines, closing])
 
-    return _BLOCK.sub(filled, text)
+    typed = [block[2] for block in _BLOCK.finditer(text) if "typed:" in block[1]]
+    return _BLOCK.sub(filled, text), "\n".join(f"# === {name}\n{recorded[name].strip()}\n" for name in typed)
 
 
 def typed_commands(text: str) -> set[str]:

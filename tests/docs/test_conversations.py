@@ -8,7 +8,14 @@ from pathlib import Path
 import pytest
 
 from bot.tools.generate import full_registry
-from tests.docs.conversations import TRANSCRIPTS, transcript_of, typed_commands, with_conversations
+from tests.docs.conversations import (
+    TRANSCRIPTS,
+    replies_of,
+    stored_replies,
+    transcript_of,
+    typed_commands,
+    with_conversations,
+)
 from tests.docs.pages import DOCS, PAGES
 
 
@@ -16,7 +23,9 @@ from tests.docs.pages import DOCS, PAGES
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(DOCS).as_posix())
 async def test_the_conversations_of_a_page_are_current(page: Path, time_to_correct: None) -> None:
     text = await asyncio.to_thread(page.read_text, "utf-8")
-    assert text == await with_conversations(page, text), "run `python -m tests.docs`"
+    updated, replies = await with_conversations(page, text)
+    assert text == updated, "run `python -m tests.docs`"
+    assert stored_replies(page) == replies, "if the new replies are right, run `python -m tests.docs`"
 
 
 async def test_a_page_without_the_sections_of_its_transcript_is_rejected() -> None:
@@ -26,6 +35,7 @@ async def test_a_page_without_the_sections_of_its_transcript_is_rejected() -> No
 
 def test_every_transcript_has_a_page() -> None:
     assert set(TRANSCRIPTS.rglob("*.txt")) <= {transcript_of(page) for page in PAGES}
+    assert set(TRANSCRIPTS.rglob("*.replies")) <= {replies_of(page) for page in PAGES}
 
 
 def test_every_command_has_an_example() -> None:
