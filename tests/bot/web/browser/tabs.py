@@ -89,6 +89,8 @@ class Tab:
         failure = self.failures_allowed and f"Failed to load resource.*({self.failures_allowed})"
         if _BACKGROUND.search(message.location["url"]) and "status of 500" not in message.text:
             return  # the page asks for these at any time, also during a sign-out or an outage
+        if re.search("api/(actions|events)", message.location["url"]) and "status of 401" in message.text:
+            return  # any sign-in can renew the cookie while a read is on its way, and the page repeats that
         if message.type == "error" and not (failure and re.match(failure, message.text)):
             self.problems.append(f"{message.text} at {message.location['url']}")
 
@@ -105,6 +107,10 @@ class Tab:
     def button(self, label: str) -> Locator:
         """The last one with this label."""
         return self.page.get_by_role("button", name=label, exact=True).last
+
+    def view_button(self, label: str) -> Locator:
+        """The only one in the open place. A notification in the chat can have the same label."""
+        return self.view.get_by_role("button", name=label, exact=True)
 
     def place(self, label: str) -> Locator:
         """An entry of the bar."""

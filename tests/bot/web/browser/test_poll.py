@@ -57,15 +57,31 @@ async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(s
     await expect(ada.history).not_to_contain_text("Who elects")
 
     await grace.page.goto(f"{site.served.url}#attendance/D1")
-    await grace.page.get_by_role("button", name="Mark absent").first.click()
+    await grace.view.get_by_role("button", name="Mark absent").first.click()
     await expect(grace.page.locator("#place")).to_contain_text("entered by staff")
     await grace.screenshot("attendance")
 
 
 async def test_the_poll_appears_although_the_query_had_the_cookie_from_before_the_sign_in(site) -> None:
     await (await site.other("grace")).say("/poll Who leads? one / all")
-    ada = await site.open(**PHONE)
-    ada.failures_allowed = "401"
+    ada = await site.open("ada", **PHONE)
+    await expect(ada.page.locator(".ballot")).to_be_visible()  # so no real 401 follows the staged one
     await ada.intercept("api/actions/current_poll", lambda route: route.fulfill(status=401, json={}))
-    await ada.sign_in("ada")
+    await ada.page.reload()
     await expect(ada.page.locator(".ballot")).to_contain_text("Who leads?")
+
+
+async def test_a_slow_read_of_the_poll_does_not_undo_the_mark_of_a_vote(site) -> None:
+    ada, grace = await site.open("ada", **PHONE), await site.other("grace")
+    await grace.say("/poll Who leads? one / all")
+    ballot = ada.page.locator(".ballot")
+    await expect(ballot).to_be_visible()
+    held = await ada.hold("api/actions/current_poll")
+    await grace.press("Require a room code")
+    reading = await held.get()
+    before_the_vote = await reading.fetch()
+    await ballot.get_by_role("button", name="one").tap()
+    await expect(ballot).to_contain_text("Your vote is counted.")
+    async with ada.page.expect_request("**/current_poll"):
+        await reading.fulfill(response=before_the_vote)
+    await expect(ballot).to_contain_text("Your vote is counted.")

@@ -45,11 +45,13 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
 
     async def skip_to_end(seconds: int) -> None:
         (attempt,) = await staff.timed_attempts()
-        site.ahead[0] += timedelta(milliseconds=attempt.left_ms, seconds=seconds)
-        await ada.page.context.clock.set_system_time(datetime.now(UTC) + site.ahead[0] - slow)
+        ahead = site.ahead[0] + timedelta(milliseconds=attempt.left_ms, seconds=seconds)
+        # The device goes first: a page that has already got the server's new time would jump twice.
+        await ada.page.context.clock.set_system_time(datetime.now(UTC) + ahead - slow)
+        site.ahead[0] = ahead
 
     await grace.send("/assignments Raft")
-    await grace.button("Who is writing").click()
+    await grace.view_button("Who is writing").click()
     await grace.shows("Nobody is writing")
     await ada.say("/quiz Raft", "You have 20 min.")
     await expect(ada.history).not_to_contain_text("Who elects")
@@ -75,8 +77,8 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
     await skip_to_end(-55)
     await ada.shows("Last minute")
     await essay.fill("Two majorities overlap.")
-    await ada.check_screen("timed-ending-phone")
     await expect(field(ada, 2).get_by_role("status")).to_contain_text("Saved")
+    await ada.check_screen("timed-ending-phone")
     await skip_to_end(1)
     await expect(ada.page.get_by_text("Time is up. Your saved answers count.")).to_be_in_viewport()
     await expect(essay).not_to_be_editable()

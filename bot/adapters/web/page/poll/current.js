@@ -33,7 +33,10 @@ let timer = 0;
 function read() {
   clearTimeout(timer);
   if (!chat.state.user) return;
-  query("current_poll", {}).then(showPoll, (error) => {
+  const { own } = current.state;
+  /** @param {Ballot} ballot which a vote can have overtaken */
+  const show = (ballot) => (own === current.state.own ? showPoll(ballot) : read());
+  query("current_poll", {}).then(show, (error) => {
     if (error.isOutage || error.retryAfter) timer = setTimeout(read, RETRY_MILLISECONDS);
   });
 }
