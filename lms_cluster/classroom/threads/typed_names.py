@@ -62,7 +62,9 @@ class TypedNames:
         return "".join([*parts, text[copied:]])
 
     def _is_id(self, word: str) -> bool:
-        return len(word) >= _ID_CHARACTERS_MIN and fixed_unicode.lower(word) in self._ids
+        """A username or a student number can be a word of the subject, such as "root" or "1024"."""
+        is_known = len(word) >= _ID_CHARACTERS_MIN and fixed_unicode.lower(word) in self._ids
+        return is_known and ("@" in word or not self._is_in_materials(word))
 
     def _names_in(self, text: str) -> Iterator[tuple[int, int]]:
         """Several words of one person's name are always a name."""

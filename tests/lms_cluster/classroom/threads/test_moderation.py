@@ -148,6 +148,7 @@ def test_an_entry_loses_the_names_of_the_courses_people_and_keeps_other_words(
     forum: Forum, course: Course
 ) -> None:
     people = {"wtaylor": "Will Taylor", "mm42": "Max Müller", "wang": "王 小明", "li": "Li Long"}
+    people["function"] = "Fay Unction"
     for username, name in people.items():
         course.add(f"{username}0", lms.ROLE_STUDENT)
         course.accepted(
@@ -163,6 +164,7 @@ def test_an_entry_loses_the_names_of_the_courses_people_and_keeps_other_words(
         "我和<王小明>同意",
         "```\n# <Max Müller>\nopen('/Users/<cem>/a', Math.Max(a, b))\n```",
         "Will a long Taylor series reach the max by Taylor's theorem? Hi, will it?",
+        "Call the function, thanks @<function>",
     ]
     for number, text in enumerate(named, start=1):
         forum.reply("bob", re.sub("[<>]", "", text))
