@@ -37,8 +37,8 @@ ERRORS = {
     ),
     "FILE_SHOWS_AUTHOR": (
         Code.FAILED_PRECONDITION,
-        "{name} would be in one post with your name and in one with your pseudonym, which shows who you are. "
-        "Send this post without the file.",
+        "{name} would be under your pseudonym, and also under your name in a post or a submission. That "
+        "shows who you are. Send this without the file.",
     ),
     "TOO_MANY_POSTS": (
         Code.FAILED_PRECONDITION,

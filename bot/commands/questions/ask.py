@@ -414,7 +414,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         raise BadValue(WHICH_STEP)
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
-        files = await upload_anonymously(chat, values["files"], takes_any=True)
+        files = await upload_anonymously(chat, values["files"], to_staff=True)
         receipt = await asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
         asked = saved_card(
             receipt,

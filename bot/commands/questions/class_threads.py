@@ -67,7 +67,7 @@ _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
 """The prepared input of a post. It keeps what the card has promised, also if the thread changes."""
 _FILES_MAY_NAME = N_(
     "Under a pseudonym you can attach pictures and plain text. Check that their content "
-    "does not show who you are."
+    "does not show who you are, also if you hand it in later."
 )
 _MODE_LABELS = {
     ForumMode.OPEN: N_("Allow posts"),
@@ -191,7 +191,7 @@ async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: b
     if thread.started_for_class:
         files = await upload_post_files(chat, values["files"], thread_id, named=named)
     elif thread.posts[0].anonymous:
-        files = await upload_anonymously(chat, values["files"], takes_any=True)
+        files = await upload_anonymously(chat, values["files"], to_staff=True)
     else:
         files = await upload_files(chat, values["files"])
     receipt = await asking(chat).reply_in_thread(

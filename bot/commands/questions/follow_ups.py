@@ -153,7 +153,7 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
         _WITHOUT_EARLIER_FILES,
     }
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
-    files = await upload_anonymously(chat, [*earlier_files, *values["files"]], takes_any=True)
+    files = await upload_anonymously(chat, [*earlier_files, *values["files"]], to_staff=True)
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.follow_up(
             chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier

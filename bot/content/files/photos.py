@@ -119,10 +119,10 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
 
 
 async def upload_anonymously(
-    chat: Chat, files: Sequence[FileRef], *, takes_any: bool = False
+    chat: Chat, files: Sequence[FileRef], *, to_staff: bool = False
 ) -> tuple[File, ...]:
-    """Uploads pictures without their metadata, and plain text. Raises FileUnavailable for another file,
-    unless `takes_any`: a question to the staff can be a voice note."""
+    """Uploads pictures without their metadata, and plain text. Raises FileUnavailable for another file.
+    A question `to_staff` can also be a voice note, and any file from a script, as in earlier releases."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
@@ -131,16 +131,18 @@ async def upload_anonymously(
         with suppress(ExtractionError):
             job = partial(without_metadata, ready.content)
             media_type, picture = await asyncio.wrap_future(_converting.submit(worker.run, job))
+        is_exempt = to_staff and (chat.incoming.may_be_program or file.media_type.startswith("audio/"))
         if picture:
             name, content = (
                 PurePath(file.name).stem + (".jpg" if media_type == JPEG else ".png"),
                 await spooled(picture),
             )
             ready = ReadyFile(await described(name, media_type, content), content, file)
-        elif not (media_type or takes_any):
+        elif not (media_type or is_exempt):
             why = _(
                 "{name} can have your name in its properties. Under a pseudonym, attach only photos, "
-                "screenshots, and plain text such as code.",
+                "screenshots, and plain text such as code. With /personal, the instructors get any file "
+                "under your name.",
                 name=file.name,
             )
             raise FileUnavailable(why, file)

@@ -207,3 +207,9 @@ async def test_a_reply_in_a_signed_thread_for_the_staff_promises_no_anonymity(ro
     ada = await room.open("ada")
     await result(ada, "start_thread", text="Why?", audience="staff", named=True)
     assert text_of(await ada.say("/followup Q1 And how?")).startswith("Posted as Ada")
+
+
+async def test_a_script_still_asks_the_instructors_with_any_file(room) -> None:
+    ada = await room.open("ada")
+    await ada.say("/ask instructor Is this right?", files=[await ada.upload("ada.pdf", b"%PDF-1.4")])
+    assert "file-1.pdf" in text_of(await ada.press("Send"))

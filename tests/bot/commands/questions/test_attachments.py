@@ -31,6 +31,8 @@ async def course(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Course]:
             raise FileUnavailable("It is gone.")
         if file.name == "signed.pdf":
             return b"%PDF-1.4"
+        if file.media_type == "audio/ogg":
+            return b"OggS\0"
         return PROGRAMS.get(file.name, f"content of {file.name}").encode()
 
     monkeypatch.setattr(code_check, "SECONDS_MAX", 300)
@@ -295,3 +297,29 @@ async def test_a_file_that_cannot_be_cleaned_is_refused_and_the_post_is_kept(cou
     assert "signed.pdf can have your name" in await amara.press("Send")
     assert "loop.py" in await amara.press("Done")
     assert "Is this right? file-1.py" in await amara.press("Send")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("line", ["/ask instructor Is this right?", "/followup Q2 Is this right?"])
+async def test_a_persons_document_does_not_reach_the_staff_under_a_pseudonym(course: Course, line) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(line, "signed.pdf", "loop.py")
+    assert "With /personal" in await amara.press("Send")
+    assert "Is this right? loop.py" in await amara.press("Done")
+    assert "file-1.py" in await amara.press("Send")
+
+
+@pytest.mark.slow
+async def test_a_document_that_the_tutor_got_does_not_block_the_hand_over(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/ask tutor Is this right?", "signed.pdf")
+    assert "signed.pdf" in await amara.say("/followup Q4 Please look.")
+    assert "With /personal" in await amara.press("Send")
+    assert "Only text was sent." in await amara.press("Done")
+
+
+@pytest.mark.slow
+async def test_a_voice_note_reaches_the_staff_under_a_pseudonym(course: Course) -> None:
+    amara, note = await course.sign_in("amara"), FileRef("voice-1.ogg", "audio/ogg", 5, "voice")
+    amara.replies = await course.hear(amara.chat, text="/ask instructor Listen.", files=(note,))
+    assert "file-1.ogg" in await amara.press("Send")

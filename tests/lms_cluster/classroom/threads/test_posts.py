@@ -214,3 +214,18 @@ def test_a_classmates_reply_answers_a_thread_only_until_its_asker_writes_again(f
     for who, waiting in (("bob", []), ("ann", ["Q1"]), ("grace", []), ("ann", [])):
         forum.reply(who, "Well.")
         assert forum.listed("alan", "UNANSWERED") == waiting
+
+
+def test_a_file_of_a_submission_or_a_personal_message_is_not_also_under_a_pseudonym(
+    forum: Forum, course: Course
+) -> None:
+    files = [course.upload(who, b"print(1)", "a.py") for who in ("ann", "bob")][:1]
+    work = {"assignment_id": course.assignment(), "files": files}
+    post = {"text": "Why?", "files": files}
+    course.accepted("ann", submit=work)
+    forum.start("bob", files=files)
+    for who, audience in (("ann", CLASS), ("ann", STAFF), ("bob", lms.THREAD_AUDIENCE_INSTRUCTORS)):
+        assert course.refused(who, start_thread={**post, "audience": audience}).reason == "FILE_SHOWS_AUTHOR"
+    assert forum.refusal("ann", "reply_in_thread", **post) == "FILE_SHOWS_AUTHOR"
+    forum.start("ann", files=files, named=True)
+    course.accepted("bob", submit=work)
