@@ -35,6 +35,13 @@ _RENAMED = {
     "PDF": r"materials:file=yes:M\d+",
 }
 """A pattern for the data of the recent button that has taken the place of each label."""
+_RELABELLED = {
+    "Send under my name": "Add my name",
+    "Send without my name": "Remove my name",
+    "Unter meinem Namen senden": "Meinen Namen hinzufügen",
+    "Ohne meinen Namen senden": "Meinen Namen entfernen",
+}
+"""The data of these buttons does not tell them apart."""
 _CALLS = {
     "(Open|All of|Next:|Weiter:|Closest section:|Nächster Abschnitt:) {id}(, .+)?": "{list}:{id}",
     "{id}(, .+)? (öffnen|ganz)": "{list}:{id}",
@@ -56,6 +63,8 @@ _CALLS = {
 
 
 def former_button(label: str, recent: Reversible[Button]) -> Button | None:
+    if label in _RELABELLED:
+        return next((each for each in reversed(recent) if each.label == _RELABELLED[label]), None)
     if _fits("Join the team for {id}|Ins Team für {id}", label):  # the data names only the team
         teams = {each.data.split(":")[1]: each for each in recent if re.match(r"team:\w+:join", each.data)}
         return teams.popitem()[1] if len(teams) == 1 else None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import os
 import time
 from collections.abc import Awaitable, Callable
@@ -21,6 +22,8 @@ FAILURE_SECONDS = 3_600
 WAITING_MAX = 50
 AHEAD_MAX = 5
 """A file without a reader is left for later while so many wait."""
+RUSH_SECONDS = 120
+"""Hand-ins with shorter gaps are a rush."""
 
 Convert = Callable[[Path], Awaitable[Path]]
 """It gets an empty folder, and returns the result in it. An empty result stands for a failure."""
@@ -32,6 +35,12 @@ class ConvertedFiles:
         self._turn = asyncio.Lock()
         self._users: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
         self._running: dict[str, asyncio.Task[None]] = {}
+        self._handed_in_at = -math.inf
+
+    def note_hand_in(self, now: float) -> bool:
+        """Returns whether there is time to convert it. In a rush, the students need the processor."""
+        previous, self._handed_in_at = self._handed_in_at, now
+        return now - previous >= RUSH_SECONDS
 
     def open(self, key: str) -> IO[bytes] | None:
         path = self._folder / key

@@ -20,7 +20,7 @@ from bot.core.context import using
 from bot.core.i18n import LazyText, _
 from bot.core.messages import BUTTON_BYTES_MAX, Button
 from bot.core.score_changes import ScoreChanges
-from protos.effects import digest_of
+from protos.effects import SHOWS_SOLUTION, digest_of
 
 SHOWN_MAX = 500
 """For so many cards and buttons, the bot can name what has changed since."""
@@ -112,13 +112,14 @@ def report(preview: Preview) -> None:
 
 @contextmanager
 def several_writes() -> Iterator[None]:
-    """A command without a card previews its writes in here, before it makes the first. Raises EffectsChanged
+    """A command previews its writes in here, before it makes the first. Raises EffectsChanged
     if they have effects to which the user has not agreed."""
     with collecting_previews() as found:
         yield
     preview = Preview.sum_of(found)
     if (consent := CONSENT.get()) is not None:
-        if preview.scores if consent.digest is None else preview.digest != consent.digest:
+        needs_yes = preview.scores or preview.effect(SHOWS_SOLUTION)
+        if needs_yes if consent.digest is None else preview.digest != consent.digest:
             raise EffectsChanged(preview)
         consent.effects = preview.digests
 

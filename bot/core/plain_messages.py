@@ -383,10 +383,11 @@ class PlainMessages:
 
     def _commands_with_files(self) -> list[Command]:
         allowed = self._registry.for_roles(self.conversation.roles)
+        is_person = not self._incoming.may_be_program
         return [
             each
             for each in allowed
-            if any(arg.offered or (arg.files and not arg.unasked) for arg in each.args)
+            if any((arg.offered and is_person) or (arg.files and not arg.unasked) for arg in each.args)
         ]
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:

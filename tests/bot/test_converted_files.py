@@ -55,3 +55,8 @@ def test_failures_expire_and_the_least_recently_used_pages_go_first(tmp_path: Pa
     monkeypatch.setattr(converted_files, "BYTES_MAX", 5)
     files.sweep()
     assert [(tmp_path / name).exists() for name in ("read", "unread")] == [True, False]
+
+
+def test_only_the_first_hand_in_of_a_rush_is_converted(tmp_path: Path) -> None:
+    files = ConvertedFiles(tmp_path)
+    assert [at for at in (*range(0, 600, 30), 900) if files.note_hand_in(at)] == [0, 900]

@@ -262,3 +262,18 @@ async def test_the_feedback_has_no_deductions_to_remove(run):
     script = f"{HANDED_IN} | /gradenext A1 | -3 No proof. | :press Save 17 / 20 | /grade S1 20 replaces=v1"
     replies = await run(f"{script} | :press Remove the deductions from the feedback | /submissions S1")
     assert "20 / 20, by Grace, draft" in replies
+
+
+async def test_buttons_keep_their_former_labels_and_numbers(run):
+    hidden = "/gradenext A1 names=hidden | /pending | :press Ada's Essay"
+    personal = "/personal I am ill. | :press Send without my name | :press Send under my name | :press Send"
+    replies = await run(f"{HANDED_IN} | {ESSAY} | {hidden} | :as ada | {personal}")
+    assert "[7] Import grades" in replies
+    assert "Sent to the instructors under your name" in replies
+
+
+async def test_columns_are_guessed_as_before_unless_that_was_wrong(run, tmp_path):
+    (sheet := tmp_path / "scores.csv").write_text("UID,HW 4,Test 2\nada,7,8\n")
+    created = " | ".join(f'/newassignment "{title}" 10 +7d Do. | yes' for title in ("Test 1", "Sheet 4"))
+    replies = await run(f"{created} | :file {sheet} /importgrades | yes | yes")
+    assert "HW 4: Sheet 4" in replies and "Imported 1 grade" in replies

@@ -120,7 +120,7 @@ class Course:
 
     async def play(self, script):
         """Each line is "chat: message | file.txt /command | [Button]", or "clock: minutes". The chat ada.2 is
-        a second device. Returns the replies to the last message."""
+        a second device, and a.md+b.md are two files. Returns the replies to the last message."""
         replies = []
         for line in script.strip().splitlines():
             chat, messages = line.strip().split(": ", 1)
@@ -131,8 +131,9 @@ class Course:
                 if message.startswith("["):
                     replies = await self.press(chat, self.button(chat, message[1:-1]))
                 else:
-                    name, _, caption = message.partition(" ")
-                    files = (FileRef(name, "text/plain", len(FILES[name]), name),) if name in FILES else ()
+                    first, _, caption = message.partition(" ")
+                    names = [name for name in first.split("+") if name in FILES]
+                    files = tuple(FileRef(name, "text/plain", len(FILES[name]), name) for name in names)
                     text = caption if files else message
                     replies = await self._send(chat, text=text, files=files, message=uuid4().hex)
         return replies

@@ -12,6 +12,8 @@ pytestmark = pytest.mark.slow
 WHITE_TEXT = drawn_pdf.document("1 g " + drawn_pdf.text(72, 100, "heron"))
 SENT = {
     "exam-solutions.md": b"By induction.",
+    "course.sty": rb"\excludecomment{worked}",
+    "sheet.tex": rb"Why? \begin{worked} Because. \end{worked}",
     "remarks.tex": b"By example. % That is no proof.",
     "keys.csv": b"No,Question,Correct answer\n1,Who leads?,The leader\n",
     "marked.zip": _archive({"Ada (ada) S2/marked.tex": FILES["marked.tex"]}),
@@ -52,6 +54,10 @@ CASES = {
     "Publish this file?": (
         ["exam-solutions.md /upload notify=no", "keys.csv /upload notify=no"],
         ['exam-solutions.md /upload "Exam solutions" notify=no', "names.csv /upload notify=no"],
+    ),
+    "Publish these files?": (
+        [f"{files} /upload notify=no" for files in ("final.txt+keys.csv", "sheet.tex+course.sty")],
+        ["final.txt+sheet.tex /upload notify=no"],
     ),
     "The tutor does not use it.": (
         [f"{SOLVED} | [Confirm]"],
@@ -132,3 +138,18 @@ grace: /grade S6 clarity:5,proof:5
         assert (await course.play("grace: /cancel | /release S6"))[-1].text.plain.startswith("Released")
         changed = await course.play("grace: /grade S7 clarity:9,proof:9 | yes | /release A2")
         assert "after its solution" in changed[-1].text.plain
+
+
+@pytest.mark.parametrize("options", ["notify=no", "notify=no at=+1d", ""])
+async def test_each_early_solution_among_several_files_is_named_before_any_is_published(options, monkeypatch):
+    for name in ("Proofs-solutions.md", "Diary-solutions.md"):
+        monkeypatch.setitem(FILES, name, b"By induction.")
+    async with mid_term() as course:
+        before = course.rows()
+        (card,) = await course.play(
+            f"grace: final.txt+Proofs-solutions.md+Diary-solutions.md /upload {options}"
+        )
+        assert all(f"the solution of “{title}”" in card.text.plain for title in ("Proofs", "Diary"))
+        assert not course.change_since(before)
+        (done,) = await course.play("grace: [Publish]")
+        assert "these materials" in done.text.plain

@@ -40,6 +40,8 @@ from bot.content.tables.grade_columns import (
     GuessedColumns,
     guess_columns,
     has_exported_columns,
+    has_row_per_grade,
+    long_columns,
     parse_grade_columns,
     student_columns,
 )
@@ -117,16 +119,26 @@ async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | Non
     sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
     # A script gets no question about columns that it expects to be skipped.
     may_create = bool(chat.roles & MAY_ASSIGN and (values["columns"] or not chat.incoming.may_be_program))
-    return guess_columns(sheet, *await _assignments_and_users(chat, sheet, {}), may_create=may_create)
+    return guess_columns(
+        sheet,
+        *await _assignments_and_users(chat, sheet, {}),
+        may_create=may_create,
+        for_script=chat.incoming.may_be_program,
+    )
 
 
 async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> Part | None:
     columns = values["columns"] or {}
     if values["deduct"] is not None or not values["file"] or NEW in columns or chat.incoming.may_be_program:
         return None
+    return await penalty_question(chat, await chat.fetch(values["file"][0]), columns)
+
+
+async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str]) -> Part | None:
+    """Returns None unless the answer changes a score."""
     try:
-        sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
-        if has_exported_columns(sheet):
+        sheet = await asyncio.to_thread(csv_files.read, content)
+        if has_exported_columns(sheet) or has_row_per_grade(long_columns(sheet.columns)):
             return None
         if not any(each.rules.late for each in await chat.lms.assignments(counts=False)):
             return None
@@ -141,6 +153,16 @@ async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> Part | Non
 
 async def _penalty_choices(chat: Chat, values: ImportGradesArgs) -> list[Choice]:
     return [Choice("yes", _("Deduct the penalty")), Choice("no", _("It is already deducted"))]
+
+
+DEDUCT = Option(
+    "deduct",
+    N_("Deduct late penalties from the points in the file: yes or no?"),
+    parse=yes_or_no,
+    after_files=True,
+    parts=_ask_about_penalty,
+    choices=_penalty_choices,
+)
 
 
 async def _assignments_and_users(
@@ -193,14 +215,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         parts=_ask_for_columns,
         choices=_column_choices,
     ),
-    Option(
-        "deduct",
-        N_("Deduct late penalties from the points in the file: yes or no?"),
-        parse=yes_or_no,
-        after_files=True,
-        parts=_ask_about_penalty,
-        choices=_penalty_choices,
-    ),
+    DEDUCT,
     confirm=preview_import,
     confirm_label=N_("Import"),
     label=N_("Import grades"),

@@ -9,13 +9,20 @@ import mimetypes
 import secrets
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
 from bot.arguments import number_of
 from bot.chat import Chat
 from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
-from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_import
+from bot.commands.gradebook.grade_import import (
+    DEDUCT,
+    CheckedSheet,
+    check_sheet,
+    penalty_question,
+    run_import,
+)
 from bot.commands.gradebook.grade_requests import stage
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
@@ -29,7 +36,7 @@ from bot.content.submission_archives.returned_feedback import (
 )
 from bot.content.submission_archives.submission_folders import Work
 from bot.core.blocks import Row
-from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Prepared
+from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Part, Prepared
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply
 from bot.core.phrases import and_more
@@ -59,6 +66,16 @@ class _Chosen(NamedTuple):
 
 class ImportFeedbackArgs(Prepared):
     files: tuple[FileRef, ...]
+    deduct: bool | None
+
+
+async def _ask_about_penalty(chat: Chat, values: ImportFeedbackArgs) -> Part | None:
+    if values["deduct"] is not None or not values["files"] or chat.incoming.may_be_program:
+        return None
+    for sheet in await ReturnedArchives(chat, values["files"]).sheets():
+        if question := await penalty_question(chat, sheet, {}):
+            return question
+    return None
 
 
 async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
@@ -66,7 +83,7 @@ async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
     feedback, and its assignments."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()
-    place, sheet = await _check_sheets(chat, contents)
+    place, sheet = await _check_sheets(chat, contents, deduct=bool(values["deduct"]))
     matched = await match(chat.lms, contents, sheet.graded)
     details = [*_feedback_rows(matched.feedback), *_left_out(matched)]
     details += await _hidden_parts(archives, matched.feedback)
@@ -101,10 +118,10 @@ async def _hidden_parts(archives: ReturnedArchives, feedback: Feedback) -> list[
     return [*found[:LINES_SHOWN], *and_more(len(found) - LINES_SHOWN)]
 
 
-async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedSheet]:
+async def _check_sheets(chat: Chat, contents: Contents, *, deduct: bool) -> tuple[int, CheckedSheet]:
     """The position and the changes of the sheet with new grades. There can be several sheets, because
     somebody may have saved the CSV file as a workbook beside it."""
-    sheets = [await check_sheet(chat, sheet) for sheet in contents.sheets]
+    sheets = [await check_sheet(chat, sheet, deduct=deduct) for sheet in contents.sheets]
     changed = [place for place, sheet in enumerate(sheets) if sheet.prepared]
     if len(changed) > 1:
         return 0, CheckedSheet(
@@ -130,6 +147,7 @@ async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedShe
         unpacked=True,
         sent_together=True,
     ),
+    replace(DEDUCT, parts=_ask_about_penalty),
     confirm=preview_feedback,
     confirm_label=N_("Import"),
     label=N_("Return feedback"),
@@ -150,7 +168,9 @@ async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:
     done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
     assignments = set(rest[0])
     if sheet_prepared:
-        receipt, graded = await run_import(chat, contents.sheets[place], sheet_prepared, send=send)
+        receipt, graded = await run_import(
+            chat, contents.sheets[place], sheet_prepared, send=send, deduct=bool(values["deduct"])
+        )
         counts = receipt.item.counts
         done.append(
             ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)

@@ -448,7 +448,7 @@ def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission], words: str)
     rows: dict[str, list[Row]] = {}
     for each in waiting:
         row = _waiting_row(chat, each)
-        if chat.hides_names and not words:
+        if chat.hides_names and not (words or chat.incoming.may_be_program):
             label = numbered_label(original_id(each))
             row = replace(row, title=label, button=button(label, "gradenext", f"submission={each.id}"))
         rows.setdefault(each.assignment_id, []).append(row)

@@ -6,6 +6,7 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from typing import Any, TypedDict
 
 from bot import arguments
@@ -20,7 +21,11 @@ from bot.commands.materials.overview import course_list, material_row, search_fi
 from bot.commands.materials.replacement import REPLACES, UploadArgs, named_alike, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
-from bot.content.course_folder.sent_files import doubts_about_material, notes_about_material
+from bot.content.course_folder.sent_files import (
+    doubts_about_material,
+    doubts_between_materials,
+    notes_about_material,
+)
 from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.blocks import Block, missing_files
 from bot.content.reading.display import Display, material_document, published_materials
@@ -37,9 +42,11 @@ from bot.core.command import (
     Option,
     Prepared,
 )
+from bot.core.effects import report, several_writes
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
+from bot.core.rehearsal import rehearse
 from bot.core.richtext import Content, italic
 from bot.replies import (
     PAGE,
@@ -321,12 +328,29 @@ async def _preview_several(chat: Chat, values: UploadArgs) -> Reply | None:
         raise BadValue(
             _("Several files become new materials under their own names. Send one alone to change that.")
         )
-    published, doubts = await published_materials(chat), []
+    published, doubts = await published_materials(chat), await doubts_between_materials(chat, values["file"])
     for file in values["file"]:
         doubts += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
         if named_alike(published, file):
             doubts.append(_("{file} is already published. To replace it, send it alone.", file=file.name))
+    await _report_effects(chat, values)
     return card(_("Publish these files?"), *doubts).dangerous if doubts else None
+
+
+async def _report_effects(chat: Chat, values: UploadArgs) -> None:
+    """Any of the files may be the solution of open work, and a rehearsal ends at its first write."""
+    for file in values["file"]:
+        new = await uploaded_material(chat, File(name=file.name), values)
+        for preview in await rehearse(partial(_add, chat, chat.request_id, new, values["at"])):
+            report(preview)
+
+
+async def _add(
+    chat: Chat, request_id: str, new: NewMaterial, at: datetime | None
+) -> Receipt[Material] | Receipt[Scheduled]:
+    if at:
+        return await chat.lms.schedule_material(request_id, at, new)
+    return await chat.lms.add_material(request_id, new)
 
 
 @router.command(
@@ -419,14 +443,12 @@ async def _upload_several(chat: Chat, values: UploadArgs) -> Reply:
     """All files are stored first, so that a refused one publishes none."""
     files = [file for sent in values["file"] for file in await upload_files(chat, [sent])]
     at, rows = values["at"], []
-    receipt: Receipt[Material] | Receipt[Scheduled]
+    with several_writes():
+        await _report_effects(chat, values)
     for number, (sent, file) in enumerate(zip(values["file"], files, strict=True)):
         new, request_id = await uploaded_material(chat, file, values), f"{chat.request_id}-{number}"
         notes = await notes_about_material(chat, new.title, sent)
-        if at:
-            receipt = await chat.lms.schedule_material(request_id, at, new)
-        else:
-            receipt = await chat.lms.add_material(request_id, new)
+        receipt = await _add(chat, request_id, new, at)
         removed = await removed_from_stored(chat, receipt.item.id, file)
         rows.append(Row(new.title, [*removed, *notes, *_unread_file_lines(receipt)]))
     headline = (

@@ -25,7 +25,7 @@ from bot.commands.submissions.work_upload import upload_in_time
 from bot.commands.teams.teams import member_names
 from bot.content.autograder.exercises import hand_in_lines
 from bot.content.autograder.runs import receipt_lines
-from bot.content.files.office_pages import convert_ahead
+from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work, too_many, with_fewer_photos
 from bot.core import phrases
 from bot.core.blocks import facts
@@ -352,7 +352,7 @@ async def submit(chat: Chat, values: SubmitArgs) -> Reply:
             raise await _with_local_dates(chat, values["assignment"], error) from error
         raise
     submission = receipt.item
-    convert_ahead(chat, submission)
+    convert_if_idle(chat, submission)
     title = values.get(PREPARED, "").partition("\n")[2]
     label = phrases.item_label(submission.assignment_id, title)
     penalty = _("up to {percent} of the points", percent=percentage(submission.late_percent))

@@ -15,7 +15,7 @@ from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changea
 from bot.commands.assignments.extensions import STUDENT
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import receipt_fact, student_names_of, when_handed_in
-from bot.content.files.office_pages import convert_ahead
+from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work
 from bot.core import phrases
 from bot.core.blocks import facts
@@ -144,7 +144,7 @@ async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
         work.files,
     )
     submission = receipt.item
-    convert_ahead(chat, submission)
+    convert_if_idle(chat, submission)
     return saved_card(
         receipt,
         _(

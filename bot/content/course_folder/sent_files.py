@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 
 from bot.chat import Chat
 from bot.client import Assignment
+from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.names import Meant, any_of, is_solution, meant_by, reason_in_path, words_of
 from bot.content.course_folder.staff_files import has_quiz_answers, paths_in
@@ -20,7 +21,7 @@ from bot.content.files.doubtful_parts import (
     hidden_by_other_files,
     stops_chosen_file,
 )
-from bot.core.file_content import for_screening
+from bot.core.file_content import for_screening, part_of
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.phrases import shorten
@@ -46,6 +47,17 @@ async def doubts_about_material(
     files, meant = [(file.name, await _content(chat, file))], meant_by(title)
     meant = meant if is_chosen else min(meant, Meant.EXAM)
     return await asyncio.to_thread(_about_files, files, meant, are_tasks=genre_of(title) is Genre.SHEET)
+
+
+async def doubts_between_materials(chat: Chat, files: Sequence[FileRef]) -> list[str]:
+    """Returns a line for each file with a part that only another one hides. Raises FileUnavailable."""
+    texts = {
+        each.name: partial(part_of, await chat.content_of(each), 0, MARKUP_BYTES_MAX)
+        for each in files
+        if each.size <= MARKUP_BYTES_MAX
+    }
+    found = await asyncio.to_thread(hidden_by_other_files, texts)
+    return [f"{name}: {why}" for name, why in found.items()]
 
 
 async def notes_about_material(chat: Chat, title: str, file: FileRef) -> list[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import logging
+import time
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -72,6 +73,11 @@ def pages_of(chat: Chat, file: OfficeFile, stack: ExitStack) -> LargeFile | NoPa
     if task := chat.converted.start(key, chat.username, partial(_convert, file)):
         raise Converting(task)
     return NoPages.FAILED
+
+
+def convert_if_idle(chat: Chat, handed_in: Submission) -> None:
+    if chat.converted and chat.converted.note_hand_in(time.monotonic()):
+        convert_ahead(chat, handed_in)
 
 
 def convert_ahead(chat: Chat, work: Submission, reader: str = "") -> None:

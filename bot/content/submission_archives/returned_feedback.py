@@ -59,10 +59,17 @@ class Contents:
                 names = self.names.setdefault(submission_id, NamesInFolder())
                 file = FeedbackFile(names.unique(portable_name(packed.name)), sha256, place, packed)
                 self.folders.setdefault(submission_id, []).append(file)
-            elif packed.name.lower().endswith(_SHEETS):
-                self.sheets.append(part_of(archive.content(packed), 0, FILE_BYTES_MAX))
-            else:
+            elif not packed.name.lower().endswith(_SHEETS):
                 self.others.append(packed.name)
+        self.sheets += _sheets_in(archive)
+
+
+def _sheets_in(archive: ReceivedArchive) -> list[bytes]:
+    return [
+        part_of(archive.content(packed), 0, FILE_BYTES_MAX)
+        for packed in archive.files
+        if packed.name.lower().endswith(_SHEETS) and not _owner_of(packed.folders)[1]
+    ]
 
 
 class ReturnedArchives:
@@ -79,6 +86,14 @@ class ReturnedArchives:
         for place in range(len(self._files)):
             await asyncio.to_thread(contents.add, place, await self._archive(place))
         return contents
+
+    async def sheets(self) -> list[bytes]:
+        """Returns those of `contents`, without reading the other files."""
+        sheets = []
+        for file in self._files:
+            archive = ReceivedArchive(file.name, await self._chat.content_of(file))
+            sheets += await asyncio.to_thread(_sheets_in, archive)
+        return sheets
 
     @property
     def digest(self) -> str:

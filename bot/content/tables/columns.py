@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import AnyText, _
+from documents.tables import Row
 
 NAME_CHARACTERS_READ = 300
 """The name of a column is cut to this length. More could keep the patterns busy for long."""
@@ -26,7 +27,7 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
     "family_name": ("familyname", "lastname", "surname", "nachname", "familienname"),
     "sourced_id": (
         *("sourcedid", "sisid", "sisuserid", "studentid", "studentnumber", "idnumber", "idnummer", "sid"),
-        *("matrikelnummer", "matrikelnr.", "matrikelnr", "userid", "id", "uin", "uid"),
+        *("matrikelnummer", "matrikelnr.", "matrikelnr", "userid", "id"),
     ),
 }
 """The usual names of columns by meaning, normalised by `plain`. If a file has several, the first one here
@@ -65,6 +66,18 @@ def find_columns(names: Sequence[str], known: Mapping[str, Sequence[str]]) -> di
         for meaning, alike in known.items()
         if any(name in places for name in alike)
     }
+
+
+def with_student_number(
+    found: Mapping[str, int], names: Sequence[str], rows: Sequence[Row]
+) -> dict[str, int]:
+    """Adds a column UIN or UID to those that were `found`, if it has numbers. Other systems have the user
+    name or the e-mail address there."""
+    for place in find_columns(names, {"uin": ["uin"], "uid": ["uid"]}).values():
+        has_numbers = any(plain(row.cells[place]).isdecimal() for row in rows)
+        if has_numbers and place not in found.values():
+            return {"sourced_id": place, **found}
+    return {**found}
 
 
 def parse_columns(words: str, meanings: Iterable[str], example: AnyText) -> Mapping[str, str]:

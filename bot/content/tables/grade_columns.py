@@ -21,6 +21,7 @@ from bot.content.tables.columns import (
     parse_columns,
     plain,
     unknown_column,
+    with_student_number,
 )
 from bot.content.tables.csv_files import Sheet
 from bot.content.tables.student_rows import StudentRows
@@ -127,7 +128,7 @@ def student_columns(sheet: Sheet, chosen: Mapping[str, str]) -> Mapping[str, int
         return {"username": columns["username"]}
     if chosen.get(STUDENT) in sheet.columns:
         return {"name": sheet.columns.index(chosen[STUDENT])}
-    return find_columns(sheet.columns, PERSON_COLUMNS)
+    return with_student_number(find_columns(sheet.columns, PERSON_COLUMNS), sheet.columns, sheet.rows)
 
 
 def is_about_students(name: str) -> bool:
@@ -217,9 +218,16 @@ class GuessedColumns:
 
 
 def guess_columns(
-    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User], *, may_create: bool = False
+    sheet: Sheet,
+    assignments: Sequence[Assignment],
+    students: Sequence[User],
+    *,
+    may_create: bool = False,
+    for_script: bool = False,
 ) -> GuessedColumns | None:
-    """Guesses what unknown columns contain. Returns None if there is nothing to ask the user."""
+    """Guesses what unknown columns contain. Returns None if there is nothing to ask the user.
+
+    A script relies on the question and on the bolder guesses that its author has seen."""
     if has_row_per_grade(long_columns(sheet.columns)):
         return None
     columns = find_grade_columns(sheet, assignments, students, {})
@@ -234,10 +242,12 @@ def guess_columns(
     by_number = all(_id_by_number(name) in {"", id_} for id_, name in known.items())
     # Nor do they if "HW 2" would be A2, whose title is "Test 1".
     titles = {each.id: each.title for each in assignments}
-    by_number &= all(_numbers_agree(name, titles.get(_id_by_number(name), "")) for name in named)
+    by_number &= for_script or all(
+        _numbers_agree(name, titles.get(_id_by_number(name), "")) for name in named
+    )
     grades = {}
     for name in named:
-        grades[name] = guess = _most_similar(name, unmatched, by_number=by_number)
+        grades[name] = guess = _most_similar(name, unmatched, by_number=by_number, is_bold=for_script)
         unmatched = [each for each in unmatched if each is not guess]
     student = ""
     if not columns.student:
@@ -246,6 +256,7 @@ def guess_columns(
             (sheet.columns[place] for place in free if _student_identifier(sheet.rows, place, students)), ""
         )
     has_question = (student or new or any(grades.values())) if known else grades
+    grades |= {name: None for name, each in grades.items() if each and _is_sibling(name, each.title)}
     return (
         GuessedColumns(sheet.columns, student, grades, known, new[:NEW_COLUMNS_MAX]) if has_question else None
     )
@@ -296,11 +307,19 @@ def _numbers_agree(name: str, title: str) -> bool:
     return not (of_name and of_title and of_name.isdisjoint(of_title))
 
 
-def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bool) -> Assignment | None:
+def _is_sibling(name: str, title: str) -> bool:
+    """Such as "Test 2" and "Test 1"."""
+    of_name, of_title = ([*filter(str.isalpha, each.casefold())] for each in (_title_in(name), title))
+    return of_name == of_title and not _numbers_agree(name, title)
+
+
+def _most_similar(
+    name: str, assignments: Sequence[Assignment], *, by_number: bool, is_bold: bool
+) -> Assignment | None:
     """The likeliest assignment for a column, by words of its title or by a number: "HW 2" may be A2."""
-    assignments = [each for each in assignments if _numbers_agree(name, each.title)]
+    assignments = [each for each in assignments if is_bold or _numbers_agree(name, each.title)]
     words = plain_words(_title_in(name))
-    shared = {each.id: _shared_words(words, plain_words(each.title)) for each in assignments}
+    shared = {each.id: _shared_words(words, plain_words(each.title), is_bold=is_bold) for each in assignments}
     best = max(assignments, key=lambda each: shared[each.id], default=None)
     if best is not None and 2 * shared[best.id] >= len(plain_words(best.title)):
         return best
@@ -308,13 +327,13 @@ def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bo
     return next((each for each in assignments if each.id == id_), None)
 
 
-def _shared_words(of_name: Sequence[str], of_title: Sequence[str]) -> int:
+def _shared_words(of_name: Sequence[str], of_title: Sequence[str], *, is_bold: bool) -> int:
     """A number alone counts only with an abbreviation: "HW 4" may be "Homework 4", but not "Lab 4"."""
     shared = set(of_name) & set(of_title)
     short, long = sorted(([*filter(str.isalpha, "".join(each))] for each in (of_name, of_title)), key=len)
     remaining = iter(long)
     is_abbreviation = all(letter in remaining for letter in short)
-    return len(shared) if is_abbreviation or any(map(str.isalpha, shared)) else 0
+    return len(shared) if is_bold or is_abbreviation or any(map(str.isalpha, shared)) else 0
 
 
 def _id_by_number(name: str) -> str:

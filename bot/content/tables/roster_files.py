@@ -21,6 +21,7 @@ from bot.content.tables.columns import (
     find_columns,
     plain,
     unknown_column,
+    with_student_number,
 )
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet
 from bot.content.tables.grade_export import POINTS_POSSIBLE
@@ -137,7 +138,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     """`chosen` has the names of the columns that the user chose, by meaning. Raises BadFiles, and BadSheet
     with all errors."""
     sheet = _sheet(content)
-    columns = _columns(sheet.columns, chosen)
+    columns = with_student_number(_columns(sheet.columns, chosen), sheet.columns, sheet.rows)
     if missing := _missing(columns):
         raise BadFiles(_("The column with the {meaning} is missing.", meaning=_MEANINGS[missing]))
     stray = [str(row.line) for row in sheet.rows if _is_header_or_total(row, sheet.columns)]

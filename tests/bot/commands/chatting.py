@@ -41,6 +41,7 @@ class Chat:
         self._username = ""
         self.join_token = ""
         self.dry_run = False
+        self.converted = None
         self.has_history = self.streams_files = self.follows_links = False
         self.began_plainly = False
         self.expected = ""

@@ -9,6 +9,7 @@ import pytest_asyncio
 
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.room import Room
+from tests.cards.course import _archive
 from tests.solo.classroom import seated
 
 HOUR = 3600
@@ -150,11 +151,15 @@ async def test_an_assignment_without_tests_offers_to_add_them(room):
 
 
 @pytest.mark.slow
-async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_score(room):
+@pytest.mark.parametrize("command", ["/importgrades", "/importfeedback"])
+async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_score(room, command):
     async def send(content: bytes, *, blocks: bool = True) -> str:
         await grace.say("/cancel")
-        file = await grace.upload("grades.csv", content)
-        return text_of(await grace.say("/importgrades", files=[file], blocks=blocks))
+        if command == "/importfeedback":
+            file = await grace.upload("back.zip", _archive({"grades.csv": content}))
+        else:
+            file = await grace.upload("grades.csv", content)
+        return text_of(await grace.say(command, files=[file], blocks=blocks))
 
     grace, ada, linus = [await room.open(each) for each in ("grace", "ada", "linus")]
     await confirm(grace, "/newassignment Essay 10 +1h late=10%/day Write.")
@@ -164,8 +169,10 @@ async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_scor
     assert "Import 1 grade" in await send(b"username,Essay\nlinus,7")
     assert "= 7" in await send(b"username,Essay (A1)\nada,7")
     assert "= 7" in await send(b"username,Essay\nada,7", blocks=False)
+    assert "= 6" in await send(b"username,assignment,points\nada,Essay,7")
+    unchanged = "up to date" if command == "/importgrades" else "no new feedback"
     for points, answer, score in ((10, "Deduct", 9), (7, "It is already", 7)):
         assert "this work was late" in await send(b"username,Essay\nlinus,7\nada,%d" % points)
         await grace.press(answer)
         await grace.press("Import")
-        assert "up to date" in await send(b"username,Essay\nlinus,7\nada,%d" % score)
+        assert unchanged in await send(b"username,Essay\nlinus,7\nada,%d" % score)

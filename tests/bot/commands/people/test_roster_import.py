@@ -270,3 +270,11 @@ def test_a_workbook_with_too_many_rows_is_refused_and_not_cut(monkeypatch: pytes
     assert len(read_roster(write_workbook("Class", rows[:3])).rows) == 2
     with pytest.raises(BadValue, match="more than 2 rows"):
         read_roster(write_workbook("Class", rows))
+
+
+@pytest.mark.parametrize("uid", ["ann", "4711"])
+def test_a_column_uid_can_have_the_user_names(uid: str) -> None:
+    content = f"uid,name\n{uid},Ann Lee".encode()
+    assert find_unknown_column(content, {}).candidates == {"uid": uid}
+    (row,) = read_roster(content, {"username": "uid"}).rows
+    assert (row.username, row.sourced_id) == (uid, "")
