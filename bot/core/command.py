@@ -62,6 +62,8 @@ class Choice:
     label: str
     date: datetime | None = None
     """If there are too many choices, those whose dates are nearest to now get the buttons."""
+    is_extra: bool = False
+    """It always gets a button, after the others, and takes the place of none."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -70,11 +70,12 @@ class Questions:
     ) -> tuple[tuple[tuple[Button, ...], ...], list[str]]:
         """Returns the question's buttons, and a hint if they have only some of the choices."""
         found = await self._choices(command, dialog, arg)
-        choices = found or ()
+        choices = [each for each in found or () if not each.is_extra]
         shown = choices if len(choices) <= CHOICES_MAX else _nearest(choices, now)
         rows = (
             _done_button(command, dialog, arg) if arg.files else _choice_buttons(command, dialog, arg, shown)
         )
+        rows += _choice_buttons(command, dialog, arg, [each for each in found or () if each.is_extra])
         if found is None and arg.list_button is not None:
             rows += ((arg.list_button(),),)
         if arg.other_ways is not None:

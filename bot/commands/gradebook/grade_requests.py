@@ -78,6 +78,16 @@ async def import_all(
     return await chat.lms.import_staged(chat.request_id, staged, missing_work=missing_work)
 
 
+async def import_zeros(chat: Chat, zeros: Sequence[ImportedGrade]) -> Receipt[GradeImportOutcome]:
+    try:
+        return await import_all(chat, zeros, missing_work=True)
+    except LmsError as error:
+        if error.code != "ABORTED":
+            raise
+        changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
+        raise LmsError(error.code, error.reason, changed) from error
+
+
 async def stage(chat: Chat, rows: Sequence[ImportedGrade], feedback: Mapping[str, Sequence[File]]) -> File:
     """Uploads the content of an import, which changes no grade yet."""
     content = staged_import(rows, feedback)

@@ -10,6 +10,7 @@ from functools import partial
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.all_assignments import release_all_button
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
@@ -106,8 +107,9 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
     released = {place: grade for place, grade in book.grades.items() if grade.released}
     drafts = len(book.grades) - len(released)
+    unreleased = sum(each.drafts > 0 for each in book.assignments)
     if is_for_students and drafts and with_drafts is None and not chat.incoming.may_be_program:
-        return _whether_drafts(form, drafts)
+        return _whether_drafts(form, drafts, unreleased)
     if with_drafts is False:
         book = replace(book, grades=released)
     if form == CANVAS:
@@ -117,16 +119,17 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     else:
         reply = _as_file(book, form)
         reply = replace(reply, text=lines(reply.text, *not_counted(await chat.lms.grade_weights())))
-    return await with_open_work(chat, reply)
+    return await with_open_work(chat, reply, unreleased)
 
 
-def _whether_drafts(form: str, count: int) -> Reply:
+def _whether_drafts(form: str, count: int, assignments: int) -> Reply:
     return card(
         ngettext("Include {count} draft grade?", "Include {count} draft grades?", count),
         _("Students may see the grades as soon as you import the file."),
         buttons=[
             button(_("Only released grades"), "gradebook", form, "drafts=no").primary,
             button(_("Include drafts"), "gradebook", form, "drafts=yes"),
+            *release_all_button(assignments),
         ],
     )
 
@@ -181,7 +184,8 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         document=document,
     )
     reply = replace(reply, chart=partial(_picture, headline, book, shown.items))
-    return await with_open_work(chat, reply.at("gradebook", words=words))
+    unreleased = sum(each.drafts > 0 for each in book.assignments)
+    return await with_open_work(chat, reply.at("gradebook", words=words), unreleased)
 
 
 def export_buttons(chat: Chat) -> list[Button]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.arguments.all_assignments import all_missing_button, release_all_button
 from bot.chat import Chat
 from bot.client import Assignment, GradeWeights, Part
 from bot.commands.assignments import sent_earlier
@@ -26,8 +27,9 @@ def not_counted(weights: GradeWeights | None) -> list[str]:
     return [_("Not in a group, so does not count: {assignments}", assignments=titles)]
 
 
-async def with_open_work(chat: Chat, reply: Reply) -> Reply:
+async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int = 0) -> Reply:
     notes, buttons = await open_work(chat)
+    buttons += release_all_button(assignments_with_drafts)
     rows = (*reply.buttons, *((each,) for each in buttons))
     return replace(reply, text=lines(reply.text, *notes), buttons=rows)
 
@@ -46,7 +48,7 @@ async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
         buttons.append(menu_button("pending"))
     missed = await chat.lms.assignments_lacking_zeros()
     notes += zeros_left_out(missed)
-    return notes, [*buttons, *missing_work_buttons(missed)]
+    return notes, [*buttons, *missing_work_buttons(missed), *all_missing_button(len(missed))]
 
 
 def missing_work_buttons(missed: Sequence[Assignment]) -> list[Button]:

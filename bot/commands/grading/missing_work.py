@@ -3,27 +3,31 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import TypedDict
 
+from bot.arguments.all_assignments import ALL, all_choice, all_missing_button, or_all
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import ImportedGrade, LmsError, User
+from bot.client import ImportedGrade, User
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
+    assignment_choices,
     find_assignment,
     find_changeable,
 )
 from bot.commands.assignments.staff_tasks import message_buttons
-from bot.commands.gradebook.grade_requests import import_all
+from bot.commands.gradebook.grade_requests import import_zeros
 from bot.commands.gradebook.open_work import missing_work_buttons
 from bot.commands.grading import router
+from bot.commands.grading.all_assignments import ARE_DRAFTS, give_zeros, preview_zeros
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, Card, Prepared
+from bot.core.command import PREPARED, STAFF, BadValue, Card, Choice, Prepared
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
@@ -32,7 +36,6 @@ from protos.shared.name_order import by_family_name, name_list
 
 STUDENTS_SHOWN = 50
 STUDENTS_ON_PAGE = 20
-_ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
 
 
 class OutstandingArgs(TypedDict):
@@ -98,6 +101,8 @@ class MissingArgs(Prepared):
 
 @by_section("missing")
 async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
+    if values["assignment"] == ALL:
+        return await preview_zeros(chat)
     assignment = await find_changeable(chat, values["assignment"])
     title = assignment.label
     if not assignment.past_due:
@@ -144,9 +149,16 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
             else []
         ),
         _("A zero ends if the student gets more time or hands in."),
-        _ARE_DRAFTS,
+        ARE_DRAFTS,
     )
     return Card(reply, ",".join(each.username for each in students))
+
+
+async def _choices(chat: Chat, values: object) -> list[Choice]:
+    return [
+        *await assignment_choices(chat, values),
+        *all_choice(len(await chat.lms.assignments_lacking_zeros())),
+    ]
 
 
 @router.command(
@@ -154,7 +166,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
     N_("give 0 points to everybody who has handed in nothing"),
     "/missing A1",
     STAFF,
-    CHOSEN_ASSIGNMENT,
+    replace(CHOSEN_ASSIGNMENT, parse=or_all(CHOSEN_ASSIGNMENT.parse), choices=_choices),
     SECTION,
     confirm=preview_missing,
     confirm_label=N_("Give 0 points"),
@@ -162,17 +174,13 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
 @by_section("missing")
 async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
     assignment_id = values["assignment"]
+    if assignment_id == ALL:
+        return await give_zeros(chat, values[PREPARED])
     zeros = [
         ImportedGrade(assignment_id, student, version=0, earned=0, recorded=True)
         for student in values[PREPARED].split(",")
     ]
-    try:
-        receipt = await import_all(chat, zeros, missing_work=True)
-    except LmsError as error:
-        if error.code != "ABORTED":
-            raise
-        changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
-        raise LmsError(error.code, error.reason, changed) from error
+    receipt = await import_zeros(chat, zeros)
     others = [each for each in await chat.lms.assignments_lacking_zeros() if each.id != assignment_id]
     return saved_card(
         receipt,
@@ -182,11 +190,12 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
             len(zeros),
             assignment=phrases.item_label(assignment_id),
         ),
-        _ARE_DRAFTS,
+        ARE_DRAFTS,
         buttons=[
             *await release_buttons(chat, [assignment_id]),
-            *missing_work_buttons(others),
             menu_button("pending"),
+            *missing_work_buttons(others),
+            *all_missing_button(len(others)),
         ],
     )
 

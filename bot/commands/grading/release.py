@@ -6,6 +6,7 @@ from collections.abc import Awaitable
 from typing import TypedDict, TypeVar
 
 from bot import arguments
+from bot.arguments.all_assignments import ALL, all_choice, or_all
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Grade, LmsError
@@ -13,7 +14,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.gradebook.open_work import not_counted
-from bot.commands.grading import router
+from bot.commands.grading import all_assignments, router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade
 from bot.commands.grading.grading import (
@@ -30,7 +31,7 @@ from bot.commands.submissions.submissions import grade_of
 from bot.content.autograder.overview import shown_tests_lines
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice
+from bot.core.command import MAY_RELEASE, PREPARED, Arg, BadValue, Card, Choice, Prepared
 from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
@@ -53,7 +54,7 @@ async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> li
     return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
 
 
-class ReleaseArgs(TypedDict):
+class ReleaseArgs(Prepared):
     item: str
     count: int | None
     version: int | None
@@ -61,10 +62,12 @@ class ReleaseArgs(TypedDict):
 
 
 @by_section("release")
-async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | None:
+async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
     nothing needs a warning. It always asks if a grade has unsaved changes."""
     item = values["item"]
+    if item == ALL:
+        return await all_assignments.preview_releases(chat)
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
         shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
@@ -153,7 +156,7 @@ async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
             each.due if each.id in drafts or not drafts else None,
         )
         for each in assignments
-    ]
+    ] + all_choice(len(drafts))
 
 
 async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
@@ -173,7 +176,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     Arg(
         "item",
         N_("Which assignment or submission?"),
-        parse=arguments.item_id("A", "S"),
+        parse=or_all(arguments.item_id("A", "S")),
         choices=_assignment_choices,
         known=_only_one_with_drafts,
     ),
@@ -191,6 +194,8 @@ async def release(chat: Chat, values: ReleaseArgs) -> Reply:
 
 @by_section("release")
 async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
+    if values["item"] == ALL:
+        return await all_assignments.release(chat, values[PREPARED])
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
     weights = await chat.lms.grade_weights()

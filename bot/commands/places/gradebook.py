@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Annotated, Literal
 
 from bot.arguments import item_id
+from bot.arguments.all_assignments import release_all_button
 from bot.arguments.sections import chosen_sections, only_sections, with_section_in_buttons
 from bot.chat import Chat
 from bot.client import CellVersion, GridCell, GridColumn, GridRow, GridStudent, ScoreEdit
@@ -150,7 +151,8 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
             note = (
                 _("* marks drafts, which students do not see yet.") if waiting else _("There are no drafts.")
             )
-            menu = GridMenu([note], [button(each.label, "release", each.id) for each in waiting])
+            buttons = [button(each.label, "release", each.id) for each in waiting]
+            menu = GridMenu([note], [*buttons, *release_all_button(len(waiting))])
         else:
             notes, buttons = await open_work(chat)
             notes += not_counted(await chat.lms.grade_weights())

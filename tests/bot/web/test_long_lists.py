@@ -83,7 +83,7 @@ async def test_of_many_assignments_the_nearest_have_buttons_and_the_others_can_b
         assert sorted(each["label"] for each in buttons_of(question)) == nearest
     assert "Send your work for Essay 10" in text_of(await student.say("Essay 10"))
     with_drafts = buttons_of(await grace.say("/release"))
-    assert [each["label"].split()[0] for each in with_drafts] == ["Essay"] * 8
+    assert [each["label"].split()[0] for each in with_drafts] == [*["Essay"] * 8, "All"]
     completed = await grace.request("POST", "api/completions", json={"line": "/stats "})
     assert completed["suggestions"]
 

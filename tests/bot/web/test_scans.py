@@ -121,6 +121,9 @@ async def test_a_release_asks_about_a_paper_with_an_extra_page_until_it_is_check
     await grace.add_papers(uuid4().hex, "A1", stack, [NewPaper(**paper)])
     await grace.match_paper(uuid4().hex, "X1", sha256, "ada")
     await grace.put_grade(uuid4().hex, "S1", 17, "", 0)
+    assert (
+        "Nobody has checked the scan of Ada" in text_of(await page.say("/release *")).partition("Left out")[2]
+    )
     for command in ("/release A1", "/release A1 count=1", "/release S1"):
         assert "Nobody has checked the scan of Ada" in text_of(await page.say(command))
         await page.say("/cancel")

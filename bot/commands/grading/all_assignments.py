@@ -1,0 +1,201 @@
+"""/missing and /release for all assignments, with one card each. An assignment that needs a decision of its
+own is left out and named."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.arguments.all_assignments import release_all_button
+from bot.chat import Chat
+from bot.client import Assignment, ImportedGrade, LmsError, Receipt, User
+from bot.commands.assignments import sent_earlier
+from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.gradebook.grade_requests import import_zeros
+from bot.commands.gradebook.open_work import BUTTONS_MAX, missing_work_buttons, not_counted
+from bot.commands.grading.graded_work import next_ungraded
+from bot.commands.grading.grading import missing_test_runs, release_buttons
+from bot.core import phrases
+from bot.core.blocks import Listing, Row
+from bot.core.command import BadValue, Card
+from bot.core.context import using
+from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews, report
+from bot.core.errors import unless_failed
+from bot.core.i18n import N_, _, ngettext, unless_zero
+from bot.core.messages import Reply
+from bot.core.richtext import plain
+from bot.replies import button, card, saved_card
+from bot.replies.early_reading import work_after_solution
+from bot.replies.people_lists import users_in_order
+from protos.shared.name_order import name_list
+
+NAMES_SHOWN = 5
+ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
+_ORDINARY_EFFECTS = frozenset({"RELEASES_GRADE", "RELEASES_EXCUSE", "RELEASES_FEEDBACK"})
+_REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND", "PERMISSION_DENIED"})
+
+
+async def preview_zeros(chat: Chat) -> Card:
+    """Prepares a word such as "A1:ada" for each zero."""
+    rows, left_out = [], []
+    zeros: list[str] = []
+    for assignment in await chat.lms.assignments_lacking_zeros():
+        missing = await chat.lms.students_without_work(assignment.id)
+        if why := await _why_unfinished(chat, assignment, missing):
+            left_out.append(Row(assignment.label, body=plain(why)))
+        elif missing:
+            on_paper = _("It was on paper. Enter the grades of all who took part first.")
+            note = plain(on_paper) if assignment.rules.on_paper else None
+            rows.append(Row(assignment.label, [_names(missing)], body=note))
+            zeros += (f"{assignment.id}:{each.username}" for each in missing)
+    if not rows:
+        raise _nothing_fits(left_out, _("No missing work needs a zero."))
+    reply = card(
+        ngettext("Give {count} zero for missing work?", "Give {count} zeros for missing work?", len(zeros)),
+        Listing(rows),
+        *_left_out(left_out),
+        _("A zero ends if the student gets more time or hands in."),
+        ARE_DRAFTS,
+    )
+    return Card(reply, " ".join(zeros))
+
+
+async def give_zeros(chat: Chat, prepared: str) -> Reply:
+    """One import saves all zeros, or none."""
+    pairs = (word.split(":") for word in prepared.split())
+    zeros = [ImportedGrade(id_, student, version=0, earned=0, recorded=True) for id_, student in pairs]
+    receipt = await import_zeros(chat, zeros)
+    ids = list({each.assignment_id for each in zeros})
+    release = release_all_button(len(ids)) or await unless_failed(release_buttons(chat, ids)) or []
+    others = await unless_failed(chat.lms.assignments_lacking_zeros()) or []
+    return saved_card(
+        receipt,
+        ngettext("Gave {count} zero for missing work", "Gave {count} zeros for missing work", len(zeros)),
+        ARE_DRAFTS,
+        buttons=[*release, *missing_work_buttons(others)],
+    )
+
+
+async def preview_releases(chat: Chat) -> Card:
+    """Prepares a word for each assignment, with its id and the digest of its effects."""
+    rows, left_out, releases, total = [], [], [], 0
+    for assignment in await _with_drafts(chat):
+        with collecting_previews() as previews:
+            count = (await chat.lms.previewing.release(chat.request_id, assignment.id)).item
+        preview = Preview.sum_of(previews)
+        if why := await _why_not_released(chat, assignment, preview):
+            left_out.append(Row(assignment.label, body=plain(why)))
+        elif count:
+            _next, ungraded = await next_ungraded(chat, assignment.id)
+            note = unless_zero(
+                "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
+            )
+            rows.append(Row(assignment.label, [ngettext("{count} grade", "{count} grades", count), *note]))
+            releases.append(f"{assignment.id}:{preview.digest}")
+            total += count
+    if not rows:
+        raise _nothing_fits(left_out, _("There are no drafts."))
+    report(Preview())  # Otherwise the core rehearses the first release, and lists only its grades.
+    reply = card(
+        ngettext("Release {count} grade?", "Release {count} grades?", total),
+        Listing(rows),
+        *_left_out(left_out),
+        *not_counted(await chat.lms.grade_weights()),
+        _("The students are notified and see their points and feedback."),
+    )
+    return Card(reply, " ".join(releases))
+
+
+async def release(chat: Chat, prepared: str) -> Reply:
+    """Each assignment is a write of its own, so one that is refused does not stop the others."""
+    receipts, refused = [], []
+    for id_, digest in (word.split(":") for word in prepared.split()):
+        try:
+            receipts.append(await _release_as_shown(chat, id_, int(digest)))
+        except BadValue as why:
+            refused.append(Row(phrases.item_label(id_), body=plain(str(why))))
+    if not receipts:
+        raise LmsError(
+            "ABORTED", "DRAFTS_CHANGED", _("Something has changed meanwhile, so nothing was saved.")
+        )
+    others = (await unless_failed(_with_drafts(chat)) or [])[:BUTTONS_MAX]
+    return saved_card(
+        receipts[-1],
+        ngettext("Released {count} grade", "Released {count} grades", sum(each.item for each in receipts)),
+        *_left_out(refused),
+        buttons=[
+            *(
+                button(_("Release {assignment}", assignment=each.label), "release", each.id)
+                for each in others
+            ),
+            button(_("Gradebook"), "gradebook"),
+        ],
+    )
+
+
+async def _release_as_shown(chat: Chat, assignment_id: str, digest: int) -> Receipt[int]:
+    """Raises BadValue if the nodes refuse it."""
+    try:
+        with using(CONSENT, Consent(digest)):
+            return await chat.lms.release(f"{chat.request_id}-{assignment_id}", assignment_id)
+    except EffectsChanged as changed:
+        raise BadValue(_("Its grades or submissions have changed meanwhile.")) from changed
+    except LmsError as error:
+        if error.code in _REFUSALS:
+            raise BadValue(str(error.message)) from error
+        if error.code not in {"UNAVAILABLE", "RESOURCE_EXHAUSTED"}:
+            raise
+        # The usual message says that nothing was saved.
+        message = _(
+            "The course servers are not available right now. Some grades may be released already. "
+            "Choose “Try again” to release the rest."
+        )
+        raise LmsError("UNAVAILABLE", "INTERRUPTED", message) from error
+
+
+async def _with_drafts(chat: Chat) -> list[Assignment]:
+    return [
+        each for each in await chat.lms.assignments() if not each.withdrawn and await drafts_of(chat, each)
+    ]
+
+
+async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[User]) -> str:
+    """Without a cut-off, late work never ends, so the due date counts as the end."""
+    if assignment.scores_held:
+        return _("Its scores are held back until the quiz closes.")
+    if assignment.is_open and (assignment.closes or not assignment.past_due):
+        return _("It is still open.")
+    if extended := [each for each in missing if each.has_more_time and assignment.past_due]:
+        return _("Extended, still has time: {students}", students=_names(extended))
+    if await sent_earlier.waiting_students(chat, assignment.id):
+        return _("Work waits under “Sent earlier” in /pending.")
+    if begun := [each for each in missing if each.has_begun]:
+        return _("May have begun the quiz: {students}", students=_names(begun))
+    return ""
+
+
+async def _why_not_released(chat: Chat, assignment: Assignment, preview: Preview) -> str:
+    if why := await _why_unfinished(chat, assignment, await chat.lms.students_without_work(assignment.id)):
+        return why
+    warnings = [
+        *(
+            str(each.shown(chat.hides_names))
+            for each in preview.effects
+            if each.reason not in _ORDINARY_EFFECTS
+        ),
+        *await missing_test_runs(chat, assignment),
+        *await work_after_solution(chat.lms, assignment.id),
+    ]
+    return warnings[0] if warnings else ""
+
+
+def _names(students: Sequence[User]) -> str:
+    names = [each.name for each in users_in_order(students)]
+    return " ".join([name_list(names[:NAMES_SHOWN]), *phrases.and_more(len(names) - NAMES_SHOWN)])
+
+
+def _left_out(rows: Sequence[Row]) -> list[Listing]:
+    return [Listing(rows, _("Left out: choose these one by one"))] if rows else []
+
+
+def _nothing_fits(left_out: Sequence[Row], otherwise: str) -> BadValue:
+    return BadValue(_left_out(left_out)[0].text.plain if left_out else otherwise)

@@ -1,0 +1,46 @@
+"""Zeros and releases for all assignments, from the gradebook."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from uuid import uuid4
+
+import pytest
+from playwright.async_api import expect
+
+from bot.client import AssignmentRules, ImportedGrade
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.documents import Course, in_days
+from tests.solo.classroom import seated
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_eight_assignments_need_two_cards(browser, tmp_path) -> None:
+    behind = timedelta(days=2)
+    async with seated(lambda: in_days(0) - behind) as classroom:
+        staff = await Course(classroom.client).of("grace")
+        for number in range(1, 10):
+            rules = AssignmentRules(cutoff=in_days(5) if number == 9 else None)
+            await staff.add_assignment(uuid4().hex, f"Sheet {number}", "Go.", 10, in_days(-1), rules)
+            grade = ImportedGrade(f"A{number}", "ada", version=0, earned=700, recorded=True)
+            await staff.import_grades(uuid4().hex, [grade], dry_run=False)
+        behind = timedelta()
+        site = Site(browser, classroom, tmp_path)
+        async with site.visitors:
+            await site.start()
+            site.visitors.push_async_callback(site.stop)
+            grace = await site.open("grace")
+            await grace.place("Gradebook").click()
+            await grace.button("Totals and export").click()
+            await expect(grace.button("Missing work of all assignments")).to_be_visible()
+            await grace.screenshot("term-export")
+            card = await grace.press("Missing work of all assignments", "Give 16 zeros")
+            await expect(card).to_contain_text("It is still open.")
+            await grace.screenshot("term-zeros")
+            await grace.press("Give 0 points", "Gave 16 zeros")
+            await grace.press("Release all drafts", "Release 24 grades?")
+            await grace.screenshot("term-release")
+            await grace.press("Release", "Released 24 grades")
+            assert [each.title for each in await staff.assignments() if each.drafts] == ["Sheet 9"]
+            await grace.screenshot("term-released")
