@@ -39,6 +39,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PublishMaterial
 from protos.limits import FILE_BYTES_MAX
 from storage.state import blobs
+from storage.state.bucket_chunks import current_use
 
 SEEN_TOKENS_MAX = 10_000
 SEEN_SECONDS = STRAGGLER_SECONDS - IN_TOUCH_SECONDS - 1
@@ -81,15 +82,35 @@ class Writes:
         if solution and not (request.preview or request.preview_effects):
             others = await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
             solution.require_yes(request, command, others.preview.digest, self.proposer.rules_version())
+        files = _used_files(kind, request)
+        if needs_mark := await self._needs_mark(files, request.request_id, token_sha256, deadline):
+            await Marks(self.reader, self.proposer).add()  # so that an outage refuses the write unstored
         response = await self._post(kind, request, command, deadline)
         if solution and request.preview_effects:
             solution.add_to(response.preview)
-        if not (request.preview or request.preview_effects) and any(files_in(request)):
+        if needs_mark:
+            await Marks(self.reader, self.proposer).add()
+        elif files:
             # The write is stored. If the bucket is down, the leader marks it later.
             with suppress(LmsError, TimeoutError):
                 async with asyncio.timeout(deadline.remaining() / 2):
                     await Marks(self.reader, self.proposer).add()
         return response
+
+    async def _needs_mark(
+        self, files: list[str], request_id: str, token_sha256: bytes, deadline: Deadline
+    ) -> bool:
+        """Whether staff use an upload for the first time, or may repeat such a request. A copy of the course
+        that lacks this write would delete the file at any erasure."""
+        if not (files and self.reader.read_now(current_use).prefix):
+            return False
+        author = await self.reader.check_before_write(partial(principal_of, token_sha256), deadline)
+        if author.role == lms.ROLE_STUDENT:
+            return False
+        await self.reader.barrier(deadline)
+        return await self.reader.read(
+            lambda: blobs.any_unused(files) or has_stored_outcome(author.username, request_id)
+        )
 
     async def _post(
         self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
@@ -260,6 +281,16 @@ class Writes:
             raise lms_error("TOO_MANY_EXTRACTIONS", retry_seconds=5.0) from error
         except TimeoutError as error:
             raise lms_error("EXTRACTION_RUNNING", file=file.name, retry_seconds=2.0) from error
+
+
+def _used_files(kind: str, request: lms.PostRequest) -> list[str]:
+    """The digests of the uploads that the request puts to use."""
+    data = getattr(request, kind)
+    if request.preview or request.preview_effects or getattr(data, "dry_run", False):
+        return []
+    digests = [each.sha256 for each in files_in(request)]
+    digests += [each.sha256 for each in (*request.papers.papers, *request.paper_change.papers)]
+    return [each for each in (*digests, getattr(data, "staged_sha256", "")) if each]
 
 
 def _fill_material(request: lms.PostRequest, command: Command) -> PublishMaterial:

@@ -7,7 +7,7 @@ are inline.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import reduce
@@ -22,7 +22,7 @@ from storage.errors import StateCorrupted
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement, insert_of
 from storage.state.models import references_to
 from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile, UploadedChunk
-from storage.state.sets import insert_rows, values
+from storage.state.sets import among, insert_rows, values
 
 CHUNK_BYTES_MAX = 256 * 1024
 _KEYS_A_STATEMENT = 500
@@ -130,6 +130,10 @@ def unused_files() -> list[str]:
     return values(StoredFile.select(StoredFile.sha256).where(is_unused()).order_by(StoredFile.sha256))
 
 
+def any_unused(files: Sequence[str]) -> bool:
+    return bool(StoredFile.select().where(among(StoredFile.sha256, files), is_unused()).exists())
+
+
 def unused_chunks() -> list[bytes]:
     """The SHA-256 of chunks that are in no file."""
     return values(Chunk.select(Chunk.sha256).where(_is_in_no_file()).order_by(Chunk.sha256))
@@ -153,9 +157,10 @@ def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
         Chunk.delete().where(is_deleted).execute()
 
 
-def is_unused() -> Expression:
+def is_unused(but_for: Collection[type] = ()) -> Expression:
+    uses = [use for use in _USES if use.model not in but_for]
     return reduce(
-        and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in _USES)
+        and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in uses)
     )
 
 

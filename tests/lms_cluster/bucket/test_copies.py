@@ -8,13 +8,15 @@ from dataclasses import replace
 
 import pytest
 
+from lms_cluster.api.writes import Writes
 from lms_cluster.bucket import marks
 from lms_cluster.bucket.client import BucketClient, BucketFailed
 from lms_cluster.bucket.upkeep import BucketUpkeep
+from lms_cluster.node import upload_cleaner
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
 from tests.lms_cluster.bucket.course import Course, digests, until
-from tests.lms_cluster.cluster import NODES
+from tests.lms_cluster.cluster import NODES, refusal
 
 pytestmark = pytest.mark.slow
 
@@ -113,6 +115,69 @@ async def test_the_bucket_may_fail_between_an_upload_and_its_hand_in(
     await restart(course, tmp_path / "earlier", course.folder)
     await until(lambda: (course.use().is_shared and not sweeps) or not course.in_bucket(bucket))
     assert set(course.in_bucket(bucket)) == set(digests(content))
+
+
+@pytest.mark.usefixtures("frequent_sweeps")
+async def test_a_copy_keeps_the_uploads_and_drafts_that_were_handed_in_during_an_outage(
+    course, bucket, tmp_path, monkeypatch
+):
+    async def swept():
+        ended = course.use().round + 2
+        await until(lambda: course.use().round >= ended)
+        return set(course.in_bucket(bucket))
+
+    async def change_draft(**change):
+        request = lms.ChangeDraftRequest(change={"key": "draft", **change})
+        await course.lms("n1").ChangeDraft(request, metadata=ada.metadata)
+
+    await course.move("bucket")
+    ada, contents = course.people["ada"], (b"unused", b"in a draft")
+    files = [await ada.upload(each, name=each.decode()) for each in contents]
+    await change_draft(entries=[{"key": "a", "file": files[1]}])
+    with monkeypatch.context() as patch:
+        patch.setattr(BucketClient, "put", refuse)
+        await restart(course, course.folder, tmp_path / "earlier")
+        await ada.post(submission={"assignment_id": "A1", "files": files})
+        await course.stop()
+
+    looked, look = set(), upload_cleaner.UploadCleaner._look
+    monkeypatch.setattr(upload_cleaner.UploadCleaner, "_look", lambda own: looked.add(own) or look(own))
+    monkeypatch.setattr(upload_cleaner, "POLL_SECONDS", 0.1)
+    await restart(course, tmp_path / "earlier", course.folder)
+    await until(lambda: len(looked) == len(NODES))
+    await change_draft(removed=["a"])
+    await ada.upload(b"abandoned")
+    monkeypatch.setattr(upload_cleaner, "KEPT_SECONDS", 0)
+    await until(lambda: digests(b"abandoned")[0] not in course.in_bucket(bucket))
+    await course.erase("linus")
+    assert await swept() == set(digests(*contents))
+    await course.erase("ada")
+    await until(lambda: not course.in_bucket(bucket))
+
+
+async def test_the_first_use_of_an_upload_by_staff_needs_its_mark(course, monkeypatch):
+    """Any erasure in a copy that lacks this write would delete the file."""
+    await course.move("bucket")
+    grace, post = course.people["grace"], Writes._post
+    file = await grace.upload(b"# Notes\n", name="notes.md")
+    notes = {"request_id": "the-first-notes", "material": {"title": "Notes", "file": file}}
+    scans = {"papers": [{"sha256": file.sha256}]}
+    with monkeypatch.context() as patch:
+        patch.setattr(BucketClient, "put", refuse)
+        for request in (notes, {"papers": scans}, {"paper_change": scans}):
+            assert (await refusal(grace.post(**request))).reason == "BUCKET_DOWN"
+        assert not (await grace.get(kind=lms.KIND_MATERIAL)).items
+    await course.alerts("bucket_down", expected=False)
+
+    with monkeypatch.context() as patch:  # the outage begins during the write
+        patch.setattr(
+            Writes, "_post", lambda *args: patch.setattr(BucketClient, "put", refuse) or post(*args)
+        )
+        for _ in range(2):
+            assert (await refusal(grace.post(**notes))).reason == "BUCKET_DOWN"
+        await grace.post(material={"title": "The same file", "file": file})
+    await course.alerts("bucket_down", expected=False)
+    assert (await grace.post(**notes)).item.id == "M1"
 
 
 async def test_a_copy_that_believes_it_is_alone_keeps_the_files_of_an_idle_course(
