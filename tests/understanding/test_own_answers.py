@@ -23,7 +23,7 @@ USE = "Use the forwarded text"
     ("user", "before", "text", "saved"),
     [
         ("amara", "/quiz A4", "a", "answer_quiz"),
-        ("okonkwo", "/answer Q1", "Yes, they are.", "answer"),
+        ("okonkwo", "/answer Q1", "Yes, they are.", "reply_in_thread"),
         ("okonkwo", "/grade S4", "12", "grade"),
     ],
 )
