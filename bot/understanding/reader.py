@@ -38,6 +38,7 @@ from bot.understanding.sentence import read_sentence
 from bot.understanding.study import PRACTICE, SURE_MIN, is_studying
 from bot.understanding.unused import with_unused
 from bot.understanding.values import find_values
+from bot.understanding.values.settings import zone_of_city
 from bot.understanding.values.source import Source
 from bot.understanding.values.texts import SENT_TEXTS, text_place
 from protos.shared.languages import GERMAN, language_of
@@ -46,6 +47,7 @@ from protos.shared.words import words_of
 
 SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
+SETTINGS, TIME_ZONE = "settings", "settings.zone"
 WHEN_DUE = "assignments.due"
 MATERIALS = "materials"
 POLL = "poll"
@@ -487,6 +489,8 @@ class _Message:
             name = ANONYMOUSLY  # however personal the matter is
         if name == WHEN_DUE and self._names_several(guessed):
             name = ASSIGNMENTS  # the next due date would pass for the one that the user asks about
+        if name == SETTINGS and zone_of_city(self._source(guessed)):
+            name = TIME_ZONE  # the model knows only a few cities
         chat, intent = self._chat, intents()[name]
         if not intent.templates:
             if chat.role is Role.ANYONE and intent.name == "greeting":

@@ -91,6 +91,8 @@ async def test_a_time_zone_is_found_by_its_city(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "America/New_York" in await amara.say("I live in New York, use my time zone")
     await amara.say("/cancel")
+    assert "Africa/Nairobi" in await amara.say("change my settings, I am in Nairobi")
+    await amara.say("/cancel")
     await amara.say("I am in Berlin, show times in my time zone")
     await amara.press("Confirm")
     assert amara.state.settings.time_zone == "Europe/Berlin"

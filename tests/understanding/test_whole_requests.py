@@ -127,7 +127,6 @@ async def test_a_group_is_told_too(course: Course) -> None:
     assert NOT_DONE in "".join(as_shown(replies))
 
 
-@MISREAD
 async def test_a_remark_after_a_request_is_passed_over(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert NOT_DONE not in await amara.say("when is hw2 due? i am on the train")

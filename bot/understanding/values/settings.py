@@ -54,10 +54,10 @@ def find_topics(source: Source) -> str:
 @value
 def find_zone(source: Source) -> str:
     found = re.search(r"\b\w+/\w+", source.sentence.text)
-    return found[0] if found else _zone_of_city(source) or " ".join(source.unknown_words())
+    return found[0] if found else zone_of_city(source) or " ".join(source.unknown_words())
 
 
-def _zone_of_city(source: Source) -> str:
+def zone_of_city(source: Source) -> str:
     """Returns nothing if the sentence names several."""
     words, zones = [word.text for word in source.sentence.words], _zones_by_city()
     spans = ((at, end) for at in range(len(words)) for end in range(at + 1, min(at + 3, len(words)) + 1))
