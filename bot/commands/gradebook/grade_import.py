@@ -151,7 +151,7 @@ async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str
     return Part(question, lambda answer: "yes" if yes_or_no(answer) else "no", whole=True)
 
 
-async def _penalty_choices(chat: Chat, values: ImportGradesArgs) -> list[Choice]:
+async def _penalty_choices(chat: Chat, values: object) -> list[Choice]:
     return [Choice("yes", _("Deduct the penalty")), Choice("no", _("It is already deducted"))]
 
 
