@@ -6,12 +6,14 @@ from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, 
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import Enum
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
 from bot.core.i18n import _, megabytes
 from bot.core.richtext import Text, lines, rewritten
-from documents.large_files import Content
 from protos.shared.typed_text import ends_with_question_mark
+
+if TYPE_CHECKING:  # the wheel's build imports this module, and has no gRPC
+    from documents.large_files import Content
 
 AMBIGUOUS = "several"
 """Reply.on_reply of a message about several items: the core then asks which one is meant."""

@@ -84,7 +84,7 @@ WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
     "materials outstanding pending progress questions regrades stats submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
-    "post regrade resolve reveal submit thread",
+    "importgrades post regrade rephrase resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
     "They are one line or one tap, in a lecture.": "attendance poll vote",
     "They have a page or a panel.": "feedback grade gradenext quiz",
