@@ -21,7 +21,6 @@ from bot.core.naming import NameQuestion
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.understanding import Reading
-from documents.large_files import Content
 
 if TYPE_CHECKING:
     from bot.core.command import (
@@ -29,6 +28,7 @@ if TYPE_CHECKING:
     )
     from bot.core.dates import Calendar
     from bot.core.registry import Registry
+    from documents.large_files import Content
 
 
 class Client(Protocol):

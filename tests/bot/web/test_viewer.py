@@ -70,9 +70,9 @@ class Room:
     async def handed_in(self, files: dict, text: str = "") -> str:
         return await self.course.hand_in("ada", await self.course.assign(), files, text)
 
-    async def shown(self, name: str, content: str | bytes, **place) -> Json:
-        """The view of a file that Linus has handed in. Ada alone would reach the limit of hand-ins."""
-        work = await self.course.hand_in("linus", await self.course.assign(), {name: content})
+    async def shown(self, name: str, content: str | bytes, by: str = "linus", **place) -> Json:
+        """The view of a file that a student has handed in. One alone would reach the limit of hand-ins."""
+        work = await self.course.hand_in(by, await self.course.assign(), {name: content})
         return (await read(self.grace, work, **place))["view"]
 
 
@@ -487,13 +487,13 @@ async def test_a_file_that_needs_too_much_memory_is_refused_and_the_next_one_is_
 
 
 async def test_an_idle_worker_ends_and_the_next_file_starts_another(room: Room, monkeypatch) -> None:
-    await room.shown("a.py", "x")
+    await room.shown("a.py", "x", by="ada")
     *_others, used_last = worker._idle
     monkeypatch.setattr(worker, "IDLE_SECONDS", 0)
-    await room.shown("a.py", "y")
+    await room.shown("a.py", "y", by="ada")
     await asyncio.to_thread(used_last.wait, 60)
     monkeypatch.undo()
-    assert texts(await room.shown("a.py", "z"), "line") == ["z"]
+    assert texts(await room.shown("a.py", "z", by="ada"), "line") == ["z"]
 
 
 async def test_a_worker_loads_neither_the_server_nor_numpy(monkeypatch) -> None:
