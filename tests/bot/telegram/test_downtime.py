@@ -192,10 +192,10 @@ async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it
     await publish(world, client, ada, grace, "late=10%/day")
     sent = ada.send_file("essay.md", b"A majority.", caption="/submit A1")
     world.ahead += 3 * HOUR
-    hello = ada.say("hello, anybody there")
+    addition = ada.say("Two majorities always share a server.")
     token = await sign_in(client, "grace")
     async with world.bot(client) as bot:
-        await bot.handled(hello)
+        await bot.handled(addition)
         card = await ada.hears("You sent a part of this after")
         await bot.handled(ada.tap(card, card.labels[-1]))
         assert "an instructor can accept that time" in card.text

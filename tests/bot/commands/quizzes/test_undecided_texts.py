@@ -9,6 +9,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError
+from bot.core.conversation import REPEATABLE_MAX
 from bot.core.messages import Moment, View
 from bot.core.moves import after_move
 from lms_cluster.node.replication import Proposer
@@ -297,10 +298,10 @@ async def test_without_an_open_question_the_tutor_answers_at_once(course):
     [
         ("ada", f"ada: {NEW_SESSION}"),
         ("ada", "clock: 14400"),
-        ("ada", f"ada: {MORE_TIME} too\n" * 8),
+        ("ada", f"ada: {MORE_TIME} too\n" * REPEATABLE_MAX),
         ("ada.2", "clock: 0"),
     ],
-    ids=["sign-out", "ten days", "eight offers", "another bot"],
+    ids=["sign-out", "ten days", "many offers", "another bot"],
 )
 async def test_a_button_that_has_lost_its_text_asks_for_it_and_staff_decide(course, begun, chat, loss):
     await course.play(f"ada: {begun} | {MORE_TIME}")
