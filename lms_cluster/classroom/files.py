@@ -29,8 +29,9 @@ from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
 from storage.state.models.attempts import Attempt, Entry, Slot
 from storage.state.models.autograding import TrialFile
-from storage.state.models.files import StoredFile
+from storage.state.models.files import FileOwner, StoredFile, UploadedChunk
 from storage.state.models.grading import FeedbackFile
+from storage.state.models.people import User
 from storage.state.models.questions import QuestionFile
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.models.submissions import SubmissionFile
@@ -174,6 +175,15 @@ def delete_uploads(data: DeleteUploads, context: ApplyContext) -> lms.PostRespon
         SavedDrafts.delete().where(among(SavedDrafts.user, usernames)).execute()
         delete_drafts(expired_drafts(context.now_ms))
     return context.accepted()
+
+
+def uploads_of_students() -> tuple[set[str], set[bytes]]:
+    """The digests of the files that students have uploaded, and of the chunks of their unfinished uploads."""
+    is_student = User.role == lms.ROLE_STUDENT
+    return (
+        set(values(FileOwner.select(FileOwner.file).join(User).where(is_student))),
+        set(values(UploadedChunk.select(UploadedChunk.chunk).join(User).where(is_student))),
+    )
 
 
 def expired_drafts(now_ms: int) -> list[int]:

@@ -8,18 +8,16 @@ from dataclasses import dataclass
 
 import structlog
 
-from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.files import expired_drafts, with_expired_drafts
+from lms_cluster.classroom.files import expired_drafts, uploads_of_students, with_expired_drafts
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import PROPOSE_SECONDS, Proposer, Reader
+from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, DeleteUploads
 from storage.state.blobs import unused_chunks, unused_files
-from storage.state.bucket_chunks import objects_of, objects_of_file, waiting_chunks
+from storage.state.bucket_chunks import objects_of, objects_of_file
 
 KEPT_SECONDS = 6 * 3600.0
 """Longer than the upload of all files of one request."""
 POLL_SECONDS = 300.0
-RETRY_SECONDS = 1.0
 CHUNKS_AT_ONCE = 64
 
 _log = structlog.get_logger(__name__)
@@ -32,8 +30,8 @@ class UploadCleaner:
     The state does not contain the time of an upload, so every node remembers when it first saw an unused
     file. After a restart, files are kept for longer.
 
-    What waits in the bucket at the node's start is spared: this may be a copy of the course, whose original
-    has given a receipt for it while the bucket took no mark.
+    Students' uploads in the bucket stay until their erasure: this may be a copy of the course, whose original
+    has given a receipt for one while the bucket took no mark. No copy can find that out.
     """
 
     reader: Reader
@@ -45,35 +43,17 @@ class UploadCleaner:
         self._files: dict[str, float] = {}
         self._chunks: dict[bytes, float] = {}
         """When each was first seen unused."""
-        self._spared: set[bytes] = set()
 
     async def run(self) -> None:
         """Until cancelled."""
-        await self._catch_up()
-        self._spared = await self.reader.read(waiting_chunks)
         while True:
             await self._look()
             if self.proposer.leads:
                 await self._delete_old()
             await asyncio.sleep(POLL_SECONDS)
 
-    async def _catch_up(self) -> None:
-        """With a bucket, waits for the uploads that were only in the log at the start."""
-        while self.reader.contents.bucket.name:
-            try:
-                await self.reader.barrier(Deadline.after(PROPOSE_SECONDS))
-            except LmsError:
-                await asyncio.sleep(RETRY_SECONDS)
-            else:
-                return
-
-    def _deletable(self) -> tuple[list[str], list[bytes]]:
-        spared = objects_of(self._spared).keys()  # none after a move back to the nodes
-        files = [each for each in unused_files() if not spared or spared.isdisjoint(objects_of_file(each))]
-        return files, [key for key in unused_chunks() if key not in spared]
-
     async def _look(self) -> None:
-        files, chunks = await self.reader.read(self._deletable)
+        files, chunks = await self.reader.read(_deletable)
         now = self.clock()
         self._files = {key: self._files.get(key, now) for key in files}
         self._chunks = {key: self._chunks.get(key, now) for key in chunks}
@@ -102,3 +82,12 @@ class UploadCleaner:
                 _log.info("unused uploads not deleted", reason=error.reason)
                 return
         _log.info("unused uploads deleted", files=len(files), chunks=len(chunks))
+
+
+def _deletable() -> tuple[list[str], list[bytes]]:
+    files, chunks = uploads_of_students()
+    kept = objects_of(chunks)
+    return (
+        [each for each in unused_files() if not (each in files and objects_of_file(each))],
+        [key for key in unused_chunks() if key not in kept],
+    )

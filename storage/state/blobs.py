@@ -7,7 +7,7 @@ are inline.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import reduce
@@ -157,10 +157,9 @@ def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
         Chunk.delete().where(is_deleted).execute()
 
 
-def is_unused(but_for: Collection[type] = ()) -> Expression:
-    uses = [use for use in _USES if use.model not in but_for]
+def is_unused() -> Expression:
     return reduce(
-        and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in uses)
+        and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in _USES)
     )
 
 

@@ -10,9 +10,7 @@ from peewee import Expression, fn
 
 from storage.state.blobs import CHUNK_SIZE, is_unused
 from storage.state.connection import PARAMETER, CompiledStatement
-from storage.state.models.attempts import Entry
 from storage.state.models.files import BucketUse, Chunk, FileChunk, StoredFile
-from storage.state.models.saved_drafts import DraftFile
 from storage.state.sets import tuples, values
 
 ROOT: Final = "homeroom/"
@@ -85,15 +83,6 @@ def objects_from(digit: str) -> dict[str, tuple[bytes, int]]:
     rows = Chunk.select(Chunk.sha256, Chunk.bucket_round, Chunk.size)
     rows = rows.where(Chunk.sha256.between(first, last), Chunk.bucket_round > 0)
     return {use.name_of(key, round_): (key, size) for key, round_, size in tuples(rows)}
-
-
-def waiting_chunks() -> set[bytes]:
-    """The chunks in the bucket that only uploads and drafts contain."""
-    used = StoredFile.select(StoredFile.sha256).where(~is_unused(but_for=(Entry, DraftFile)))
-    of_items = FileChunk.select(FileChunk.chunk).where(FileChunk.file.in_(used))
-    return set(
-        values(Chunk.select(Chunk.sha256).where(Chunk.bucket_round > 0, Chunk.sha256.not_in(of_items)))
-    )
 
 
 def all_sizes() -> dict[bytes, int]:

@@ -9,21 +9,19 @@ from peewee import Expression, ModelSelect, Tuple, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.files import uploads_of_students
 from lms_cluster.classroom.papers.marks import GRADING, holding_marks
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.privacy.thread_erasure import class_threads, close_class_threads, erase_replies
 from lms_cluster.classroom.questions.faq_copies import replace_copies
 from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QUESTIONS_VERSION
-from protos import lms_pb2 as lms
 from storage.state import blobs
 from storage.state.connection import BaseModel
 from storage.state.events import Audience
 from storage.state.models.course import TextVersion
-from storage.state.models.files import FileOwner, UploadedChunk
 from storage.state.models.grading import Regrade
 from storage.state.models.log import Event
-from storage.state.models.people import User
 from storage.state.models.questions import (
     NO_TERM,
     Answer,
@@ -146,12 +144,9 @@ def _close_questions() -> None:
 def _delete_uploads(unprotected: set[str]) -> None:
     """Deletes the files that no item contains. Nobody knows whose data the unused or unfinished uploads of
     the staff have, such as an import. Those of remaining students stay, unless they are `unprotected`."""
-    of_students = FileOwner.select(FileOwner.file).join(User).where(User.role == lms.ROLE_STUDENT)
-    waiting = set(values(of_students)) - unprotected
+    of_students, arriving = uploads_of_students()
+    waiting = of_students - unprotected
     unused = [sha256 for sha256 in blobs.unused_files() if sha256 not in waiting]
-    arriving = set(
-        values(UploadedChunk.select(UploadedChunk.chunk).join(User).where(User.role == lms.ROLE_STUDENT))
-    )
     chunks = [key for key in blobs.unused_chunks() if key not in arriving]
     for start in range(0, max(len(unused), len(chunks)), _AT_ONCE):
         blobs.delete_unused(unused[start : start + _AT_ONCE], chunks[start : start + _AT_ONCE])

@@ -12,6 +12,7 @@ from lms_cluster.api.writes import Writes
 from lms_cluster.bucket import marks
 from lms_cluster.bucket.client import BucketClient, BucketFailed
 from lms_cluster.bucket.upkeep import BucketUpkeep
+from lms_cluster.errors import lms_error
 from lms_cluster.node import upload_cleaner
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
@@ -118,35 +119,43 @@ async def test_the_bucket_may_fail_between_an_upload_and_its_hand_in(
 
 
 @pytest.mark.usefixtures("frequent_sweeps")
+@pytest.mark.parametrize("has_memory", [False, True])
 async def test_a_copy_keeps_the_uploads_and_drafts_that_were_handed_in_during_an_outage(
-    course, bucket, tmp_path, monkeypatch
+    course, bucket, tmp_path, monkeypatch, has_memory
 ):
+    """A clone with its memory just goes on, and hears nothing of its original."""
+
     async def swept():
         ended = course.use().round + 2
         await until(lambda: course.use().round >= ended)
         return set(course.in_bucket(bucket))
+
+    async def interrupted(_):
+        raise lms_error("FILE_INCOMPLETE")
 
     async def change_draft(**change):
         request = lms.ChangeDraftRequest(change={"key": "draft", **change})
         await course.lms("n1").ChangeDraft(request, metadata=ada.metadata)
 
     await course.move("bucket")
-    ada, contents = course.people["ada"], (b"unused", b"in a draft")
-    files = [await ada.upload(each, name=each.decode()) for each in contents]
-    await change_draft(entries=[{"key": "a", "file": files[1]}])
-    with monkeypatch.context() as patch:
-        patch.setattr(BucketClient, "put", refuse)
-        await restart(course, course.folder, tmp_path / "earlier")
-        await ada.post(submission={"assignment_id": "A1", "files": files})
-        await course.stop()
-
-    looked, look = set(), upload_cleaner.UploadCleaner._look
-    monkeypatch.setattr(upload_cleaner.UploadCleaner, "_look", lambda own: looked.add(own) or look(own))
     monkeypatch.setattr(upload_cleaner, "POLL_SECONDS", 0.1)
-    await restart(course, tmp_path / "earlier", course.folder)
-    await until(lambda: len(looked) == len(NODES))
+    await restart(course, course.folder, tmp_path / "earlier")
+    ada, contents = course.people["ada"], (b"unused", b"in a draft", os.urandom(600_000))
+    files = [await ada.upload(each, name=each.decode()) for each in contents[:2]]
+    await change_draft(entries=[{"key": "a", "file": files[1]}])
+    with monkeypatch.context() as patch:  # the copy lacks only the last step of this upload
+        patch.setattr(marks.Marks, "add", interrupted)
+        await refusal(ada.upload(contents[2]))
+    if not has_memory:
+        with monkeypatch.context() as patch:
+            patch.setattr(BucketClient, "put", refuse)
+            await restart(course, course.folder, tmp_path / "earlier")
+            await ada.post(submission={"assignment_id": "A1", "files": files})
+            await course.stop()
+        await restart(course, tmp_path / "earlier", course.folder)
+
     await change_draft(removed=["a"])
-    await ada.upload(b"abandoned")
+    await course.people["grace"].upload(b"abandoned")
     monkeypatch.setattr(upload_cleaner, "KEPT_SECONDS", 0)
     await until(lambda: digests(b"abandoned")[0] not in course.in_bucket(bucket))
     await course.erase("linus")
