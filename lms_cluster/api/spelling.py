@@ -13,7 +13,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import chain, islice
+from itertools import chain, islice, pairwise
 from math import log
 from threading import Lock
 
@@ -77,10 +77,16 @@ UNJUDGED_LETTERS_MIN = 4
 """Minimum length for corrections without a model."""
 OFTENER_MIN = 10
 """Without a model, the correction must be this many times as frequent as any other candidate."""
+NAME_LETTERS_MIN = 6
+"""A shorter word is often one letter away from some name by chance: "smth" and Seth."""
+TERM_COUNT_MIN = 10
+"""A name that the course uses this often is one of its terms, as Raft, and is expected anywhere."""
 
 _ALPHABET = "abcdefghijklmnopqrstuvwxyz"
 _WORD = re.compile(r"[^\W\d_]+")
-_SHORTHAND = frozenset([*SHORTHAND, *_WORD.findall("asap btw diff hmm huh idk lol prof tbh tho thx tia")])
+_SHORTHAND = frozenset(
+    [*SHORTHAND, *_WORD.findall("asap btw diff hmm huh idk lol prof smth sth tbh tho thx tia")]
+)
 """Abbreviations of chats. They are not corrected, because the tutor understands them."""
 _WITHIN_SENTENCE = re.compile(r"(?<=[\w,] )[A-Z][a-z]+")
 """Capitalised words that do not start a sentence."""
@@ -197,8 +203,18 @@ class Vocabulary:
         plain = {start for start, _ in words}
         meant = {found[0].lower() for found in _WORD.finditer(text) if found.start() not in plain}
         names = {found.start() for found in _WITHIN_SENTENCE.finditer(text)}
+        beside_names = {
+            start
+            for pair in pairwise(words)
+            if any(self._is_rare_name(word.lower()) for _, word in pair)
+            for start, _ in pair
+        }
         doubts = (
-            Doubt(start, word, self._candidates(word, is_name=start in names))
+            Doubt(
+                start,
+                word,
+                self._candidates(word, is_name=start in names, is_beside_name=start in beside_names),
+            )
             for start, word in unknown
             if _may_be_slip(word) and word.lower() not in meant
         )
@@ -227,14 +243,20 @@ class Vocabulary:
             return True
         return is_in_materials([word])
 
-    def _candidates(self, typed: str, *, is_name: bool) -> tuple[Candidate, ...]:
-        """A name is only corrected to a name of the course: most others are people, as "Bilal"."""
+    def _is_rare_name(self, word: str) -> bool:
+        return self._names.get(word, "").istitle() and self._counts[word] < TERM_COUNT_MIN
+
+    def _candidates(self, typed: str, *, is_name: bool, is_beside_name: bool) -> tuple[Candidate, ...]:
+        """A name is only corrected to a name of the course: most others are people, as "Bilal". A short
+        word becomes a name only where one is expected."""
         letters = [letter for letter, _ in self._letters.most_common(ALPHABET_MAX)]
         near = {
             word
             for word in one_edit_away(typed.lower(), letters)
             if len(word) >= LETTERS_MIN and (word in self._counts or word in english_words())
         }
+        if len(typed) < NAME_LETTERS_MIN and not (is_name or is_beside_name):
+            near = {word for word in near if not self._is_rare_name(word)}
         found = []
         for word in sorted(near, key=lambda word: (-self._counts[word], word)):
             written = self._names.get(word, word.capitalize() if typed.istitle() else word)

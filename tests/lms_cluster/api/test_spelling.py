@@ -108,6 +108,20 @@ async def test_the_name_of_a_person_does_not_become_an_ordinary_word(
     assert (await correct("What did Lamprot invent?")).text == "What did Lamport invent?"
 
 
+@pytest.mark.parametrize("has_model", [False, True])
+async def test_a_short_word_becomes_a_name_only_where_one_is_expected(
+    course: Course, correct: Correct, tutor: SmallTutor, has_model: bool
+) -> None:
+    course.material("CAP", "It was proved by Seth Gilbert." + " We use Raft." * 10)
+    if has_model:
+        tutor.likely = unlikely("smth", "seyh", "Seyh", "sneth", "rafy")
+    for text in ("is there smth to do", "is there a sneth here", "Seyh is what?", "a seyh"):
+        assert (await correct(text)).text == text
+    assert (await correct("what did seyh gilbert prove")).text == "what did Seth gilbert prove"
+    assert (await correct("what did Seyh prove")).text == "what did Seth prove"
+    assert (await correct("what is rafy")).text == "what is Raft"
+
+
 async def test_the_corrected_words_are_told_by_their_place_in_the_corrected_text(
     course: Course, correct: Correct
 ) -> None:
