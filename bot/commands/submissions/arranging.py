@@ -1,27 +1,29 @@
-"""Removes, moves and rotates the files of a draft by buttons and typed lines, and adds the sheet."""
+"""Removes, moves, rotates and previews a draft's files by buttons and typed lines, and adds the sheet."""
 
 from __future__ import annotations
 
+import asyncio
 import re
 from dataclasses import replace
 
 from bot.chat import Chat
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import last_attempt, sheet
-from bot.content.files.photos import is_picture
+from bot.content.files.photos import is_picture, joined_photos, ready_work
 from bot.core.chat_state import Dialog
 from bot.core.command import AMEND, BadValue
 from bot.core.dialog import tag
 from bot.core.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply
+from bot.core.messages import ATTACHMENT_BYTES_MAX, Button, FileUnavailable, OutgoingFile, Reply
 from bot.core.phrases import shorten
-from bot.core.richtext import bold, label, lines
+from bot.core.richtext import bold, label, lines, plain
 from bot.replies.drafts import assignment_of
+from documents.large_files import whole
 
 LINE_CHARACTERS_MAX = 300
 NUMBERS_IN_ROW = 5
-_LIST, _LAST_ATTEMPT = "files", "again"
+_LIST, _LAST_ATTEMPT, _PREVIEW = "files", "again", "preview"
 _VERBS = {
     "remove": "remove|delete|drop|discard|leave out|take out|entferne|entfernen|lösche?|löschen",
     "move": "move|put|verschiebe?|verschieben",
@@ -58,6 +60,13 @@ async def change(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
         return await last_attempt.added_to(chat, draft)
     if chat.incoming.press and line.startswith(_LIST):
         return draft
+    if line.lower() in {_PREVIEW, _("Preview").lower()} and _has_preview(chat, draft):
+        await _send_preview(chat, draft)
+        return draft.out_of_sight()
+    return await _follow_order(chat, draft, line)
+
+
+async def _follow_order(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
     order = _order_in(line) if draft.files else None
     if order is None or (at := _place_of(draft, order["file"])) is None:
         return None
@@ -66,6 +75,31 @@ async def change(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
     if order["rotate"]:
         return await sheet.turned(chat, draft, at, draft.files[at].turns + 1)
     return await sheet.moved(chat, draft, at, _new_place(order["place"], at, len(draft.files)))
+
+
+def _has_preview(chat: Chat, draft: Dialog) -> bool:
+    """Only joined and rotated photos differ from what the chat shows. A page has its own preview."""
+    differs = bool(joined_photos(draft.files)) or any(each.turns for each in draft.files)
+    return differs and not (chat.has_history or chat.incoming.may_be_program)
+
+
+async def _send_preview(chat: Chat, draft: Dialog) -> None:
+    try:
+        work = await ready_work(chat, draft.files)
+    except FileUnavailable as error:
+        raise BadValue(str(error)) from error
+    made = [each for each in work.uploads if each.reference is None or each.reference.turns]
+    if not 0 < sum(len(each.content) for each in made) <= ATTACHMENT_BYTES_MAX:
+        raise BadValue(
+            _("These photos are too large or unreadable for a preview here. Open your draft in the browser.")
+        )
+    files = [
+        OutgoingFile(
+            file.name, file.media_type, await asyncio.to_thread(whole, content, ATTACHMENT_BYTES_MAX)
+        )
+        for file, content, _reference in made
+    ]
+    await chat.send(Reply(plain(_("Preview: not handed in yet")), files=tuple(files)))
 
 
 def _order_in(line: str) -> re.Match[str] | None:
@@ -119,6 +153,8 @@ async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
         reply = replace(reply, text=lines(reply.text, block))
     elif draft.files:
         reply = _with_buttons(chat, draft, reply)
+    if _has_preview(chat, draft):
+        reply = replace(reply, buttons=(*reply.buttons, (_button(draft, _("Preview"), _PREVIEW),)))
     if assignment.submissions and not last_attempt.is_in(draft):
         again = _("Add my last attempt") if draft.files or draft.texts else _("Start from my last attempt")
         reply = replace(reply, buttons=(*reply.buttons, (_button(draft, again, _LAST_ATTEMPT),)))

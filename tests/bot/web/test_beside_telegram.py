@@ -187,6 +187,27 @@ async def test_buttons_in_telegram_move_rotate_and_remove_any_photo(both: Both) 
     assert pages_of(pdf) == [(3, 90), (2, 0)]
 
 
+async def test_telegram_previews_the_pdf_that_is_handed_in(both: Both) -> None:
+    async with Page(both.url) as grace:
+        await grace.sign_in("grace")
+        await set_assignment(grace)
+    ada = Person(both.telegram, 1)
+    await enter(ada, "ada")
+    for number in (1, 2):
+        ada.send_photo(photo(number), caption="/submit Essay" * (number == 1), album="pages")
+    ada.tap(await ada.hears("2 photos"), "Preview")
+    await ada.hears("not handed in yet")
+    ada.say("rotate 2")
+    ada.say("preview")
+    await ada.hears("not handed in yet")
+    card = await ada.hears("2 photos")
+    first, second = (each.content for each in ada.messages() if each.file_name)
+    assert (pages_of(first), pages_of(second)) == ([(1, 0), (2, 0)], [(1, 0), (2, 90)])
+    ada.tap(card, "Hand in")
+    await ada.sees(card, "Receipt")
+    assert await handed_in(both.client) == [("", [second])]
+
+
 async def test_a_draft_from_telegram_in_0_6_0_can_be_handed_in_from_the_browser(both: Both) -> None:
     section = json.loads(RELEASED["open"])["web"] | {"digests": {}}
     section["drafts"][0]["files"][0]["handle"] = both.telegram.keep_file(FILE)
