@@ -150,17 +150,22 @@ class Guesses:
         await self._runner.send("\n".join(filter(None, lines)), *buttons)
 
     async def ask_what_files_are_for(self, commands: Sequence[Command]) -> None:
-        """A command that can take all files of the message gets them with its button. The others ask anew."""
-        conversation, buttons = self._conversation, []
+        """Offers the commands that can take all files of the message. If none can, and for a script, which
+        counts the buttons, the others are offered too, and ask for their files."""
+        conversation, buttons, fitting = self._conversation, [], []
         for command in commands:
             (plain,) = buttons_for(self._registry, [command.name], conversation.roles)
             empty = self._starter.new_dialog(command, command.name, f"/{command.name}")
             dialog, left_out = with_sent_files(conversation, command, empty)
-            buttons.append(plain if left_out else conversation.repeat_button(plain.label, dialog))
+            if not left_out:
+                fitting.append(conversation.repeat_button(plain.label, dialog))
+            buttons.append(plain if left_out else fitting[-1])
         count = len(conversation.incoming.files)
-        await self._runner.send(
-            ngettext("What is this file for?", "What are these {count} files for?", count), *buttons
-        )
+        question = ngettext("What is this file for?", "What are these {count} files for?", count)
+        if count > 1 and 0 < len(fitting) < len(buttons) and not conversation.incoming.may_be_program:
+            hint = _("For other choices, such as an import, send one file at a time.")
+            question, buttons = f"{question}\n{hint}", fitting
+        await self._runner.send(question, *buttons)
 
     async def offer_long_text(self, collector: Command, text: str, reading: Reading | None) -> None:
         """Begins a draft with the text, so that the next messages are added to it: a chat service may have
