@@ -29,8 +29,9 @@ from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
 from bot.content.tables.grade_changes import (
     Change,
     before_penalty,
-    changes_late_work,
     find_changes,
+    includes_penalty,
+    new_late_scores,
     parse_selected,
 )
 from bot.content.tables.grade_columns import (
@@ -39,7 +40,6 @@ from bot.content.tables.grade_columns import (
     POINTS,
     GuessedColumns,
     guess_columns,
-    has_exported_columns,
     has_row_per_grade,
     long_columns,
     parse_grade_columns,
@@ -62,6 +62,7 @@ _REPLACED_SHOWN = 200
 _THEY_BECOME_DRAFTS = N_("Imported grades are drafts: students see them after you release them.")
 
 CHANGES_SHOWN = 10
+LATE_SCORES_SHOWN = 5
 RELEASES_OFFERED = 4
 
 Sending = Callable[[Sequence[ImportedGrade]], Awaitable[Receipt[GradeImportOutcome]]]
@@ -138,17 +139,31 @@ async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str
     """Returns None unless the answer changes a score."""
     try:
         sheet = await asyncio.to_thread(csv_files.read, content)
-        if has_exported_columns(sheet) or has_row_per_grade(long_columns(sheet.columns)):
+        if has_row_per_grade(long_columns(sheet.columns)):
             return None
         if not any(each.rules.late for each in await chat.lms.assignments(counts=False)):
             return None
         book = await _gradebook_for(chat, sheet, columns)
     except BadValue:  # the card reports it
         return None
-    if not await changes_late_work(chat.lms, read_grades(sheet, book, columns).grades, book):
+    if not (late := await new_late_scores(chat.lms, read_grades(sheet, book, columns).grades, book)):
         return None
-    question = _("Some of this work was late. Deduct the late penalty from the points in the file?")
-    return Part(question, lambda answer: "yes" if yes_or_no(answer) else "no", whole=True)
+    question = [
+        _("This work was late. Deduct the late penalty from these points?"),
+        *_score_lines(late, book),
+    ]
+    return Part("\n".join(question), lambda answer: "yes" if yes_or_no(answer) else "no", whole=True)
+
+
+def _score_lines(scores: Sequence[FoundGrade], book: Gradebook) -> list[str]:
+    names = {each.username: each.name for each in book.students}
+    titles = {each.id: each.title for each in book.assignments}
+    shown = [
+        f"{names[each.student]}, {titles[each.assignment_id]}: "
+        + phrases.format_points(each.score_hundredths or 0)
+        for each in scores[:LATE_SCORES_SHOWN]
+    ]
+    return [*shown, *phrases.and_more(len(scores) - len(shown))]
 
 
 async def _penalty_choices(chat: Chat, values: object) -> list[Choice]:
@@ -244,7 +259,7 @@ async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
 async def check_sheet(
     chat: Chat, content: bytes, columns: Mapping[str, str] = MappingProxyType({}), *, deduct: bool = False
 ) -> CheckedSheet:
-    """What an import would change. `columns`: as in `read_grades`. With `deduct`, the scores lack the late
+    """What an import would change. `columns`: as in `read_grades`. With `deduct`, new scores lack the late
     penalty. Raises BadSheet with all errors."""
     sheet = await asyncio.to_thread(csv_files.read, content)
     try:
@@ -252,10 +267,16 @@ async def check_sheet(
     except NoGrades as nothing:
         return CheckedSheet(nothing=nothing)
     found = read_grades(sheet, book, columns)
-    if deduct:
-        found = replace(found, grades=before_penalty(found.grades))
     names = ", ".join(map(phrases.shorten, found.left_out))
     left_out = [_("Skipped: {columns}.", columns=names)] if found.left_out else []
+    if deduct:
+        if reduced := [each for each in found.grades if includes_penalty(each, book)]:
+            left_out += [
+                _("These scores stay, because they already include the late penalty:"),
+                *_score_lines(reduced, book),
+            ]
+        grades = [each if includes_penalty(each, book) else before_penalty(each) for each in found.grades]
+        found = replace(found, grades=grades)
     changed_rows = await find_changes(chat.lms, found.grades, book)
     reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
     skipped = [reason for reason in reasons if reason is not None]
@@ -328,8 +349,8 @@ async def run_import(
     sheet = await asyncio.to_thread(csv_files.read, content)
     book = await _gradebook_for(chat, sheet, columns)
     found = read_grades(sheet, book, columns).grades
-    if deduct:
-        found = before_penalty(found)
+    if deduct:  # The card has selected no score that includes its penalty.
+        found = [*map(before_penalty, found)]
     if fingerprint != _fingerprint(content, found):
         raise BadValue(_("The file has changed since I checked it. Please start again with /importgrades."))
     # Import what the card has shown, so that a retry sends the same request.

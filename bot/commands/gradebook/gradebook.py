@@ -119,6 +119,9 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     else:
         reply = _as_file(book, form)
         reply = replace(reply, text=lines(reply.text, *not_counted(await chat.lms.grade_weights())))
+    if is_for_students and book.totals and reply.files and not chat.incoming.may_be_program:
+        reply = reply.with_line(_("Totals and letters are in the Excel workbook."))
+        reply = replace(reply, buttons=((button(_("Excel workbook"), "gradebook", XLSX),), *reply.buttons))
     return await with_open_work(chat, reply, unreleased)
 
 

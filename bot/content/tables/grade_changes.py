@@ -135,27 +135,33 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
     return changes
 
 
-async def changes_late_work(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> bool:
-    """Whether a new score is for work with a late penalty, which the file may or may not have deducted."""
+async def new_late_scores(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> list[FoundGrade]:
+    """The new scores for work with a late penalty, which the file may or may not have deducted."""
     with_policy = {each.id for each in book.assignments if each.rules.late}
     scores = [each for each in found if each.score_hundredths and each.assignment_id in with_policy]
     changes = [each for each in await find_changes(lms, scores, book) if each.newest]
-    meant = {each.chosen.submission for each in changes}
+    late: set[str] = set()
     for assignment_id, students in students_by_assignment(each.found for each in changes).items():
-        attempts = await lms.submissions_of(assignment_id, students)
-        if any(each.id in meant and each.late_percent for each in attempts):
-            return True
-    return False
+        late.update(
+            each.id for each in await lms.submissions_of(assignment_id, students) if each.late_percent
+        )
+    return [each.found for each in changes if each.chosen.submission in late]
 
 
-def before_penalty(found: Sequence[FoundGrade]) -> list[FoundGrade]:
-    """Takes the scores as earned points, from which the nodes deduct the late penalty."""
-    return [
-        each
-        if each.score_hundredths is None
-        else replace(each, earned=each.score_hundredths, score_hundredths=None)
-        for each in found
-    ]
+def includes_penalty(found: FoundGrade, book: Gradebook) -> bool:
+    """Whether the cell repeats a score that is already reduced. The names of columns cannot show that: an
+    export may have been through another system, or have new points beside the exported scores."""
+    current = book.grade_for(found.student, found.assignment_id)
+    return bool(
+        current and current.deducted_hundredths and found.score_hundredths == current.score_hundredths
+    )
+
+
+def before_penalty(found: FoundGrade) -> FoundGrade:
+    """Takes the score as earned points, from which the nodes deduct the late penalty."""
+    if found.score_hundredths is None:
+        return found
+    return replace(found, earned=found.score_hundredths, score_hundredths=None)
 
 
 def _is_zero(found: FoundGrade) -> bool:

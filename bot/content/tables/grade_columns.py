@@ -359,8 +359,3 @@ def _student_identifier(rows: Sequence[Row], place: int, students: Sequence[User
     }
     best = max(matches, key=lambda meaning: matches[meaning])
     return best if 2 * matches[best] >= len(cells) > 0 else ""
-
-
-def has_exported_columns(sheet: Sheet) -> bool:
-    """Whether the file comes from this gradebook, so that its scores include the late penalties."""
-    return any(_ID_AFTER_TITLE.fullmatch(_shortened(name)) for name in sheet.columns)

@@ -167,12 +167,60 @@ async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_scor
     room.ahead_seconds = 2 * HOUR
     await confirm(ada, "/submit A1 Late.", "Hand in")
     assert "Import 1 grade" in await send(b"username,Essay\nlinus,7")
-    assert "= 7" in await send(b"username,Essay (A1)\nada,7")
+    assert "This work was late" in await send(b"username,Essay (A1)\nada,7")
     assert "= 7" in await send(b"username,Essay\nada,7", blocks=False)
     assert "= 6" in await send(b"username,assignment,points\nada,Essay,7")
     unchanged = "up to date" if command == "/importgrades" else "no new feedback"
     for points, answer, score in ((10, "Deduct", 9), (7, "It is already", 7)):
-        assert "this work was late" in await send(b"username,Essay\nlinus,7\nada,%d" % points)
+        assert "This work was late" in await send(b"username,Essay\nlinus,7\nada,%d" % points)
         await grace.press(answer)
         await grace.press("Import")
         assert unchanged in await send(b"username,Essay\nlinus,7\nada,%d" % score)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("form", ["csv", "xlsx", "long", "canvas", "moodle", "moodle-whole"])
+async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
+    async def send(content: bytes, option: str = "") -> str:
+        await grace.say("/cancel")
+        file = await grace.upload(export["name"], content)
+        return text_of(await grace.say(f"/importgrades {option}", files=[file], blocks=True))
+
+    grace, ada, linus = [await room.open(each) for each in ("grace", "ada", "linus")]
+    await confirm(grace, "/newassignment Essay 100 +1h late=10%/day Write.")
+    room.ahead_seconds = 2 * HOUR
+    for student in (ada, linus):
+        await confirm(student, "/submit A1 Late.", "Hand in")
+    await confirm(grace, "/importgrades deduct=yes", "Import", grades=b"username,Essay\nada,87.5\nlinus,65")
+    (export,) = (await grace.say(f"/gradebook {form}"))["files"]
+    content = await grace.download(export)
+    for option in ("", "deduct=no", "deduct=yes"):
+        assert "all 2 grades are up to date" in await send(content, option)
+    if form in {"xlsx", "long"}:
+        return
+    for points, answer, score in ((b",70", "Deduct", b",60"), (b",40", "It is already", b",40")):
+        question = await send(content.replace(b",55", points))
+        assert ("Linus" in question, "Ada" in question) == (True, False)
+        await grace.press(answer)
+        await grace.press("Import")
+        (again,) = (await grace.say(f"/gradebook {form}"))["files"]
+        assert await grace.download(again) == content.replace(b",55", score)
+
+
+@pytest.mark.slow
+async def test_the_files_for_other_systems_lead_to_the_letters(room):
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
+    await confirm(grace, "/weights Exams 100: A1")
+    await confirm(grace, "/letters A 90, B 70, F")
+    for form in ("canvas", "moodle"):
+        assert "Totals and letters" in text_of(await grace.say(f"/gradebook {form} drafts=yes", blocks=True))
+        assert (await grace.press("Excel workbook"))["files"][0]["name"] == "gradebook.xlsx"
+
+
+async def test_several_files_are_offered_only_to_commands_that_keep_them(room):
+    grace = await room.open("grace")
+    for blocks in (False, True):
+        files = [await grace.upload(f"{name}.md", name.encode()) for name in ("atoms", "bonds")]
+        assert ("Publish a week" in str(buttons_of(await grace.say(files=files, blocks=blocks)))) != blocks
