@@ -189,7 +189,9 @@ def uploads_of_students() -> tuple[set[str], set[bytes]]:
 def expired_drafts(now_ms: int) -> list[int]:
     """The attempts that the next command deletes. Each change of a draft replaces its card."""
     old = Entry.select(Entry.attempt).where(
-        Entry.slot == Slot.CARD, Entry.received_ms < now_ms - DRAFTS_KEPT_MS
+        Entry.poll.is_null(),  # skips the votes in an index
+        Entry.slot == Slot.CARD,
+        Entry.received_ms < now_ms - DRAFTS_KEPT_MS,
     )
     return list(values(old.order_by(Entry.number).limit(DRAFTS_AT_ONCE)))
 

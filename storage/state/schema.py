@@ -58,6 +58,7 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
         "extension_author": "extension (author)",
     },
     12: {
+        "attempt_student": "attempt (student, lecture)",
         "query_held": f"query (state) WHERE state = {POST_STATE_HELD}",
         "follow_up_held": f"follow_up (state) WHERE state = {POST_STATE_HELD}",
         "thread_mark_me_too": "thread_mark (query, me_too) WHERE me_too = 1",

@@ -61,7 +61,7 @@ from protos.limits import (
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
-from storage.state.models.attempts import Attempt
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
 from storage.state.models.quizzes import HeldScore, QuizAnswer
@@ -505,7 +505,10 @@ _with_held_scores = CompiledSelect(
 )
 _started_quizzes = CompiledSelect(
     Attempt.select(Attempt.assignment).where(
-        Attempt.assignment.in_(LIST_PARAMETER), Attempt.student == PARAMETER, IS_TIMED_AND_OPEN
+        Attempt.assignment.in_(LIST_PARAMETER),
+        Attempt.student == PARAMETER,
+        OUTSIDE_LECTURES,
+        IS_TIMED_AND_OPEN,
     )
 )
 _handed_in = (

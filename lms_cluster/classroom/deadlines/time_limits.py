@@ -7,7 +7,7 @@ from peewee import fn
 from protos.shared.deadlines import FOREVER_MS, first_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import Attempt, ExtraTime, LateAnswer
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, ExtraTime, LateAnswer
 from storage.state.sets import grouped
 
 MINUTE_MS = 60_000
@@ -27,7 +27,7 @@ _moved = (
     .group_by(Attempt.assignment, Attempt.student)
 )
 _moved_of_all = CompiledSelect(_moved.where(Attempt.assignment.in_(LIST_PARAMETER)))
-_moved_of_one = CompiledSelect(_moved.where(Attempt.student == PARAMETER))
+_moved_of_one = CompiledSelect(_moved.where(Attempt.student == PARAMETER, OUTSIDE_LECTURES))
 _any_open = CompiledSelect(
     Attempt.select(Attempt.number).where(IS_TIMED_AND_OPEN, Attempt.assignment == PARAMETER).limit(1)
 )

@@ -20,7 +20,8 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.polls import Attendance, Lecture, Poll, Vote
+from storage.state.models.attempts import Attempt, Entry
+from storage.state.models.polls import Attendance, Lecture, Poll
 
 OPEN_MS = HOUR_MS
 """A forgotten poll closes by itself."""
@@ -146,7 +147,7 @@ def _switch_code(lecture: Lecture, poll: Poll, data: lms.NewPoll | lms.NewPollCh
     """Students who are present by an earlier poll need no code, because they may have left."""
     if data.has_code and not lecture.has_code:
         earlier = Poll.select(Poll.number).where(Poll.lecture == lecture.number, Poll.number < poll.number)
-        voters = Vote.select(Vote.student).where(Vote.poll.in_(earlier))
+        voters = Entry.select(Attempt.student).join(Attempt).where(Entry.poll.in_(earlier))
         exempting = Attendance.update(knows_code=True)
         exempting.where(Attendance.lecture == lecture.number, Attendance.student.in_(voters)).execute()
     if data.HasField("has_code"):

@@ -14,15 +14,19 @@ from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import HOUR_MS
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
+from storage.state.models.attempts import Attempt, Entry
 from storage.state.models.people import User
-from storage.state.models.polls import Attendance, Lecture, Poll, Vote
+from storage.state.models.polls import Attendance, Lecture, Poll
 from storage.state.sets import insert_rows, values
 
 LECTURE = ids.IdKind("D", "lecture")
 LECTURE_MS = 10 * HOUR_MS
 """Covers a day of teaching, but not the night between two."""
 
-_TOOK_PART = Attendance.knows_code | (Attendance.has_voted & ~Lecture.has_code)
+_attempt = Attempt.select(Attempt.number).where(
+    Attempt.student == Attendance.student, Attempt.lecture == Attendance.lecture
+)
+_TOOK_PART = Attendance.knows_code | (~Lecture.has_code & fn.EXISTS(_attempt))
 PRESENCE = Case(
     None,
     [(Attendance.correction > 0, Attendance.correction), (_TOOK_PART, lms.PRESENCE_PRESENT)],
@@ -30,14 +34,12 @@ PRESENCE = Case(
 )
 """For a query that joins Attendance and Lecture."""
 _polls = Poll.select(fn.COUNT(Poll.number)).where(Poll.lecture == Attendance.lecture)
-_votes = Vote.select(Vote.poll).where(Vote.poll == Poll.number)
+_votes = Entry.select(Entry.poll).where(Entry.poll == Poll.number)
 POLLS = fn.COALESCE(_polls.where(fn.EXISTS(_votes)), 0)
 """For a query of Attendance, like ANSWERED. A poll without votes was opened by mistake."""
-ANSWERED = fn.COALESCE(_polls.where(fn.EXISTS(_votes.where(Vote.student == Attendance.student))), 0)
+ANSWERED = fn.COALESCE(_attempt.select(fn.COUNT(Entry.number)).join(Entry), 0)
 _seat = CompiledSelect(
-    Attendance.select(
-        PRESENCE, Attendance.has_voted, Attendance.knows_code, Attendance.wrong_codes, Attendance.correction
-    )
+    Attendance.select(PRESENCE, Attendance.knows_code, Attendance.wrong_codes, Attendance.correction)
     .join(Lecture)
     .where(Attendance.lecture == PARAMETER, Attendance.student == PARAMETER)
 )
@@ -75,7 +77,6 @@ class Seat(NamedTuple):
     """A student's row of Attendance."""
 
     presence: int = lms.PRESENCE_ABSENT
-    has_voted: bool = False
     knows_code: bool = False
     wrong_codes: int = 0
     correction: int = 0

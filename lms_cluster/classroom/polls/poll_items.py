@@ -7,6 +7,7 @@ from collections import Counter
 from peewee import fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.attempts import entries_of
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.operations import ItemFiles, collection, event_items
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
@@ -23,18 +24,23 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
 from storage.state.connection import PARAMETER, CompiledSelect
-from storage.state.models.polls import Lecture, Poll, Vote
+from storage.state.models.attempts import Attempt, Entry
+from storage.state.models.polls import Lecture, Poll
 from storage.state.models.sections import SectionMember
 from storage.state.sets import rows_by_key
 
 POLL = ids.IdKind("L", "poll")
 TYPED_BARS_MAX = 8
 
-_GIVEN = Vote.answer.concat(Vote.text)
-_given = CompiledSelect(Vote.select(_GIVEN).where(Vote.poll == PARAMETER, Vote.student == PARAMETER))
-_count = CompiledSelect(Vote.select(fn.COUNT(Vote.poll)).where(Vote.poll == PARAMETER))
+_GIVEN = Entry.answer.concat(Entry.text)
+_attempt = CompiledSelect(
+    Attempt.select(Attempt.number)
+    .where(Attempt.student == PARAMETER, Attempt.lecture >> PARAMETER)  # IS, which also compares nulls
+    .where(Attempt.key == "", Attempt.ordinal == 0)
+)
+_count = CompiledSelect(Entry.select(fn.COUNT(Entry.poll)).where(Entry.poll == PARAMETER))
 _tally = CompiledSelect(
-    Vote.select(_GIVEN, fn.COUNT(Vote.poll)).where(Vote.poll == PARAMETER).group_by(_GIVEN)
+    Entry.select(_GIVEN, fn.COUNT(Entry.poll)).where(Entry.poll == PARAMETER).group_by(_GIVEN)
 )
 
 
@@ -42,9 +48,16 @@ def lecture_of(poll: Poll) -> Lecture | None:
     return rows_by_key(Lecture, [poll.lecture_id])[poll.lecture_id] if poll.lecture_id else None
 
 
+def attempt_at(poll: Poll, student: str) -> int:
+    """The number of the student's attempt at the poll's lecture, or at polls in groups. 0 without one."""
+    (number,) = _attempt.first(student, poll.lecture_id) or (0,)
+    return int(number)
+
+
 def vote_of(poll: Poll, student: str) -> str:
     """The stored answer; empty if there is none."""
-    return "".join(given for (given,) in _given.tuples(poll.number, student))
+    entries = entries_of(attempt_at(poll, student), POLL.id(poll.number))
+    return "".join(each.answer + each.text for each in entries.values())
 
 
 @collection(

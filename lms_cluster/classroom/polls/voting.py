@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+from lms_cluster.classroom.attempts import EntryRow, entries_of, new_attempt, save_attempt
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.classroom.polls.lectures import Seat, expect, seat_of
-from lms_cluster.classroom.polls.poll_items import POLL, lecture_of, poll_item, vote_of
+from lms_cluster.classroom.polls.poll_items import POLL, attempt_at, lecture_of, poll_item, vote_of
 from lms_cluster.classroom.quiz_content.quiz_questions import checked_answer, chosen, stored_choices
 from lms_cluster.classroom.section_members import sections_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import POLL_SHOWN_MS
-from storage.state.models.polls import Attendance, Lecture, Poll, Vote
-from storage.state.sets import delete_rows, insert_rows, update_rows
+from storage.state.models.attempts import Slot
+from storage.state.models.polls import Attendance, Lecture, Poll
+from storage.state.sets import update_rows
 
 WRONG_CODES_MAX = 10
 """In one lecture."""
@@ -40,7 +42,7 @@ def vote(data: lms.NewVote, context: ApplyContext) -> lms.PostResponse:
     if has_answer:
         _store(poll, data, context)
     if lecture:
-        _take_part(lecture, student, data.code, has_answer)
+        _take_seat(lecture, student, data.code, has_answer)
     return context.accepted(poll_item(poll, context.author, context.now_ms))
 
 
@@ -51,26 +53,25 @@ def _store(poll: Poll, data: lms.NewVote, context: ApplyContext) -> None:
     fields.done()
     if data.toggle and question.choices and question.choose_all and (earlier := vote_of(poll, student)):
         given = stored_choices(sorted(set(chosen(earlier)) ^ set(chosen(given))))
-    delete_rows((Vote.poll, Vote.student), [(poll.number, student)])
-    if given:
-        stored = ("", given) if question.short_text else (given, "")
-        insert_rows((Vote.poll, Vote.student, Vote.answer, Vote.text), [(poll.number, student, *stored)])
+    key, now_ms = POLL.id(poll.number), context.now_ms
+    attempt = attempt_at(poll, student) or new_attempt(student, now_ms, lecture=poll.lecture_id).number
+    entry = EntryRow(key, Slot.VOTE, now_ms, poll=poll.number)
+    entry = entry._replace(text=given) if question.short_text else entry._replace(answer=given)
+    # A vote counts at once, so it leaves no open attempt for the leader to hand in.
+    save_attempt(attempt, entries_of(attempt, key), {key: entry} if given else {}, ended_ms=now_ms)
 
 
-def _take_part(lecture: Lecture, student: str, code: str, has_answer: bool) -> None:
+def _take_seat(lecture: Lecture, student: str, code: str, has_answer: bool) -> None:
     """A wrong code is no refusal, because that would store neither the try nor the vote."""
     if (seat := seat_of(lecture, student)) is None:
         expect(lecture, [student])
         seat = Seat()
-    knows_code, wrong_codes = seat.knows_code, seat.wrong_codes
-    if code and lecture.has_code and not knows_code:
-        if wrong_codes < WRONG_CODES_MAX:
-            knows_code = code == lecture.code
-            wrong_codes += not knows_code
+    if code and lecture.has_code and not seat.knows_code:
+        if seat.wrong_codes < WRONG_CODES_MAX:
+            update_rows(
+                (Attendance.knows_code, Attendance.wrong_codes),
+                (Attendance.lecture, Attendance.student),
+                [(code == lecture.code, seat.wrong_codes + (code != lecture.code), lecture.number, student)],
+            )
         elif not has_answer:
             raise lms_error("TOO_MANY_ROOM_CODES")
-    update_rows(
-        (Attendance.has_voted, Attendance.knows_code, Attendance.wrong_codes),
-        (Attendance.lecture, Attendance.student),
-        [(seat.has_voted or has_answer, knows_code, wrong_codes, lecture.number, student)],
-    )

@@ -19,6 +19,7 @@ from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QU
 from storage.state import blobs
 from storage.state.connection import BaseModel
 from storage.state.events import Audience
+from storage.state.models.attempts import Attempt
 from storage.state.models.course import TextVersion
 from storage.state.models.grading import Regrade
 from storage.state.models.log import Event
@@ -80,14 +81,15 @@ def erase_rows(context: ApplyContext) -> list[str]:
 
 
 def _spared() -> Mapping[type[BaseModel], Expression]:
-    """Conditions for the rows that stay as they are: work of a team, entries of the FAQ in an instructor's
-    words, replies in class threads, and notifications of others."""
+    """Conditions for the rows that stay as they are: attempts at quizzes, work of a team, entries of the FAQ
+    in an instructor's words, replies in class threads, and notifications of others."""
     shared = shared_submissions(erased_usernames())
     reworded = Query.select(Query.number).where(Query.wording != "")
     in_faq = KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(reworded))
     answers = in_faq.select(KnownAnswer.query, KnownAnswer.answer_place)
     return {
         **{table: table.submission.in_(holding_marks()) for table in GRADING},
+        Attempt: Attempt.ordinal > 0,
         Submission: Submission.number.in_(shared),
         SubmissionFile: SubmissionFile.submission.in_(shared),
         SubmissionReceipt: SubmissionReceipt.submission.in_(shared),

@@ -18,21 +18,21 @@ from lms_cluster.classroom.quiz_content.draws import Draw, is_drawn, new_draw
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, AssignmentVersion
-from storage.state.models.attempts import Attempt, LateAnswer
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, LateAnswer
 from storage.state.models.people import FormerUsername
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 
 _of_students = CompiledSelect(
     Attempt.select(Attempt.student, Attempt.ordinal, Attempt.draw)
-    .where(Attempt.assignment == PARAMETER, Attempt.student.in_(LIST_PARAMETER))
+    .where(Attempt.assignment == PARAMETER, Attempt.student.in_(LIST_PARAMETER), OUTSIDE_LECTURES)
     .order_by(Attempt.ordinal, Attempt.number)
 )
 _late = LateAnswer.select(LateAnswer.attempt).where(LateAnswer.submission == Submission.number)
 _of_work = CompiledSelect(
     Submission.select(Submission.number, Attempt.draw)
     .join(Attempt, on=(Attempt.assignment == Submission.assignment) & (Attempt.student == Submission.student))
-    .where(Submission.number.in_(LIST_PARAMETER))
+    .where(Submission.number.in_(LIST_PARAMETER), OUTSIDE_LECTURES)
     # The last row counts. While an attempt is being finished, it does not name its submission yet.
     .order_by(
         fn.COALESCE(Attempt.submission == Submission.number, 0) + Attempt.number.in_(_late),

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.attempts import new_attempt
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
@@ -16,7 +17,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos.shared.deadlines import FOREVER_MS, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import Attempt
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import records, rows_by_key
@@ -26,6 +27,7 @@ _by_ordinal = CompiledSelect(
     .where(
         without_index(Attempt.assignment) == PARAMETER,
         Attempt.student == PARAMETER,
+        OUTSIDE_LECTURES,
         Attempt.ordinal == PARAMETER,
     )
     .order_by(Attempt.number.desc())
@@ -43,12 +45,12 @@ _timed = (
     .order_by(Attempt.number)
 )
 _timed_of_student = CompiledSelect(
-    _timed.where(Attempt.student == PARAMETER, without_index(Attempt.ended_ms) == 0)
+    _timed.where(Attempt.student == PARAMETER, OUTSIDE_LECTURES, without_index(Attempt.ended_ms) == 0)
 )
 _open = CompiledSelect(
     Attempt.select()
     .where(without_index(Attempt.assignment) == PARAMETER, Attempt.student.in_(LIST_PARAMETER))
-    .where(Attempt.ordinal > 0, without_index(Attempt.ended_ms) == 0)
+    .where(OUTSIDE_LECTURES, Attempt.ordinal > 0, without_index(Attempt.ended_ms) == 0)
     .order_by(Attempt.number)
 )
 
@@ -108,10 +110,7 @@ def begin_attempt(
     assignment: Assignment, student: str, ordinal: int, context: ApplyContext, *, draws_again: bool = False
 ) -> Attempt:
     draw = (fresh_draw if draws_again else stored_draw)(assignment, quiz_of(assignment), student, ordinal)
-    attempt: Attempt = Attempt.create(
-        assignment=assignment.number, student=student, ordinal=ordinal, started_ms=context.now_ms, draw=draw
-    )
-    return attempt
+    return new_attempt(student, context.now_ms, assignment=assignment.number, ordinal=ordinal, draw=draw)
 
 
 def timed_attempts(only: Assignment | None = None) -> list[tuple[Attempt, int]]:

@@ -26,15 +26,14 @@ from protos.shared.deadlines import last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentVersion
-from storage.state.models.attempts import Attempt, Uptime
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, Uptime
 from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import grouped, insert_rows, update_rows
 
 _last_mark = CompiledSelect(Uptime.select(Uptime.marked_ms))
-_hit_after = CompiledSelect(
-    Attempt.select(Attempt.assignment).where(Attempt.recovered_ms > PARAMETER).distinct()
-)
+_hit_after = CompiledSelect(Attempt.select(Attempt.assignment).where(Attempt.recovered_ms > PARAMETER))
+"""With DISTINCT, SQLite would read every attempt."""
 _last_answer = CompiledSelect(
     QuizAnswer.select(fn.MAX(QuizAnswer.received_ms)).where(
         QuizAnswer.assignment == PARAMETER,
@@ -137,7 +136,9 @@ def report_outage(data: lms.NewOutage, context: ApplyContext) -> lms.PostRespons
         note_uptime(context)  # the cluster may have been down too
     until_ms = context.now_ms - 1000 * data.seconds_ago
     since_ms, hit = until_ms - 1000 * data.seconds, []
-    own = Attempt.select(Attempt, Assignment).join(Assignment).order_by(Attempt.number)
+    own = (
+        Attempt.select(Attempt, Assignment).join(Assignment).where(OUTSIDE_LECTURES).order_by(Attempt.number)
+    )
     own = own.where(Attempt.student == student, Attempt.deadline_ms > 0, Assignment.withdrawn_ms.is_null())
     for row in own.where((Attempt.ended_ms == 0) | (Attempt.ended_ms > Attempt.deadline_ms)):
         # Until their last answer, the student had another way to the nodes.

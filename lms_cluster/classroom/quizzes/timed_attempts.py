@@ -37,7 +37,7 @@ from protos import lms_pb2 as lms
 from protos.limits import QUIZ_MINUTES_MAX
 from protos.shared.deadlines import first_ms, last_ms
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import Attempt
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import among, tuples, update_rows
 
@@ -133,7 +133,7 @@ def _prolong(
 )
 def find_timed_attempts(search: Search) -> list[lms.Item]:
     """The end of an attempt shows extra time, so an assistant needs the permission to set that."""
-    query = Attempt.select(Attempt, Assignment).join(Assignment)
+    query = Attempt.select(Attempt, Assignment).join(Assignment).where(OUTSIDE_LECTURES)
     has_lost = (Attempt.lost_ms > 0) & (Attempt.ended_ms < Attempt.recovered_ms)
     query = query.where(
         has_lost if search.filter.lost_time else IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()

@@ -1,7 +1,7 @@
 """Drafts: attempts at hand-ins. Only their student reads them, and they count only once they are handed in.
 
-The last entry with a key counts. A removed entry leaves a row without content, so that a late or repeated
-request cannot bring it back. An attempt is open while it has a text or a file.
+A removed entry leaves a row without content, so that a late or repeated request cannot bring it back. An
+attempt is open while it has a text or a file.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.attempts import EntryRow, entries_of, new_attempt, save_attempt
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import delete_drafts, store_small_file
 from lms_cluster.classroom.operations import AuditPolicy, command
@@ -21,9 +22,8 @@ from protos.limits import DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, OPEN_DRAFTS_MAX
 from storage.state.blobs import owned_file_size
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import Attempt, Entry, Slot
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, Slot
 from storage.state.models.quizzes import Quiz
-from storage.state.sets import delete_rows, insert_rows, update_rows
 
 ENDED_KEPT = 50
 """For each student."""
@@ -39,26 +39,10 @@ class _Attempt(NamedTuple):
     ended_ms: int
 
 
-class _Entry(NamedTuple):
-    key: str
-    slot: int
-    received_ms: int
-    claimed_ms: int = 0
-    place: int = 0
-    file: str | None = None
-    content: bytes = b""
-    card: bytes = b""
-    removed_index: int = 0
-
-
-_COLUMNS = [Entry._meta.fields[name] for name in _Entry._fields]
 _attempts = CompiledSelect(
     Attempt.select(Attempt.key, Attempt.number, Attempt.assignment, Attempt.ended_ms)
-    .where(Attempt.student == PARAMETER, Attempt.key != "")
+    .where(Attempt.student == PARAMETER, OUTSIDE_LECTURES, Attempt.key != "")
     .order_by(Attempt.ended_ms, Attempt.number)
-)
-_entries = CompiledSelect(
-    Entry.select(*_COLUMNS).where(Entry.attempt == PARAMETER).order_by(Entry.place, Entry.number)
 )
 _homework = CompiledSelect(
     Assignment.select(Assignment.number).where(
@@ -90,37 +74,36 @@ def apply_change(data: lms.DraftChange, context: ApplyContext) -> None:
         fields.line("key", key, KEY_CHARACTERS_MAX)
     fields.done()
     if data.key not in (attempts := _attempts_of(student)):
-        insert_rows([Attempt.student, Attempt.key, Attempt.started_ms], [[student, data.key, context.now_ms]])
+        new_attempt(student, context.now_ms, key=data.key)
         delete_drafts([each.number for each in attempts.values() if each.ended_ms][:-ENDED_KEPT])
         attempts = _attempts_of(student)
     attempt = attempts.pop(data.key)
-    before = _entries_of(attempt)
+    before = entries_of(attempt.number)
     after = _changed(before, data, context)
     parts = [each for each in after.values() if _is_part(each)]
     if parts or not attempt.ended_ms:  # an ended attempt keeps the card that has handed it in
         card = data.card.SerializeToString(deterministic=True)
-        after[_CARD_KEY] = _Entry(_CARD_KEY, Slot.CARD, context.now_ms, card=card)
+        after[_CARD_KEY] = EntryRow(_CARD_KEY, Slot.CARD, context.now_ms, card=card)
     if parts and data.entries:
         fields.at_most("drafts", 1 + sum(not each.ended_ms for each in attempts.values()), OPEN_DRAFTS_MAX)
         fields.at_most("entries", len(parts), DRAFT_ENTRIES_MAX)
         fields.at_most("bytes", sum(len(each.content) for each in parts), DRAFTS_BYTES_MAX)
         fields.done()
-    _store(attempt.number, before, after)
     (assignment,) = _homework.first(ids.ASSIGNMENT.number(data.assignment_id)) or (None,)
     ended_ms = 0 if parts else attempt.ended_ms or context.now_ms
-    update_rows(
-        [Attempt.assignment, Attempt.ended_ms], [Attempt.number], [[assignment, ended_ms, attempt.number]]
-    )
+    save_attempt(attempt.number, before, after, ended_ms=ended_ms, assignment=assignment)
 
 
-def _changed(before: Mapping[str, _Entry], data: lms.DraftChange, context: ApplyContext) -> dict[str, _Entry]:
+def _changed(
+    before: Mapping[str, EntryRow], data: lms.DraftChange, context: ApplyContext
+) -> dict[str, EntryRow]:
     rows = dict(before)
     for entry in data.entries:
         earlier = rows.get(entry.key)
         if earlier is None or earlier.removed_index <= data.seen_index:
             rows[entry.key] = _row(entry, earlier if earlier and _is_part(earlier) else None, context)
     for key in data.removed:
-        rows[key] = _Entry(key, Slot.REMOVED, context.now_ms, removed_index=context.index)
+        rows[key] = EntryRow(key, Slot.REMOVED, context.now_ms, removed_index=context.index)
     for place, key in enumerate(data.order):
         if key in rows:
             rows[key] = rows[key]._replace(place=place)
@@ -130,7 +113,7 @@ def _changed(before: Mapping[str, _Entry], data: lms.DraftChange, context: Apply
     return rows
 
 
-def _row(entry: lms.DraftEntry, earlier: _Entry | None, context: ApplyContext) -> _Entry:
+def _row(entry: lms.DraftEntry, earlier: EntryRow | None, context: ApplyContext) -> EntryRow:
     """A new entry's place is its time, which is behind every place that the student has chosen."""
     stored = lms.DraftEntry.FromString(entry.SerializeToString())
     if entry.HasField("file"):
@@ -142,7 +125,7 @@ def _row(entry: lms.DraftEntry, earlier: _Entry | None, context: ApplyContext) -
         else:
             stored.file.sha256 = ""
     claimed_ms = min(entry.sent_ms or context.now_ms, context.now_ms)
-    return _Entry(
+    return EntryRow(
         entry.key,
         Slot.FILE if entry.HasField("file") else Slot.TEXT,
         context.now_ms,
@@ -150,16 +133,6 @@ def _row(entry: lms.DraftEntry, earlier: _Entry | None, context: ApplyContext) -
         earlier.place if earlier else claimed_ms,
         stored.file.sha256 or None,
         stored.SerializeToString(deterministic=True),
-    )
-
-
-def _store(attempt: int, before: Mapping[str, _Entry], after: Mapping[str, _Entry]) -> None:
-    keys = Entry.attempt, Entry.key
-    delete_rows(keys, [[attempt, key] for key in before if key not in after])
-    changed = [[*row, attempt, key] for key, row in after.items() if before.get(key, row) != row]
-    update_rows(_COLUMNS, keys, changed)
-    insert_rows(
-        [*_COLUMNS, Entry.attempt], ([*row, attempt] for key, row in after.items() if key not in before)
     )
 
 
@@ -171,7 +144,7 @@ def drafts_of(student: str) -> Sequence[lms.Draft]:
 
 
 def _draft(attempt: _Attempt) -> lms.Draft:
-    rows = _entries_of(attempt)
+    rows = entries_of(attempt.number)
     return lms.Draft(
         key=attempt.key,
         assignment_id=ids.ASSIGNMENT.id(attempt.assignment) if attempt.assignment else "",
@@ -180,13 +153,9 @@ def _draft(attempt: _Attempt) -> lms.Draft:
     )
 
 
-def _is_part(entry: _Entry) -> bool:
+def _is_part(entry: EntryRow) -> bool:
     return entry.slot in {Slot.FILE, Slot.TEXT}
 
 
 def _attempts_of(student: str) -> dict[str, _Attempt]:
     return {row[0]: _Attempt._make(row) for row in _attempts.tuples(student)}
-
-
-def _entries_of(attempt: _Attempt) -> dict[str, _Entry]:
-    return {row[0]: _Entry._make(row) for row in _entries.tuples(attempt.number)}

@@ -1,4 +1,4 @@
-"""Work in progress: attempts at quizzes and hand-ins, their entries, and extra time."""
+"""Attempts at quizzes, hand-ins and polls, their entries, and extra time."""
 
 from __future__ import annotations
 
@@ -21,23 +21,29 @@ from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
+from storage.state.models.polls import Lecture, Poll
 from storage.state.models.submissions import Submission
 from storage.state.personal import Fate, Owned, impersonal, written
 
 
 class Attempt(BaseModel):
-    """A student has at most one open attempt at a quiz. An attempt at a hand-in is a draft."""
+    """A student has at most one open attempt at a quiz. An attempt at a hand-in is a draft.
+
+    One with neither an assignment nor a key has the student's votes: those of one lecture, or all in groups.
+    """
 
     number = AutoField()
     assignment = cast(
         "ForeignKeyField[Assignment]", ForeignKeyField(Assignment, column_name="assignment", null=True)
     )
-    """Null only for a draft whose assignment is not chosen yet. Drafts are read as tuples."""
+    """Null for votes, and for a draft whose assignment is not chosen yet. Both are read as tuples."""
     assignment_id: int
-    student = ForeignKeyField(User, column_name="student")
+    lecture = ForeignKeyField(Lecture, column_name="lecture", null=True, index=False)
+    student = ForeignKeyField(User, column_name="student", index=False)
+    """The schema has one index for this and `lecture`."""
     student_id: str
     key = impersonal(TextField(default=""))
-    """lms.v1.Draft.key. Empty at a quiz."""
+    """lms.v1.Draft.key. Only a draft has one."""
     ordinal = IntegerField(default=0)
     """At a quiz: lms.v1.Quiz.attempt, by which requests name it."""
     started_ms = PastTimeField()
@@ -59,10 +65,15 @@ class Attempt(BaseModel):
 
     class Meta:
         since = 12
-        personal = Owned("student", Fate.KEPT)
+        personal = Owned("student", Fate.DELETED)
+
+
+OUTSIDE_LECTURES = Attempt.lecture.is_null()
+"""With this condition, a search for a student's quizzes or drafts skips their lectures in the index."""
 
 
 class Slot(IntEnum):
+    VOTE = 1
     FILE = 2
     TEXT = 3
     REMOVED = 4
@@ -70,7 +81,7 @@ class Slot(IntEnum):
 
 
 class Entry(BaseModel):
-    """A part of a draft, which does not count yet."""
+    """A part of a draft, or a vote."""
 
     number = AutoField()
     attempt = ForeignKeyField(Attempt, column_name="attempt")
@@ -80,7 +91,7 @@ class Entry(BaseModel):
     place = BigIntegerField(default=0)
     """Orders the parts."""
     key = impersonal(TextField(default=""))
-    """lms.v1.DraftEntry.key."""
+    """lms.v1.DraftEntry.key, or the id of the poll."""
     content = written(BlobField(default=b""), lms.DraftEntry)
     card = impersonal(BlobField(default=b""))
     """An lms.v1.DraftCard, in the one row whose slot is CARD."""
@@ -88,6 +99,10 @@ class Entry(BaseModel):
     """The log entry that has removed it."""
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", null=True)
     file_id: str | None
+    poll = ForeignKeyField(Poll, column_name="poll", null=True)
+    answer = impersonal(TextField(default=""))
+    """Of a vote. This and `text` are as in QuizAnswer."""
+    text = written(TextField(default=""))
     claimed_ms = PastTimeField()
     """When the client says that it was sent."""
     received_ms = PastTimeField()

@@ -1,4 +1,4 @@
-"""Lectures, their polls and votes, and attendance."""
+"""Lectures, their polls, and attendance. A vote is an entry of an attempt."""
 
 from __future__ import annotations
 
@@ -65,25 +65,11 @@ class Poll(BaseModel):
         return not (self.is_closed or self.past_term) and now_ms < self.closes_ms
 
 
-class Vote(BaseModel):
-    poll = ForeignKeyField(Poll, column_name="poll")
-    student = ForeignKeyField(User, column_name="student")
-    answer = impersonal(TextField())
-    """This and `text` are as in QuizAnswer."""
-    text = written(TextField())
-
-    class Meta:
-        since = 12
-        primary_key = CompositeKey("poll", "student")
-        personal = Owned("student", Fate.DELETED)
-
-
 class Attendance(BaseModel):
     """A lecture begins with a row for each of its students, so one who joins later has not missed it."""
 
     lecture = ForeignKeyField(Lecture, column_name="lecture")
     student = ForeignKeyField(User, column_name="student")
-    has_voted = BooleanField(default=False)
     knows_code = BooleanField(default=False)
     """Also true for a student who voted in a poll before the one that first required the code."""
     wrong_codes = IntegerField(default=0)
