@@ -74,6 +74,7 @@ ACTIONS = {
     "create_session": "log in",
     "decide_join_requests": "approve and reject requests to join",
     "decide_time_request": "decide requests for more time",
+    "delete_posts": "delete their posts",
     "delete_uploads": "delete unused uploads",
     "divide_grading": "divide the grading",
     "edit_announcement": "correct announcements",

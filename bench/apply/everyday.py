@@ -336,6 +336,7 @@ def _threads(course: LocalCourse, size: Size) -> None:
     course.send(asker, report_post=lms.NewPostReport(thread_id=id_, post=1))
     merge = lms.NewModeration(thread_id=id_, action=lms.MODERATION_MERGE, merge_into=target)
     course.send(INSTRUCTOR, moderate_thread=merge)
+    course.send(asker, delete_posts=lms.NewPostDeletion(thread_id=id_))
 
 
 def _personal(course: LocalCourse, size: Size) -> None:

@@ -87,6 +87,9 @@ class ThreadCalls(Calls):
         new = lms.NewPostEdit(thread_id=thread_id, post=post, text=text, remove_files=remove_files)
         return await self._write_thread(request_id, new)
 
+    async def delete_posts(self, request_id: str, thread_id: str) -> Receipt[str]:
+        return await self._write_thread(request_id, lms.NewPostDeletion(thread_id=thread_id))
+
     async def mark_thread_read(self, request_id: str, thread_id: str, until: datetime | None) -> Receipt[str]:
         """An empty id means all threads."""
         new = lms.NewThreadMark(thread_id=thread_id, read=True, read_until=to_timestamp(until))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncGenerator, AsyncIterator, Iterator
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager
 from functools import partial
 from hashlib import sha256
@@ -29,7 +29,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
-from storage.state.blobs import CHUNK_BYTES_MAX, owned_file_size, uploaded_chunks
+from storage.state.blobs import CHUNK_BYTES_MAX, file_size, owned_file_size, uploaded_chunks
 from storage.state.bucket_chunks import current_use
 
 UPLOADS_PER_USER_MAX = 4
@@ -42,6 +42,8 @@ STAFF_FILES_AN_HOUR = 20
 SMALL_CHUNK_BYTES = 4 * 1024
 SMALL_CHUNKS_MAX = 1_000
 """Each message costs the node time, however small it is."""
+END_BYTES_MIN = 22
+"""A copy can change so much of the end of a file: the last record of a zip archive."""
 PART_SECONDS_MAX = 30.0
 """An upload without data for this long is cancelled."""
 
@@ -94,15 +96,50 @@ class FileTransfers:
                     command = await self._store_chunks(
                         header, earlier, chunks, principal, token_sha256, deadline
                     )
-                    if self._uses_bucket():  # or an earlier copy of the course could delete these objects
-                        await Marks(self._reader, self._proposer).add()
-                    await self._proposer.propose_new(command, token_sha256, deadline)
+                    await self._complete(command, token_sha256, deadline)
                 else:
                     await self._require_intact(header.sha256)
         file = lms.File(
             sha256=header.sha256, name=header.name, media_type=header.media_type, size=header.size
         )
         return lms.UploadResponse(file=file)
+
+    async def copy_with_end(
+        self,
+        file_sha256: str,
+        changed_end: Callable[[bytes, bytes], bytes],
+        owner: Principal,
+        token_sha256: bytes,
+        deadline: Deadline,
+    ) -> tuple[str, int]:
+        """Stores a copy that shares all chunks but the last, and returns its digest and size. `changed_end`
+        gets the start and the end of the file. Raises LmsError."""
+        with self._uploads.admitted(), self._uploads_per_user.admitted(owner.username):
+            size = self._reader.read_now(partial(file_size, file_sha256))
+            whole, start, end, shared = sha256(), b"", b"", []
+            async for piece in self._reader.contents.read(file_sha256):
+                start, size = start or piece, size - len(piece)
+                if end or len(piece) < CHUNK_BYTES_MAX or size < END_BYTES_MIN:
+                    end += piece
+                else:
+                    whole.update(piece)
+                    shared.append(sha256(piece).digest())
+            whole.update(end := changed_end(start, end))
+            offset = len(shared) * CHUNK_BYTES_MAX
+            header = lms.UploadHeader(sha256=whole.hexdigest(), size=offset + len(end), offset=offset)
+            if not self._reader.read_now(partial(owned_file_size, header.sha256, owner.username)):
+                self._require_bucket()
+                self._require_room(self._recent(owner), owner.username, len(end))
+                command = await self._store_chunks(
+                    header, shared, _chunks_of(end), owner, token_sha256, deadline
+                )
+                await self._complete(command, token_sha256, deadline)
+        return header.sha256, header.size
+
+    async def _complete(self, command: Command, token_sha256: bytes, deadline: Deadline) -> None:
+        if self._uses_bucket():  # or an earlier copy of the course could delete these objects
+            await Marks(self._reader, self._proposer).add()
+        await self._proposer.propose_new(command, token_sha256, deadline)
 
     async def download(
         self, request: lms.DownloadRequest, token_sha256: bytes, deadline: Deadline
@@ -311,6 +348,11 @@ def _checked_header(first: lms.UploadRequest | None, bytes_max: int) -> lms.Uplo
         fields.wrong("file", "EMPTY")
     fields.done()
     return header
+
+
+async def _chunks_of(content: bytes) -> AsyncIterator[bytes]:
+    for start in range(0, len(content), CHUNK_BYTES_MAX):
+        yield content[start : start + CHUNK_BYTES_MAX]
 
 
 async def _equal_chunks(

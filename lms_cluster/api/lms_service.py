@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
 
+from lms_cluster.api.anonymous_files import AnonymousFiles
 from lms_cluster.api.auth import (
     Caller,
     Sessions,
@@ -85,6 +86,7 @@ SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_QUERY
 class LmsService(LmsServiceServicer):
     sessions: Sessions
     writes: Writes
+    anonymous_files: AnonymousFiles
     reads: Reads
     files: FileTransfers
     events: EventStreams
@@ -216,6 +218,7 @@ class LmsService(LmsServiceServicer):
             typed = request.query.text or request.thread.text or request.reply.text
             if typed and compares_password(context):
                 await self.writes.accounts.refuse_own_password(typed, token_sha256, deadline)
+            await self.anonymous_files.replace_in(request, token_sha256, deadline)
             return await self.writes.post(request, token_sha256, deadline)
 
     @unary

@@ -19,6 +19,7 @@ from prometheus_client import CollectorRegistry
 
 from lms_cluster.api.account_writes import AccountWrites
 from lms_cluster.api.admin_service import AdminService, ClusterStatus
+from lms_cluster.api.anonymous_files import AnonymousFiles
 from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
 from lms_cluster.api.calendars import Calendars
@@ -429,6 +430,7 @@ class Services:
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,
+            AnonymousFiles(self.reader, files, secret),
             Reads(self.reader, search, Passages(self.reader.read, tutor, search), self._student_files),
             files,
             EventStreams(self.reader, self._feed, self._student_files),

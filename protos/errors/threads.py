@@ -35,10 +35,9 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "In this thread you write as {name}. Reply under that name, or start a new thread.",
     ),
-    "FILE_SHOWS_AUTHOR": (
+    "POSTS_WITH_STAFF": (
         Code.FAILED_PRECONDITION,
-        "{name} would be under your pseudonym, and also under your name in a post or a submission. That "
-        "shows who you are. Send this without the file.",
+        "You cannot delete your posts here, because one is private, hidden or reported. Write to the staff.",
     ),
     "TOO_MANY_POSTS": (
         Code.FAILED_PRECONDITION,

@@ -3,6 +3,7 @@ read may differ: no list, order, count, search, event, cursor, mail, file name, 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import closing, suppress
 from pathlib import Path
@@ -19,6 +20,7 @@ from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
+from tests.lms_cluster.classroom.threads.conftest import Forum
 from tests.lms_cluster.course import Course, token
 from tests.seeds import seeds
 
@@ -27,8 +29,8 @@ THREADS = 6
 """In those with an even number, Ann and Bob write under their names."""
 
 
-def play(course: Course, random: Random, disguise: dict[str, str], contents: int = 256) -> Iterator[object]:
-    """Yields the responses to the others. The files have so many different `contents`."""
+def play(course: Course, random: Random, disguise: dict[str, str]) -> Iterator[object]:
+    """Yields the responses to the others."""
     course.add("cem", lms.ROLE_STUDENT)
     for step in range(150):
         course.now_ms += 1_000
@@ -55,7 +57,7 @@ def play(course: Course, random: Random, disguise: dict[str, str], contents: int
         name = "start_thread" if step < THREADS else random.choice(["reply_in_thread", *list(writes)[:-1]])
         who = "grace" if name == "moderate_thread" else who if named else disguise.get(who, who)
         if name in ("start_thread", "reply_in_thread"):
-            file = course.upload(who, bytes([step % contents]), f"{who}.png")
+            file = course.upload(who, bytes([step]), f"{who}.png")
             writes[name] |= {"text": f"quorum {step}, says Ann", "named": named, "files": [file]}
         outcome = course.outcome(who, None, **{name: writes[name]})
         if who in OTHERS:
@@ -100,19 +102,17 @@ def test_nothing_that_others_read_depends_on_who_is_anonymous(tmp_path: Path, se
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(20))
-def test_neither_a_file_nor_an_erasure_shows_whose_a_pseudonym_is(tmp_path: Path, seed: int) -> None:
+def test_an_erasure_leaves_no_pseudonym_and_no_label(tmp_path: Path, seed: int) -> None:
     def own_posts(who: str) -> list[lms.ThreadPost]:
         threads = (course.one(who, lms.KIND_THREAD, id_).thread for id_ in course.ids(who, lms.KIND_THREAD))
         return [post for thread in threads for post in thread.posts if post.own]
 
     course = Course(tmp_path / "classroom.db")
     with closing(course.classroom):
-        list(play(course, Random(seed), {}, contents=THREADS + 1))
+        list(play(course, Random(seed), {}))
         pseudonyms = set()
         for who in ("ann", "bob"):
             posts = own_posts(who)
-            files = {(file.sha256, post.anonymous) for post in posts for file in post.files}
-            assert len(files) == len(dict(files)) > 0
             pseudonyms |= {post.author for post in posts if post.anonymous}
             erase(course, who)
         assert pseudonyms
@@ -121,3 +121,64 @@ def test_neither_a_file_nor_an_erasure_shows_whose_a_pseudonym_is(tmp_path: Path
             seen = str([item.thread for each in responses for item in each.items])
             assert [each for each in ("erased", "Erased", *pseudonyms) if each in seen] == []
             assert course.ids(reader, lms.KIND_THREAD, filter={"words": "erased"}) == []
+
+
+def discuss(forum: Forum, random: Random) -> None:
+    """Ann asks in every other thread. Nothing is left with the staff, so she can delete all her posts."""
+    course = forum.course
+    course.add("cem", lms.ROLE_STUDENT)
+    for who in ("ann", "bob") * (THREADS // 2):
+        forum.start(who, files=[course.upload(who, random.randbytes(9))])
+    for step in range(random.choice([15, 60, 120])):
+        id_, who = f"Q{random.randint(1, THREADS)}", random.choice(["ann", "bob", "cem", "grace"])
+        post, text = {"thread_id": id_, "post": random.randrange(3)}, f"quorum {step}"
+        action = random.choice([*["ENDORSE"] * 4, "UNENDORSE", "PIN", "CLOSE", "REOPEN", "MERGE"])
+        forum.refusal(
+            who, "reply_in_thread", thread_id=id_, text=text, files=[course.upload(who, bytes([step]))]
+        )
+        match random.randrange(5):
+            case 0:
+                forum.refusal(who, "edit_post", **post, text=f"{text}?")
+            case 1:
+                course.outcome("grace", None, reword_question={"query_id": id_, "text": f"What is {text}?"})
+            case 2 if forum.read(who, id_).own_name:
+                forum.refusal(who, "mark_thread", thread_id=id_, follow=True)
+            case _:
+                forum.refusal(
+                    "grace", "moderate_thread", **post, action=f"MODERATION_{action}", merge_into="Q2"
+                )
+
+
+def about_threads(course: Course, reader: str) -> Iterator[object]:
+    for each in read(course, reader):
+        if isinstance(each, lms.GetResponse):
+            yield from [
+                item for item in each.items if item.HasField("forum") or re.search(r'"Q\d', str(item))
+            ]
+    yield [event for event in course.events(reader) if "THREAD" in lms.EventKind.Name(event.kind)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(30))
+def test_threads_look_the_same_whether_their_writer_was_erased_or_deleted_the_posts(
+    tmp_path: Path, seed: int
+) -> None:
+    """Somebody is erased in both courses, so a reader who knows of the erasure learns nothing."""
+    seen = []
+    for erased in ("ann", "dora"):
+        (tmp_path / erased).mkdir()
+        course = Course(tmp_path / erased / "classroom.db")
+        with closing(course.classroom):
+            course.add("dora", lms.ROLE_STUDENT)
+            discuss(Forum(course), Random(seed))
+            before = list(about_threads(course, "cem"))
+            for number in range(THREADS if erased != "ann" else 0):
+                course.outcome("ann", None, delete_posts={"thread_id": f"Q{number + 1}"})
+            after_deletion = list(about_threads(course, "cem"))
+            erase(course, erased)
+            assert list(about_threads(course, "cem")) != before
+            assert erased == "ann" or list(about_threads(course, "cem")) == after_deletion
+            seen.append([each for reader in ("bob", *OTHERS) for each in about_threads(course, reader)])
+    for first, second in zip(*seen, strict=True):
+        assert first == second
+        assert "[erased]" not in str(first)

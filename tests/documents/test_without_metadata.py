@@ -2,12 +2,24 @@
 
 from __future__ import annotations
 
+import json
+import wave
+from base64 import b64decode, b64encode
 from io import BytesIO
+from zipfile import ZipFile
 
+import docx
+import openpyxl
+import pptx
 import pytest
+from openpyxl.comments import Comment
 from PIL import ExifTags, Image
+from pypdf import PdfReader, PdfWriter
+from pypdf.generic import NameObject, TextStringObject
+from reportlab.lib.utils import ImageReader
+from reportlab.pdfgen.canvas import Canvas
 
-from documents.without_metadata import TEXT, without_metadata
+from documents.without_metadata import without_metadata
 
 NAME = b"Lovelace"
 
@@ -40,7 +52,9 @@ def test_a_picture_keeps_only_its_pixels(format_: str) -> None:
         b"%PDF-1.4",
         b"PK\3\4\0\0word",
         b"{\\rtf1}",
-        b" <svg/>",
+        b" <svg><metadata/></svg>",
+        b'<meta name="author">',
+        b"\0\0\0\x0cftypavif",
         b'{"nbformat": 4}',
         b"OggS\0",
         b"\x89PNG\r\n\x1a\n\0",
@@ -52,4 +66,116 @@ def test_other_files_cannot_be_cleaned(content: bytes) -> None:
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16", "cp1252"])
 def test_plain_text_stays_as_it_is(encoding: str) -> None:
-    assert without_metadata("BMI = weight / größe**2".encode(encoding)) == (TEXT, b"")
+    for text in ("BMI = weight / größe**2", "<p>Why is it red?</p>"):
+        assert without_metadata(text.encode(encoding)) == ("", text.encode(encoding))
+
+
+def bare(signed: bytes) -> bytes:
+    _type, content = without_metadata(signed)
+    assert content == without_metadata(signed)[1] != b""
+    assert NAME not in content
+    return content
+
+
+def signed_pdf() -> bytes:
+    canvas = Canvas(drawn := BytesIO())
+    canvas.setAuthor(NAME.decode())
+    canvas.drawString(9, 99, "My proof")
+    canvas.drawImage(ImageReader(BytesIO(signed_picture("JPEG"))), 0, 0)
+    canvas.textAnnotation("Is this step right?", T=f"({NAME.decode()})")
+    canvas.linkURL(f"file:///home/{NAME.decode()}", (0, 0, 9, 9))
+    canvas.save()
+    writer = PdfWriter(drawn)
+    writer.xmp_metadata = NAME
+    writer.add_attachment("a.txt", NAME)
+    for included in writer.pages[0]["/Resources"]["/XObject"].values():
+        included.get_object()[NameObject("/PTEX.FileName")] = TextStringObject(NAME.decode())
+    writer.write(pdf := BytesIO())
+    return pdf.getvalue()
+
+
+def test_a_pdf_keeps_its_pages_and_comments() -> None:
+    (page,) = PdfReader(BytesIO(bare(signed_pdf()))).pages
+    assert page.extract_text().strip() == "My proof"
+    assert [each["/Contents"] for each in page.annotations] == ["Is this step right?"]
+    assert page.images[0].image.getcolors() == [(4800, (255, 255, 255))]
+    assert not any(NAME in each.get_data() for each in page["/Resources"]["/XObject"].values())
+
+
+def signed_notebook() -> bytes:
+    notes = {"metadata": {"user": NAME.decode(), "kernelspec": {"name": NAME.decode(), "language": "python"}}}
+    output = {"output_type": "display_data", "data": {"image/png": b64encode(signed_picture("PNG")).decode()}}
+    folders = ("/home/{}/a.py", "/Users/{}/a.py", r"C:\Users\Ada {}\a.py", r"'c:\\users\\{}'")
+    warning = {"output_type": "stream", "text": [each.format(NAME.decode()) for each in folders]}
+    cell = {
+        "cell_type": "code",
+        "id": NAME.decode(),
+        "source": "plot()",
+        "outputs": [output | notes, warning],
+    }
+    return json.dumps({"nbformat": 4, "cells": [cell | notes], **notes}).encode()
+
+
+def test_a_notebook_keeps_its_cells_and_outputs() -> None:
+    (cell,) = json.loads(bare(signed_notebook()))["cells"]
+    picture = b64decode(cell["outputs"][0]["data"]["image/png"])
+    assert (cell["source"], NAME in picture) == ("plot()", False)
+    assert Image.open(BytesIO(picture)).getcolors() == [(4800, (255, 255, 255))]
+
+
+@pytest.mark.slow
+def test_office_files_keep_their_text_and_comments() -> None:
+    def cleaned(document) -> BytesIO:
+        document.save(saved := BytesIO())
+        archive = ZipFile(copy := BytesIO(bare(saved.getvalue())))
+        assert [path for path in archive.namelist() if NAME in archive.read(path)] == []
+        return copy
+
+    name, text, book, deck = NAME.decode(), docx.Document(), openpyxl.Workbook(), pptx.Presentation()
+    text.core_properties.author = book.properties.creator = deck.core_properties.author = name
+    text.add_comment(text.add_paragraph("My proof").runs, "Right?", author=name, initials=name)
+    text.add_picture(BytesIO(signed_picture("JPEG")))
+    book.active["A1"].comment = Comment("Right?", name)
+    shapes = deck.slides.add_slide(deck.slide_layouts[0]).shapes
+    shapes.title.text = "My proof"
+    picture = shapes.add_picture(BytesIO(signed_picture("PNG")), 0, 0)
+    picture.name = picture.click_action.hyperlink.address = f"file:///home/{name}"
+    assert [each.text for each in docx.Document(cleaned(text)).comments] == ["Right?"]
+    assert openpyxl.load_workbook(cleaned(book)).active["A1"].comment.text == "Right?"
+    assert pptx.Presentation(cleaned(deck)).slides[0].shapes.title.text == "My proof"
+
+
+def ogg_page(segments: list[int], body: bytes) -> bytes:
+    start, rest, checksum = b"OggS" + bytes(18), bytes([len(segments), *segments]) + body, 0
+    for byte in start + bytes(4) + rest:
+        checksum ^= byte << 24
+        for _ in range(8):
+            checksum = checksum << 1 ^ (0x104C11DB7 if checksum >> 31 else 0)
+    return start + checksum.to_bytes(4, "little") + rest
+
+
+def signed_ogg(name: bytes = NAME) -> bytes:
+    tags = ogg_page([255], (b"OpusTags" + name).ljust(255, b"\0")) + ogg_page([8, 5], name + b"sound")
+    return ogg_page([8], b"OpusHead") + tags
+
+
+def box(kind: bytes, *parts: bytes) -> bytes:
+    return (8 + sum(map(len, parts))).to_bytes(4) + kind + b"".join(parts)
+
+
+def signed_mp4(tags: bytes = box(b"udta", NAME), dates: bytes = NAME, track: bytes = b"soun") -> bytes:
+    media = box(b"mdia", box(b"mdhd", bytes(4), dates), box(b"hdlr", bytes(8), track))
+    return box(b"ftyp", b"M4A ") + box(b"moov", tags, box(b"trak", media, tags)) + box(b"mdat", b"sound")
+
+
+def test_a_recording_keeps_its_sound() -> None:
+    assert bare(signed_ogg()) == signed_ogg(bytes(8))
+    assert bare(signed_mp4()) == signed_mp4(box(b"free", bytes(8)), bytes(8))
+    assert without_metadata(signed_mp4(track=b"meta")) == ("", b"")
+    frames = b"\xff\xfb\x90".ljust(417, b"\1") + b"\xff\xf3\x92".ljust(262, b"\1")
+    for end in (b"", b"APETAGEX" + NAME, (b"TAG" + NAME).ljust(128)):
+        assert bare(b"ID3\4\0\0\0\0\1\0" + NAME * 16 + frames + end) == frames
+    with wave.open(wav := BytesIO(), "wb") as sound:
+        sound.setparams((1, 2, 8000, 0, "NONE", ""))
+        sound.writeframes(b"sounds")
+    assert bare(wav.getvalue() + b"LIST\x08\0\0\0" + NAME) == wav.getvalue()

@@ -68,6 +68,7 @@ from tests.bot.quiz_formats import test_limits_groups_pictures as exams
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
+from tests.documents.test_without_metadata import signed_mp4, signed_ogg
 from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
@@ -369,7 +370,18 @@ PARSERS = (
     ),
     Parser("poll", split_sentence, ["Who? one, two or three", "Who?\na) one\nb) two", "So? yes/no"], str),
     Parser("thread-title", title_of, ["Is $x_1$ in `f`?\n```c\nf()\n```"], str),
-    Parser("metadata", without_metadata, [samples.NOTEBOOK]),
+    Parser("metadata", without_metadata, [samples.NOTEBOOK, drawn_pdf.document("").decode()]),
+    Parser("metadata-docx", without_metadata, [samples.WORD], _as_member("word/document.xml")),
+    Parser(
+        "metadata-recording",
+        without_metadata,
+        [
+            *(each.decode("latin-1") for each in (signed_mp4(), signed_ogg())),
+            "RIFF\0\0\0\0WAVEdata\2\0\0\0ab",
+            "ID3\4\0\0\0\0\0\1a" + "\xff\xf3\x14".ljust(24),
+        ],
+        lambda text: text.encode("latin-1", "replace"),
+    ),
     Parser("formula", formula_as_text, [r"\sqrt[n]{\frac{a}{b}}^{(x_1)} + \sin\bar x \text{ if } y"], str),
     _material(Format.MARKDOWN, samples.MARKDOWN),
     _material(Format.TEXT, samples.MARKDOWN),

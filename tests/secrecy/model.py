@@ -216,6 +216,7 @@ class Post:
     state: str
     """Shown, held, hidden, or private if it was written while the question was hidden."""
     edits: int = 0
+    is_deleted: bool = False
 
     @property
     def is_public(self) -> bool:
@@ -227,6 +228,8 @@ class Post:
         return is_staff(self.author) or self in (self.thread.posts[0], self.thread.endorsed)
 
     def is_shown(self, reader: Person) -> bool:
+        if self.is_deleted:
+            return False
         if is_staff(reader) or reader is self.author:
             return True
         if reader is self.thread.posts[0].author:

@@ -93,6 +93,18 @@ def edit_post(story: Story) -> None:
 
 
 @move()
+def delete_posts(story: Story) -> None:
+    thread = story.pick(story.threads)
+    author = story.pick(each.author for each in thread.posts if not each.author.erased)
+    story.send("delete_posts", author, thread_id=thread.id)
+    for post in thread.posts:
+        if post.author is author and not post.is_deleted:
+            post.is_deleted, post.edits = True, post.edits + 1
+            if post in (thread.posts[0], thread.endorsed):
+                thread.endorsed = None
+
+
+@move()
 def mark_thread(story: Story) -> None:
     story.send("mark_thread", thread_id=_recent(story).id, follow=True, read=story.chance())
 

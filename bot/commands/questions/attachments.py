@@ -49,8 +49,6 @@ def files_in_thread(query: Query, files: Sequence[File]) -> Sequence[Content]:
 def anonymous_file_lines(files: Sequence[FileRef]) -> list[str]:
     """The files with a warning, for the card before they are sent without the student's name."""
     warning = _(
-        "Attachments may show who you are: by your voice, your handwriting, a name in the file or in its "
-        "properties, or because you also hand them in. I remove only the file names and the properties of "
-        "pictures. Classmates never get them."
+        "Attachments may show who you are: readers can recognise your work, your voice or a name inside."
     )
     return [*file_lines(files), warning] if files else []

@@ -65,10 +65,6 @@ from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
 """The prepared input of a post. It keeps what the card has promised, also if the thread changes."""
-_FILES_MAY_NAME = N_(
-    "Under a pseudonym you can attach pictures and plain text. Check that their content "
-    "does not show who you are, also if you hand it in later."
-)
 _MODE_LABELS = {
     ForumMode.OPEN: N_("Allow posts"),
     ForumMode.HELD: N_("Hold posts for approval"),
@@ -90,10 +86,8 @@ async def _post_card(
     files, is_student = values["files"], chat.role is Role.STUDENT
     notes: list[Content] = [*file_lines(files)]
     if is_student:
-        if thread and not thread.started_for_class:
-            notes = [*anonymous_file_lines(files)] if thread.posts[0].anonymous else notes
-        elif files and not (thread and any(each.own and not each.anonymous for each in thread.posts)):
-            notes.append(_FILES_MAY_NAME)
+        if not (thread and any(each.own and not each.anonymous for each in thread.posts)):
+            notes = [*anonymous_file_lines(files)]
         notes.append(
             _("You write as {name}.", name=own_name)
             if own_name
@@ -246,8 +240,8 @@ async def _latest(chat: Chat, values: object) -> list[Choice]:
     Arg(
         "step",
         N_(
-            "What should happen: follow, unfollow, edit or report? Staff also have endorse, unendorse, pin, "
-            "unpin, close, reopen, merge, hide and show."
+            "What should happen: follow, unfollow, edit, delete or report? Staff also have endorse, "
+            "unendorse, pin, unpin, close, reopen, merge, hide and show."
         ),
         parse=_parse_step,
         required=False,
@@ -274,6 +268,10 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
         return _steps_card(chat, _("The post was edited. Please read it again."), thread, chosen)
     if step is ThreadStep.ENDORSE and not thread.started_for_class:
         raise BadValue(_("This thread is not for the class. /publish adds it to the FAQ."))
+    if step is ThreadStep.DELETE and values["seen"] is None:
+        sure = button(_("Delete"), "thread", thread.id, step.value, f"seen={text_digest(thread.posts[0])}")
+        question = _("Delete all your posts in this thread? The others' posts stay.")
+        return card(question, label_of(thread), buttons=[sure, _open_button(thread.id)])
     if step is ThreadStep.MERGE and not text:
         return await _merge_card(chat, thread)
     text = QUESTION_ID(text) if step is ThreadStep.MERGE else chosen.text if step in VOUCHING else text
@@ -284,7 +282,8 @@ async def saved_step(chat: Chat, thread_id: str, step: ThreadStep, number: int =
     receipt = await take_step(chat, thread_id, step, number, text)
     thread = await unless_failed(chat.lms.thread(thread_id)) if step is ThreadStep.ENDORSE else None
     entry, changes = await faq_entry(chat, thread) if thread else ([], [])
-    buttons = [*(changes if entry else ()), _open_button(thread_id)]
+    onward = view_button("all") if step is ThreadStep.DELETE else _open_button(thread_id)
+    buttons = [*(changes if entry else ()), onward]
     return saved_card(receipt, outcome_of(step, number), *entry, buttons=buttons)
 
 

@@ -17,6 +17,7 @@ class ThreadStep(Enum):
     FOLLOW = "follow"
     UNFOLLOW = "unfollow"
     EDIT = "edit"
+    DELETE = "delete"
     REPORT = "report"
     ENDORSE = "endorse"
     UNENDORSE = "unendorse"
@@ -54,6 +55,7 @@ def steps_of_thread(role: Role, thread: Thread) -> list[StepOffer]:
     moderates = is_staff and thread.started_for_class
     may_follow = thread.started_for_class and is_public and not thread.merged_into
     may_merge = is_staff and not thread.merged_into and thread.audience is not ThreadAudience.INSTRUCTORS
+    may_delete = not is_staff and is_public and any(each.own for each in thread.posts)
     follow = _("Follow") if is_staff or thread.own or thread.posts[0].by_staff else _("Me too")
     reopen = _("Undo the merge") if thread.merged_into else _("Reopen")
     return _offered(
@@ -64,6 +66,7 @@ def steps_of_thread(role: Role, thread: Thread) -> list[StepOffer]:
         (moderates and not thread.closed, ThreadStep.CLOSE, _("Close the thread")),
         ((moderates and thread.closed) or (is_staff and bool(thread.merged_into)), ThreadStep.REOPEN, reopen),
         (may_merge, ThreadStep.MERGE, _("Merge")),
+        (may_delete, ThreadStep.DELETE, _("Delete my posts")),
     )
 
 
@@ -74,7 +77,9 @@ def steps_of_post(role: Role, thread: Thread, post: ThreadPost) -> list[StepOffe
     is_shown, is_held = post.state is PostState.SHOWN, post.state is PostState.HELD
     is_public = is_shown and thread.audience is ThreadAudience.CLASS
     if role is not Role.INSTRUCTOR:
-        return _offered(edit, (is_public and not post.own, ThreadStep.REPORT, _("Report this post")))
+        return _offered(
+            edit, (is_public and bool(post.text) and not post.own, ThreadStep.REPORT, _("Report this post"))
+        )
     return _offered(
         (is_held, ThreadStep.SHOW, _("Approve")),
         (is_shown and bool(post.reports), ThreadStep.SHOW, _("Keep the post")),
@@ -98,6 +103,8 @@ async def take_step(chat: Chat, thread_id: str, step: ThreadStep, post: int, tex
             return await lms.follow_thread(request_id, thread_id, follow=step is ThreadStep.FOLLOW)
         case ThreadStep.EDIT:
             return await lms.edit_post(request_id, thread_id, post, text)
+        case ThreadStep.DELETE:
+            return await lms.delete_posts(request_id, thread_id)
         case ThreadStep.REPORT:
             return await lms.report_post(request_id, thread_id, post, text)
         case ThreadStep.MERGE:
@@ -110,6 +117,7 @@ def outcome_of(step: ThreadStep, post: int) -> str:
         ThreadStep.FOLLOW: _("You will be notified of replies."),
         ThreadStep.UNFOLLOW: _("You will not be notified of replies."),
         ThreadStep.EDIT: _("Your post is changed."),
+        ThreadStep.DELETE: _("Your posts are deleted."),
         ThreadStep.REPORT: _("The staff will review the post. Nobody sees who reported it."),
         ThreadStep.ENDORSE: _("The answer is in the FAQ, and the tutor can quote it."),
         ThreadStep.UNENDORSE: _("The answer is not endorsed."),

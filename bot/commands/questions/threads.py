@@ -51,7 +51,7 @@ _OWN_RATINGS = {
     "wrong": N_("You rated the tutor's answer as wrong."),
     "unhelpful": N_("You rated the tutor's passages as not helpful."),
 }
-NO_QUESTION = N_("Only the replies are available.")
+NO_QUESTION = N_("The question was deleted.")
 DRAFT = "draft"
 """Typed as the text of an answer, it means the tutor's answer."""
 

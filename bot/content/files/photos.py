@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
@@ -23,10 +22,10 @@ from bot.core.rehearsal import REHEARSING
 from bot.replies import ReadyFile, ready_file, upload_files, upload_ready
 from documents import worker
 from documents.errors import ExtractionError
-from documents.large_files import Content
+from documents.large_files import Content, Output
 from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
 from documents.released_photos import with_page
-from documents.without_metadata import without_metadata
+from documents.without_metadata import write_without_metadata
 from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 from protos.shared.text_caches import text_cache
 
@@ -121,33 +120,36 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
 async def upload_anonymously(
     chat: Chat, files: Sequence[FileRef], *, to_staff: bool = False
 ) -> tuple[File, ...]:
-    """Uploads pictures without their metadata, and plain text. Raises FileUnavailable for another file.
-    A question `to_staff` can also be a voice note, and any file from a script, as in earlier releases."""
+    """Uploads the files without their metadata. Raises FileUnavailable if that cannot be removed, but a
+    script's question `to_staff` takes any file, as in earlier releases."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
     for file in files:
-        ready, media_type, picture = await ready_file(chat, file), "", b""
-        with suppress(ExtractionError):
-            job = partial(without_metadata, ready.content)
-            media_type, picture = await asyncio.wrap_future(_converting.submit(worker.run, job))
-        is_exempt = to_staff and (chat.incoming.may_be_program or file.media_type.startswith("audio/"))
-        if picture:
-            name, content = (
-                PurePath(file.name).stem + (".jpg" if media_type == JPEG else ".png"),
-                await spooled(picture),
-            )
-            ready = ReadyFile(await described(name, media_type, content), content, file)
-        elif not (media_type or is_exempt):
+        ready = await ready_file(chat, file)
+        picture_type, bare = await asyncio.wrap_future(_converting.submit(_without_metadata, ready.content))
+        if bare:
+            ending = ".jpg" if picture_type == JPEG else ".png"
+            name = PurePath(file.name).stem + ending if picture_type else file.name
+            ready = ReadyFile(await described(name, picture_type or file.media_type, bare), bare, file)
+        elif not (to_staff and chat.incoming.may_be_program):
             why = _(
-                "{name} can have your name in its properties. Under a pseudonym, attach only photos, "
-                "screenshots, and plain text such as code. With /personal, the instructors get any file "
-                "under your name.",
+                "{name} can have your name in its properties, and I cannot remove them. Attach a PDF, a "
+                "screenshot or single files of code. With /personal, the instructors get any file under "
+                "your name.",
                 name=file.name,
             )
             raise FileUnavailable(why, file)
         uploads.append(ready)
     return await upload_ready(chat, uploads)
+
+
+def _without_metadata(content: Content) -> tuple[str, Content]:
+    spool = Spool()
+    try:
+        return worker.run(partial(write_without_metadata, content, Output(spool.file.write))), spool.finish()
+    except ExtractionError:
+        return "", b""
 
 
 async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:

@@ -30,7 +30,7 @@ without_effects("publish_material", "read_material", "record_sync", "set_tutorin
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
 # An approval names the text that it is for, and each step of moderation can be undone.
-without_effects("start_thread", "edit_post", "mark_thread", "report_post")
+without_effects("start_thread", "edit_post", "delete_posts", "mark_thread", "report_post")
 without_effects("moderate_thread", "set_forum_mode")
 
 

@@ -13,9 +13,9 @@ from lms_cluster.classroom.files import uploads_of_students
 from lms_cluster.classroom.papers.marks import GRADING, holding_marks
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
-from lms_cluster.classroom.privacy.thread_erasure import class_threads, close_class_threads, erase_replies
 from lms_cluster.classroom.questions.faq_copies import replace_copies
 from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QUESTIONS_VERSION
+from lms_cluster.classroom.threads.deletion import class_threads, remove_posts
 from storage.state import blobs
 from storage.state.connection import BaseModel
 from storage.state.events import Audience
@@ -58,8 +58,8 @@ def erase_rows(context: ApplyContext) -> list[str]:
     be. Returns the ids of their questions. Afterwards, the index of the FAQ must be rebuilt."""
     questions = Query.select().where(belongs_to(Query, erased_usernames()), Query.past_term != NO_TERM)
     question_ids = list(map(ids.QUERY.id, values(questions.select(Query.number))))
-    erase_replies(context)
-    _erase_copies(questions, context)
+    remove_posts(erased_usernames(), class_threads(), context)
+    _erase_copies(questions.where(~Query.for_class), context)
     files: set[str] = set()
     spared = _spared()
     for model, owned in reversed(list(owned_models())):
@@ -74,7 +74,6 @@ def erase_rows(context: ApplyContext) -> list[str]:
             for text in written_columns(model):
                 model.update({text: ERASED}).where(own, text != "").execute()
     _close_questions()
-    close_class_threads()
     Regrade.update(resolved=True).where(belongs_to(Regrade, erased_usernames())).execute()
     _delete_uploads(files if context.version < LARGE_FILES_VERSION else set())
     return question_ids
@@ -82,7 +81,7 @@ def erase_rows(context: ApplyContext) -> list[str]:
 
 def _spared() -> Mapping[type[BaseModel], Expression]:
     """Conditions for the rows that stay as they are: attempts at quizzes, work of a team, entries of the FAQ
-    in an instructor's words, replies in class threads, and notifications of others."""
+    in an instructor's words, class threads, and notifications of others."""
     shared = shared_submissions(erased_usernames())
     reworded = Query.select(Query.number).where(Query.wording != "")
     in_faq = KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(reworded))
@@ -93,8 +92,8 @@ def _spared() -> Mapping[type[BaseModel], Expression]:
         Submission: Submission.number.in_(shared),
         SubmissionFile: SubmissionFile.submission.in_(shared),
         SubmissionReceipt: SubmissionReceipt.submission.in_(shared),
-        KnownAnswer: KnownAnswer.query.in_(reworded),
-        Query: Query.number.in_(in_faq),
+        KnownAnswer: KnownAnswer.query.in_(reworded) | KnownAnswer.query.in_(class_threads()),
+        Query: Query.number.in_(in_faq) | Query.for_class,
         Answer: Tuple(Answer.query, Answer.place).in_(answers) | Answer.query.in_(class_threads()),
         FollowUp: FollowUp.author.is_null(False),
         AnswerCitation: Tuple(AnswerCitation.query, AnswerCitation.answer_place).in_(answers),

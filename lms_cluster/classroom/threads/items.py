@@ -17,7 +17,7 @@ from lms_cluster.classroom.files import file_message
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.permissions import STAFF, Principal
 from lms_cluster.classroom.questions.answers import find_faq
-from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions
+from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions, pseudonym
 from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
 from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Thread, load_threads
 from lms_cluster.classroom.threads.visibility import SeenPost, seen_posts
@@ -153,7 +153,7 @@ class _Page:
         seen = seen_posts(thread, reader)
         current = self._current(thread, seen)
         unread = self._unread(thread, current)
-        own = next((each for each in seen if each.post.author == reader.username), None)
+        own = thread.first_post_of(reader.username)
         item = lms.Thread(
             audience=_audience(row),
             subject_id=row.subject_id,
@@ -181,7 +181,9 @@ class _Page:
         if reader.is_staff:
             item.own_name = self._names[reader.username]
         elif own is not None:
-            item.own_name = own.pseudonym or self._names[reader.username]
+            item.own_name = (
+                self._names[reader.username] if own.shows_name else pseudonym(row.number, own.number)
+            )
         question = self._questions.get(thread.id)
         if question is not None and question.HasField("time_request"):
             item.time_request.CopyFrom(question.time_request)
@@ -207,7 +209,7 @@ class _Page:
     def _post(self, thread: Thread, seen: SeenPost, unread: set[int]) -> lms.ThreadPost:
         post, number = seen.post, thread.row.number
         if thread.row.for_class and not post.text:
-            return lms.ThreadPost(state=post.state)  # the question of an erased asker
+            return lms.ThreadPost(state=post.state)  # a deleted or erased question
         item = lms.ThreadPost(
             number=post.number,
             text=post.text,

@@ -34,8 +34,8 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import REPORT_REASON_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
 from storage.state.events import Audience
-from storage.state.models.people import User
-from storage.state.models.questions import Answer, Endorsement
+from storage.state.models.people import ErasedUser, User
+from storage.state.models.questions import Answer, Endorsement, Query
 from storage.state.models.threads import PostReport
 from storage.state.search import delete_known_answer
 
@@ -195,7 +195,10 @@ def _tell_author(thread: Thread, post: Post, context: ApplyContext) -> None:
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     """Shows an administrator who wrote a post. The audit record has the question and the reason."""
     require_text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
-    query = existing_question(data.query_id)
+    query = ids.QUERY.existing(Query, data.query_id)
+    # An author does not escape by deleting a thread.
+    if not query.for_class or ErasedUser.get_or_none(ErasedUser.user == query.asker_id):
+        query = existing_question(data.query_id)
     require_anonymous(query)
     context.object = ids.QUERY.id(query.number)
     context.detail = f"#{data.post}: {data.reason}" if data.post else data.reason

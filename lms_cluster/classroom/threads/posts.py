@@ -20,7 +20,7 @@ HELD: Final = lms.POST_STATE_HELD
 HIDDEN: Final = lms.POST_STATE_HIDDEN
 PRIVATE: Final = lms.POST_STATE_PRIVATE
 REMOVED: Final = lms.POST_STATE_UNSPECIFIED
-"""An erased reply, which nobody sees."""
+"""A deleted or erased reply, which nobody sees."""
 
 _follow_ups = CompiledSelect(
     FollowUp.select(

@@ -11,7 +11,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import answer, edit_answer
-from lms_cluster.classroom.questions.attachments import attach, require_not_handed_in
+from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.questions import (
     follow_up,
     notify_instructors,
@@ -76,8 +76,6 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
         state=_admit(context, shows_name=shows_name, is_private=False) if for_class else SHOWN,
     )
     attach(row, data.files, context)
-    if not shows_name:
-        require_not_handed_in(data.files, context.author.username)
     thread = load_thread(row.number)
     if for_class:
         announce_post(thread, thread.posts[0], context)
@@ -184,8 +182,6 @@ def _add_class_reply(thread: Thread, data: lms.NewReply, context: ApplyContext, 
             **post, place=follow_ups, after_answers=answers, shows_name=shows_name, asked_ms=context.now_ms
         )
         attach(row, data.files, context, follow_up_place=follow_ups, shows_name=shows_name)
-        if not shows_name:
-            require_not_handed_in(data.files, context.author.username)
 
 
 def _require_room(thread: Thread, *, posts: int, characters: int) -> None:

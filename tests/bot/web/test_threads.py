@@ -9,7 +9,14 @@ import pytest
 from PIL import ExifTags, Image
 
 from tests.bot.web.client import buttons_of, text_of
-from tests.documents.test_without_metadata import NAME, signed_picture
+from tests.documents.test_without_metadata import (
+    NAME,
+    signed_mp4,
+    signed_notebook,
+    signed_ogg,
+    signed_pdf,
+    signed_picture,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -165,6 +172,45 @@ async def test_under_a_pseudonym_no_file_keeps_its_metadata(room) -> None:
     post = {"text": "And this?", "uploads": [await ada.upload("ada.pdf", b"%PDF-1.4")]}
     assert "ada.pdf can have your name" in str(await ada.act("reply_in_thread", {"thread": "Q1", **post}))
     await result(ada, "start_thread", audience="class", named=True, **post)
+
+
+async def test_every_anonymous_way_takes_documents_and_recordings_without_their_metadata(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    signed = {
+        "a.pdf": signed_pdf(),
+        "a.ipynb": signed_notebook(),
+        "a.ogg": signed_ogg(),
+        "a.m4a": signed_mp4(),
+    }
+
+    async def uploads():
+        return [await ada.upload(*each) for each in signed.items()]
+
+    await result(ada, "start_thread", text="Why?", audience="staff", uploads=await uploads())
+    for line in ("/post How?", "/ask instructor When?", "/followup Q1 And?", "/followup Q2 And?"):
+        assert text_of(await ada.say(line, files=await uploads())).count("may show who you are") == 1
+        await ada.say("yes")
+    await ada.say("/ask tutor Where?", files=await uploads())
+    await ada.say("/followup Q4 Please look.")
+    await ada.say("yes")
+    received = {
+        await grace.download({"url": f"api/view/download?item={id_}&sha256={file['sha256']}"})
+        for id_ in ("Q1", "Q2", "Q3", "Q4")
+        for post in (await result(grace, "thread", thread=id_))["posts"]
+        for file in post["files"]
+    }
+    assert len(received) == 6 * len(signed)
+    assert NAME not in b"".join(received)
+
+
+async def test_posts_are_deleted_in_the_chat_after_a_confirmation(room) -> None:
+    ada, grace = await answered(room, "class")
+    await ada.say("/questions Q1")
+    await ada.press("Delete my posts")
+    assert await posts(grace) == ["It does not start.", "Which version?"]
+    await ada.press("Delete")
+    assert await posts(grace) == ["", "Which version?"]
+    assert "The question was deleted." in text_of(await grace.say("/questions Q1"))
 
 
 async def test_staff_see_and_change_what_later_classes_get(room) -> None:

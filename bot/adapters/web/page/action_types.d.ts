@@ -165,7 +165,7 @@ export interface CellVersion {
 
 export interface ChangeThread {
   thread: string;
-  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
+  step: "follow" | "unfollow" | "edit" | "delete" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
   post?: number;
   text?: string;
 }
@@ -1068,7 +1068,7 @@ export interface StartThread {
 }
 
 export interface StepOffer {
-  step: "follow" | "unfollow" | "edit" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
+  step: "follow" | "unfollow" | "edit" | "delete" | "report" | "endorse" | "unendorse" | "pin" | "unpin" | "close" | "reopen" | "merge" | "hide" | "show";
   label: string;
 }
 

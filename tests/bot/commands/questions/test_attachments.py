@@ -15,6 +15,7 @@ from bot.commands.questions import ask
 from bot.core.messages import FileRef, FileUnavailable
 from bot.replies import code_check
 from protos.tutor_pb2 import ANSWER_MODE_FREE, GetLLMAnswerRequest, GetLLMAnswerResponse
+from tests.documents.test_without_metadata import NAME, signed_ogg
 from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.understanding.course import Course, Person, demo_course
@@ -32,7 +33,7 @@ async def course(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Course]:
         if file.name == "signed.pdf":
             return b"%PDF-1.4"
         if file.media_type == "audio/ogg":
-            return b"OggS\0"
+            return signed_ogg()
         return PROGRAMS.get(file.name, f"content of {file.name}").encode()
 
     monkeypatch.setattr(code_check, "SECONDS_MAX", 300)
@@ -42,7 +43,8 @@ async def course(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Course]:
 
 
 def received(person: Person) -> dict[str, bytes]:
-    return {file.name: file.content for reply in person.replies for file in reply.files}
+    """The files without the padding of an anonymous copy."""
+    return {file.name: file.content.rstrip() for reply in person.replies for file in reply.files}
 
 
 @pytest.mark.slow
@@ -69,7 +71,7 @@ async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course:
     assert "has 0 files" in await bilal.say("/questions Q4 3")
     await amara.say("/whoami export")
     (archive,) = received(amara).values()
-    assert ZipFile(BytesIO(archive)).read("question_file/file-1.jpg") == b"content of amara.jpg"
+    assert ZipFile(BytesIO(archive)).read("question_file/file-1.jpg").rstrip() == b"content of amara.jpg"
 
 
 @pytest.mark.slow
@@ -301,7 +303,9 @@ async def test_a_file_that_cannot_be_cleaned_is_refused_and_the_post_is_kept(cou
 
 @pytest.mark.slow
 @pytest.mark.parametrize("line", ["/ask instructor Is this right?", "/followup Q2 Is this right?"])
-async def test_a_persons_document_does_not_reach_the_staff_under_a_pseudonym(course: Course, line) -> None:
+async def test_a_persons_damaged_document_does_not_reach_the_staff_under_a_pseudonym(
+    course: Course, line
+) -> None:
     amara = await course.sign_in("amara")
     await amara.say(line, "signed.pdf", "loop.py")
     assert "With /personal" in await amara.press("Send")
@@ -323,3 +327,5 @@ async def test_a_voice_note_reaches_the_staff_under_a_pseudonym(course: Course) 
     amara, note = await course.sign_in("amara"), FileRef("voice-1.ogg", "audio/ogg", 5, "voice")
     amara.replies = await course.hear(amara.chat, text="/ask instructor Listen.", files=(note,))
     assert "file-1.ogg" in await amara.press("Send")
+    await amara.say("/questions Q4")
+    assert NAME not in received(amara)["file-1.ogg"]

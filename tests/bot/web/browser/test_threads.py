@@ -113,3 +113,20 @@ async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site)
     await ada.view_button("Send to the staff").tap()
     await expect(ada.view).to_contain_text("Only the asker and the staff")
     await expect(ada.button("Draft: New thread")).to_be_hidden()
+
+
+async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
+    linus = await site.other("linus")
+    await result(linus, "start_thread", text="Why?", audience="class")
+    ada = await site.open("ada", fragment="#questions/Q1", **PHONE)
+    await ada.view.get_by_label("Your reply").fill("Because.")
+    await ada.view.locator("[type=file]").set_input_files(
+        {"name": "a.py", "mimeType": "text/plain", "buffer": b"f()"}
+    )
+    await expect(ada.view).to_contain_text("Attachments may show who you are")
+    await ada.view_button("Reply to the class").tap()
+    await ada.view_button("Delete my posts").tap()
+    await ada.check_screen("thread-delete-phone")
+    await ada.view.get_by_role("button", name="Delete", exact=True).tap()
+    await expect(ada.view.locator("#row-Q1")).to_be_visible()
+    assert await posts(linus) == ["Why?"]

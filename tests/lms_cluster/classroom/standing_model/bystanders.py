@@ -130,6 +130,7 @@ def _questions(run: Run) -> Iterator[Example]:
     yield "ann", "mark_thread", {**thread, "read": True}
     yield "ann", "report_post", {**thread, "post": 1}
     yield "grace", "moderate_thread", {**thread, "post": 1, "action": lms.MODERATION_ENDORSE}
+    yield "ann", "delete_posts", thread
     yield "grace", "set_forum_mode", {"mode": lms.FORUM_MODE_HELD}
 
 

@@ -183,20 +183,6 @@ def test_a_new_thread_is_mailed_only_in_a_digest(forum: Forum, who: str, digest_
         assert len(list(unseen_events(principal_of(token(who)), recipient, 0))) == count
 
 
-@pytest.mark.parametrize("named", [False, True])
-def test_one_file_is_not_posted_under_both_a_name_and_a_pseudonym(
-    forum: Forum, course: Course, named: bool
-) -> None:
-    files = [course.upload(who, b"print(1)", "a.py") for who in ("ann", "bob")][:1]
-    forum.start("cem", named=not named)
-    forum.reply("ann", "Look.", files=files, named=named)
-    for audience in (CLASS, STAFF):
-        new = {"text": "Why?", "audience": audience, "files": files, "named": not named}
-        assert course.refused("ann", start_thread=new).reason == "FILE_SHOWS_AUTHOR"
-    forum.start("ann", files=files, named=named)
-    forum.start("bob", files=files, named=not named)
-
-
 @pytest.mark.parametrize(
     ("question", "title"),
     [
@@ -216,16 +202,30 @@ def test_a_classmates_reply_answers_a_thread_only_until_its_asker_writes_again(f
         assert forum.listed("alan", "UNANSWERED") == waiting
 
 
-def test_a_file_of_a_submission_or_a_personal_message_is_not_also_under_a_pseudonym(
+def test_a_student_deletes_only_their_own_posts_and_keeps_their_pseudonym(
     forum: Forum, course: Course
 ) -> None:
-    files = [course.upload(who, b"print(1)", "a.py") for who in ("ann", "bob")][:1]
-    work = {"assignment_id": course.assignment(), "files": files}
-    post = {"text": "Why?", "files": files}
-    course.accepted("ann", submit=work)
-    forum.start("bob", files=files)
-    for who, audience in (("ann", CLASS), ("ann", STAFF), ("bob", lms.THREAD_AUDIENCE_INSTRUCTORS)):
-        assert course.refused(who, start_thread={**post, "audience": audience}).reason == "FILE_SHOWS_AUTHOR"
-    assert forum.refusal("ann", "reply_in_thread", **post) == "FILE_SHOWS_AUTHOR"
-    forum.start("ann", files=files, named=True)
-    course.accepted("bob", submit=work)
+    forum.start("ann")
+    other = forum.start("bob")
+    forum.reply("bob", "Because.")
+    assert forum.refusal("cem", "delete_posts") == "NO_SUCH_POST"
+    name = forum.read("bob").own_name
+    forum.write("bob", "delete_posts")
+    assert forum.texts("cem") == forum.texts("cem", other) != [""]
+    assert forum.read("bob").own_name == name
+    forum.write("ann", "delete_posts")
+    assert forum.listed("ann") == forum.listed("grace") == [other]
+    assert (
+        course.accepted("root", reveal={"query_id": "Q1", "reason": "A threat."}).item.user.username == "ann"
+    )
+
+
+def test_a_student_deletes_nothing_that_the_staff_are_dealing_with(forum: Forum) -> None:
+    forum.start("ann")
+    forum.write("bob", "report_post")
+    assert forum.refusal("ann", "delete_posts") == "POSTS_WITH_STAFF"
+    forum.moderate("HIDE")
+    assert forum.refusal("ann", "delete_posts") == "POSTS_WITH_STAFF"
+    forum.reply("grace", "Did you copy it?")
+    forum.moderate("SHOW")
+    assert forum.refusal("ann", "delete_posts") == "POSTS_WITH_STAFF"

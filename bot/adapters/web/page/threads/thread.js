@@ -4,6 +4,7 @@ import { act } from "../actions.js";
 import { Blocks, ReplyButton } from "../blocks.js";
 import { parked, unpark } from "../draft.js";
 import { SentFile, storedFile } from "../files.js";
+import { go } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { openPanel } from "../side.js";
 import { useStore } from "../store.js";
@@ -34,7 +35,7 @@ export function Thread({ item: thread, isShown }) {
   const read = useQuery("thread", isShown ? { thread } : null, { isLive: true });
   const view = read.result;
   const [notice, setNotice] = useState({ text: "", isRefusal: false });
-  const [isMerging, setMerging] = useState(false);
+  const [asking, setAsking] = useState("");
   /** The posts that were unread during this visit. */
   const fresh = useMemo(() => new Set(), []);
   for (const { number, isUnread } of view?.posts ?? []) if (isUnread && number > 0) fresh.add(number);
@@ -78,11 +79,11 @@ export function Thread({ item: thread, isShown }) {
       <${Blocks} blocks=${view.details} controls=${CONTROLS} />
       <div class="buttons">
         <${Steps} steps=${view.steps} class="button"
-          onStep=${(/** @type {StepOffer["step"]} */ step) => (step === "merge" ? setMerging(!isMerging) : opened.take(step))} />
+          onStep=${(/** @type {StepOffer["step"]} */ step) => (step === "merge" || step === "delete" ? setAsking(asking ? "" : step) : opened.take(step))} />
         ${view.buttons.map((each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`)}
       </div>
     </div>
-    ${isMerging && html`<${Merge} opened=${opened} onClose=${() => setMerging(false)} />`}
+    ${asking && html`<${asking === "merge" ? Merge : Delete} opened=${opened} onClose=${() => setAsking("")} />`}
     <div class="posts" role="log" aria-label=${view.title}>
       ${view.posts.map((post) => html`<${Post} key=${post.number} post=${post} opened=${opened} isNew=${fresh.has(post.number)} />`)}
     </div>
@@ -188,6 +189,16 @@ function Merge({ opened, onClose }) {
       html`<${Rows} threads=${read.result.threads} nothing=${_("There are no such threads.")}
         onOpen=${async (/** @type {string} */ into) => (await opened.take("merge", 0, into)) && onClose()} />`
     }
+  </div>`;
+}
+
+/** @param {{opened: Opened, onClose: () => void}} props */
+function Delete({ opened, onClose }) {
+  // The thread is gone if nobody else has written in it.
+  const confirm = async () => (await opened.take("delete")) && go("questions");
+  return html`<div class="post-advice">
+    <h3>${_("Delete all your posts in this thread? The others' posts stay.")}</h3>
+    <div class="buttons">${button(_("Delete"), confirm)}${button(_("Cancel"), onClose)}</div>
   </div>`;
 }
 

@@ -182,7 +182,7 @@ export function PostForm({
         </div>
         ${showsPreview && text.trim() && html`<${Preview} text=${text} />`}
         ${files.map((file) => html`<${UploadingFile} key=${file.key} upload=${file} onRemove=${sending ? undefined : () => detach(file)} />`)}
-        ${files.length > 0 && isAnonymous && html`<p class="field-hint">${_("Under a pseudonym you can attach pictures and plain text. Check that their content does not show who you are, also if you hand it in later.")}</p>`}
+        ${files.length > 0 && isAnonymous && html`<p class="field-hint">${_("Attachments may show who you are: readers can recognise your work, your voice or a name inside.")}</p>`}
       </div>
       <fieldset class="field fields" disabled=${isBusy}>${children}</fieldset>
       ${

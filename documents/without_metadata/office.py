@@ -1,0 +1,68 @@
+"""Word, Excel and PowerPoint files without properties, authors of comments and changes, and local paths."""
+
+from __future__ import annotations
+
+import re
+from io import BytesIO
+from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo  # noqa: TID251 -- it only writes
+
+from lxml import etree
+
+from documents.archives import Archive
+from documents.without_metadata.pictures import bare_embedded
+
+_UNPACKED_BYTES_MAX = 100 * 1024 * 1024
+_DROPPED_PART = re.compile(
+    r"(?:^|/)(?:docProps/|docMetadata/|customXml/|printerSettings/|changesInfos/|\[trash\]/|package/services/"
+    r"|(?:people|revisionInfo)\.xml$|metadata$)",
+    re.IGNORECASE,
+)
+_DROPPED_ELEMENTS = frozenset(
+    {"absPath", "fileSharing", "docVars", "rsids", "docId", "revisionPtr", "custDataLst", "dataBinding"}
+)
+_OF_PEOPLE = frozenset({"author", "initials", "userId", "userName", "refreshedBy"})
+_PEOPLE = frozenset({"author", "cmAuthor", "person", "userInfo", "customWorkbookView"})
+_PICTURES = frozenset({"docPr", "cNvPr", "imagedata"})
+"""Their descriptions are often the path of the inserted file."""
+_NOBODY = "Author"
+
+
+def bare_office_file(data: bytes) -> bytes:
+    """Raises ValueError for another archive and for a part that cannot be cleaned, such as a macro. Raises
+    ArchiveError and SyntaxError for a damaged file."""
+    archive = Archive(data, _UNPACKED_BYTES_MAX)
+    if "[Content_Types].xml" not in archive:
+        raise ValueError("no office file")
+    with ZipFile(copy := BytesIO(), "w") as target:
+        for member in archive.members:
+            if member.is_folder or _DROPPED_PART.search(member.path):
+                continue
+            part = archive.read_part(member.path)
+            if member.is_xml or member.path.endswith(".vml"):
+                part = _bare_xml(part)
+            elif "/fonts/" not in member.path:
+                part = bare_embedded(part)
+            target.writestr(ZipInfo(member.path), part, ZIP_DEFLATED)
+    return copy.getvalue()
+
+
+def _bare_xml(part: bytes) -> bytes:
+    root = etree.fromstring(part, etree.XMLParser(resolve_entities=False, remove_comments=True))
+    for element in list(root.iterdescendants("*")):
+        tag, target = etree.QName(element).localname, element.get("Target") or element.get("PartName") or ""
+        if element.get("TargetMode") == "External":
+            if not (element.get("Type", "").endswith("/hyperlink") and target.startswith("http")):
+                element.set("Target", "removed")
+        elif tag in _DROPPED_ELEMENTS or _DROPPED_PART.search(target):
+            next(element.iterancestors()).remove(element)
+        if tag == "author" and element.text and not element.text.startswith("tc="):  # that is a thread's id
+            element.text = _NOBODY
+        for key in element.attrib:
+            name = etree.QName(key).localname
+            if name in _OF_PEOPLE or (tag in _PEOPLE and name in {"name", "displayName"}):
+                element.set(key, _NOBODY)
+            elif tag in _PICTURES and name in {"name", "descr", "title"}:
+                element.set(key, "")
+            elif name.startswith("rsid") or (tag, name) == ("pageSetup", "id"):
+                del element.attrib[key]
+    return bytes(etree.tostring(root, xml_declaration=True, encoding="UTF-8", standalone=True))

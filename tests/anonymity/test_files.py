@@ -1,0 +1,129 @@
+"""One file goes every way, in any order. Nothing that describes it under a pseudonym is seen elsewhere."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from datetime import timedelta
+from io import BytesIO
+from pathlib import Path
+from random import Random
+from zipfile import ZipFile
+
+import grpc
+import pytest
+
+from bot.client import AssignmentRules, File, LmsClient, LmsError, Recipient, ThreadAudience
+from lms_cluster.api.anonymous_files import padded_end
+from protos import lms_pb2 as lms
+from storage.state.blobs import CHUNK_BYTES_MAX
+from tests.bot.web.client import Page
+from tests.bot.web.serving import serving
+from tests.secrecy.test_hidden_places import Client
+from tests.seeds import seeds
+from tests.solo.classroom import seated, time_of_day
+from tests.world import PEOPLE
+
+SIZES = (9, CHUNK_BYTES_MAX - 1, 2 * CHUNK_BYTES_MAX + 5, CHUNK_BYTES_MAX, CHUNK_BYTES_MAX + 900)
+WAYS = [
+    *(
+        (way, named)
+        for way in ("class", "staff", "reply", "second reply", "follow-up")
+        for named in (False, True)
+    ),
+    ("ask", False),
+    ("from the tutor", False),
+    ("instructors", True),
+    ("hand-in", True),
+]
+
+
+async def token_of(client: LmsClient, name: str) -> str:
+    return (await client.login(name, PEOPLE[name].password)).token
+
+
+async def send(ada: LmsClient, grace: LmsClient, way: str, named: bool, files: list[File]) -> str:
+    """Returns the id of the item. A second call repeats the same requests."""
+    first, second, last = (f"request {way} {named} {step}" for step in range(3))
+    match way:
+        case "hand-in":
+            return (await ada.submit(last, "A1", "", files)).item.id
+        case "ask":
+            return (await ada.ask(last, "Why?", Recipient.INSTRUCTOR, files=files)).item.id
+        case "from the tutor":
+            asked = (await ada.ask(first, "Why?", Recipient.TUTOR)).item.id
+            return (await ada.follow_up(last, asked, "Look.", files)).item.id
+        case "follow-up":
+            asked = (await ada.start_thread(first, "Why?", ThreadAudience.STAFF, named=named)).item
+            return (await ada.follow_up(last, asked, "Look.", files)).item.id
+        case "reply" | "second reply":
+            asked, chosen = (await grace.start_thread(first, "Why?")).item, named if way == "reply" else None
+            if chosen is None:
+                await ada.reply_in_thread(second, asked, "Wait.", named=named)
+            return (await ada.reply_in_thread(last, asked, "Look.", named=chosen, files=files)).item
+    is_ticked = named and way != "instructors"
+    return (await ada.start_thread(last, "Why?", ThreadAudience(way), named=is_ticked, files=files)).item
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(20, in_every_run=3))
+async def test_a_file_under_a_pseudonym_is_like_no_other(tmp_path: Path, seed: int) -> None:
+    random = Random(seed)
+    content = random.randbytes(SIZES[seed % len(SIZES)])
+    async with seated() as room, serving(room.client, tmp_path) as served, Page(served.url) as page:
+        ada, grace = [room.client.as_user(await token_of(room.client, name)) for name in ("ada", "grace")]
+        await page.sign_in("grace")
+        due = time_of_day() + timedelta(days=2)
+        await grace.add_assignment("assignment", "Herons", "Count them.", 5, due, AssignmentRules())
+        original = await ada.upload("ada.log", "text/plain", content)
+        seen, anonymous, sizes = Counter[str](), [], set()
+        for way, named in random.sample(WAYS, len(WAYS)):
+            item = await send(ada, grace, way, named, [original])
+            assert await send(ada, grace, way, named, [original]) == item
+            file, received = await grace.download(item)  # it verifies the digest
+            which = {"item": item, "sha256": file.sha256}
+            response, body = await page.send("GET", "api/view/download", params=which)
+            assert body == received
+            seen.update(signs := {file.sha256, response.headers["ETag"]})
+            if named:
+                assert (file, received) == (original, content)
+                continue
+            anonymous += signs
+            sizes.add(file.size)
+            assert (file.name, received.removeprefix(content).isspace()) == ("file-1.log", True)
+            assert original.sha256 not in repr(await grace.thread(item))
+            with pytest.raises(LmsError) as guess:
+                await grace.download(item, original.sha256)
+            assert guess.value.reason == "NO_SUCH_FILE"
+    assert {seen[each] for each in anonymous} == {1}
+    assert original.size not in sizes
+    assert len(sizes) > 1
+
+
+@pytest.mark.slow
+async def test_only_its_owner_gets_a_copy_of_a_file_and_a_released_client_none() -> None:
+    async with seated() as room, grpc.aio.insecure_channel(room.address) as channel:
+        tokens = [await token_of(room.client, name) for name in ("ada", "linus")]
+        ada, linus = map(room.client.as_user, tokens)
+        file = await ada.upload("a.py", "", b"print(1)")
+        for who, sent in ((linus, file), (ada, replace(file, size=3))):
+            with pytest.raises(LmsError) as refusal:
+                await who.start_thread("a request", "Why?", files=[sent])
+            assert refusal.value.reason == "INVALID_FIELD"
+        released, files = Client(channel, tokens[0]), [{"sha256": file.sha256, "name": "a.py"}]
+        await released.post(query={"text": "Why?", "recipient": lms.RECIPIENT_INSTRUCTOR, "files": files})
+        assert await released.download(item_id="Q1", sha256=file.sha256) == b"print(1)"
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16", "utf-32"])
+def test_a_padded_text_ends_with_blank_lines(encoding: str) -> None:
+    text = "größe = 1".encode(encoding)
+    assert padded_end(b"\1\0\2", text, text).decode(encoding) == "größe = 1\n \n\n  \n"
+
+
+def test_the_padding_of_an_archive_is_its_comment() -> None:
+    with ZipFile(packed := BytesIO(), "w") as archive:
+        archive.writestr("a.py", "")
+    assert ZipFile(BytesIO(padded_end(b"\1\0\2", b"PK", packed.getvalue()))).comment == b"\n \n\n  \n"
+    ends = (padded_end(bytes([each]) * 32, b"PK", packed.getvalue()[-22:]) for each in range(256))
+    assert max(map(len, ends)) <= 512, "LibreOffice searches no further"
