@@ -107,7 +107,7 @@ class UploadCalls(DownloadCalls):
             try:
                 return await self._nodes.call(attempt, CALL_SECONDS_MIN)
             except LmsError as error:
-                # An erasure deletes all unfinished uploads.
+                # An erasure deletes the unfinished uploads of staff.
                 is_spoilt = error.reason == "FILE_INCOMPLETE" or "sha256" in error.violations
                 if is_spoilt and not has_restarted:
                     resumes, has_restarted, furthest = False, True, 0

@@ -141,7 +141,7 @@ PRIVATE_TURNS_VERSION: Final = 12
 """A later turn is private even if its conversation has ended while the tutor answered, as with a new term."""
 
 ATTEMPTS_VERSION: Final = 13
-"""Work in progress is an attempt, which can have a time limit. Answers that come too late are its entries."""
+"""Work in progress is an attempt, which can have a time limit. It keeps the answers that come too late."""
 BUCKET_VERSION: Final = 13
 """The contents of files can be in an S3 bucket."""
 CRITERION_NAMES_VERSION: Final = 13

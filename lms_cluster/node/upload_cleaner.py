@@ -13,7 +13,7 @@ from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, DeleteUploads
 from storage.state.blobs import unused_chunks, unused_files
-from storage.state.bucket_chunks import objects_of, objects_of_file
+from storage.state.bucket_chunks import files_with_objects, objects_of
 
 KEPT_SECONDS = 6 * 3600.0
 """Longer than the upload of all files of one request."""
@@ -86,8 +86,9 @@ class UploadCleaner:
 
 def _deletable() -> tuple[list[str], list[bytes]]:
     files, chunks = uploads_of_students()
-    kept = objects_of(chunks)
+    unused = unused_files()
+    kept = {*files_with_objects(files.intersection(unused)), *objects_of(chunks)}
     return (
-        [each for each in unused_files() if not (each in files and objects_of_file(each))],
+        [each for each in unused if each not in kept],
         [key for key in unused_chunks() if key not in kept],
     )

@@ -6,11 +6,10 @@ import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 ATTEMPTS: Final = 5
 
-T = TypeVar("T")
 RequireRoom = Callable[[int], None]
 """Raises an error unless so many further bytes fit."""
 
@@ -35,12 +34,13 @@ def fetch(source: Source, keys: Sequence[bytes]) -> dict[bytes, bytes]:
     return {key: data for key, data in found.items() if data and hashlib.sha256(data).digest() == key}
 
 
-def with_snapshot(source: Source, path: Path, add_contents: Callable[[], T]) -> T:
+def with_snapshot(source: Source, path: Path, add_contents: Callable[[], None]) -> None:
     """A backup must not delay an erasure, so it takes a newer snapshot if a file has gone. Raises
     FilesDeleted if that happens every time."""
     for _ in range(ATTEMPTS):
         path.unlink(missing_ok=True)
         source.write_database(path)
         with suppress(FilesDeleted):
-            return add_contents()
+            add_contents()
+            return
     raise FilesDeleted

@@ -11,7 +11,7 @@ from peewee import Expression, fn
 from storage.state.blobs import CHUNK_SIZE, is_unused
 from storage.state.connection import PARAMETER, CompiledStatement
 from storage.state.models.files import BucketUse, Chunk, FileChunk, StoredFile
-from storage.state.sets import tuples, values
+from storage.state.sets import among, tuples, values
 
 ROOT: Final = "homeroom/"
 """The names of all objects begin with it."""
@@ -75,6 +75,15 @@ def objects_of(keys: Iterable[bytes]) -> dict[bytes, str]:
 
 def objects_of_file(sha256: str) -> dict[bytes, str]:
     return objects_of(values(FileChunk.select(FileChunk.chunk).where(FileChunk.file == sha256)))
+
+
+def files_with_objects(files: Iterable[str]) -> set[str]:
+    """Those of the files that have a chunk in the bucket."""
+    objects = (
+        FileChunk.select().join(Chunk).where(FileChunk.file == StoredFile.sha256, Chunk.bucket_round > 0)
+    )
+    rows = StoredFile.select(StoredFile.sha256).where(among(StoredFile.sha256, files), fn.EXISTS(objects))
+    return set(values(rows))
 
 
 def objects_from(digit: str) -> dict[str, tuple[bytes, int]]:
