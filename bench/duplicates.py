@@ -20,8 +20,8 @@ from bench.apply.history import sign_in
 from bench.threads import add_people, add_thread
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.meaning import Meaning
+from lms_cluster.classroom.questions.visibility import CLASSMATE
 from lms_cluster.classroom.threads.suggestions import SUGGESTIONS, compared_questions, similar_threads
-from lms_cluster.classroom.threads.visibility import CLASSMATE
 from protos import lms_pb2 as lms
 from tutor.cancellation import Stop
 from tutor.index import Index

@@ -643,6 +643,10 @@ class _ThreadSelectionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Threa
     """The caller's own and followed threads."""
     THREAD_SELECTION_ENDORSED: _ThreadSelection.ValueType  # 4
     THREAD_SELECTION_NEEDS_REVIEW: _ThreadSelection.ValueType  # 5
+    THREAD_SELECTION_TUTOR: _ThreadSelection.ValueType  # 6
+    """The questions to the tutor. The selections above have only those that have reached the staff."""
+    THREAD_SELECTION_WITH_TUTOR: _ThreadSelection.ValueType  # 7
+    """All threads, and the questions to the tutor."""
 
 class ThreadSelection(_ThreadSelection, metaclass=_ThreadSelectionEnumTypeWrapper): ...
 
@@ -653,6 +657,10 @@ THREAD_SELECTION_FOLLOWED: ThreadSelection.ValueType  # 3
 """The caller's own and followed threads."""
 THREAD_SELECTION_ENDORSED: ThreadSelection.ValueType  # 4
 THREAD_SELECTION_NEEDS_REVIEW: ThreadSelection.ValueType  # 5
+THREAD_SELECTION_TUTOR: ThreadSelection.ValueType  # 6
+"""The questions to the tutor. The selections above have only those that have reached the staff."""
+THREAD_SELECTION_WITH_TUTOR: ThreadSelection.ValueType  # 7
+"""All threads, and the questions to the tutor."""
 Global___ThreadSelection: _TypeAlias = ThreadSelection  # noqa: Y015
 
 class _ForumMode:
@@ -5405,6 +5413,9 @@ class Thread(_message.Message):
     NEEDS_REVIEW_FIELD_NUMBER: _builtins.int
     STARTED_FOR_CLASS_FIELD_NUMBER: _builtins.int
     TIME_REQUEST_FIELD_NUMBER: _builtins.int
+    QUERY_FIELD_NUMBER: _builtins.int
+    WAITING_SINCE_FIELD_NUMBER: _builtins.int
+    STAFF_REPLY_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     """The beginning of the question, in one line."""
     audience: Global___ThreadAudience.ValueType
@@ -5435,7 +5446,7 @@ class Thread(_message.Message):
     needs_review: _builtins.bool
     """Only for staff: a post is held or reported."""
     started_for_class: _builtins.bool
-    """Also if it is private now. KIND_QUERY does not have such a thread, and the posts for questions refuse it."""
+    """Also if it is private now. KIND_QUERY does not have such a thread, and NewAnswer and NewFollowUp refuse it."""
     @_builtins.property
     def posts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ThreadPost]:
         """Oldest first. A list has only the question, without files."""
@@ -5444,6 +5455,18 @@ class Thread(_message.Message):
     def active_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def time_request(self) -> Global___TimeRequest: ...
+    @_builtins.property
+    def query(self) -> Global___Query:
+        """The thread as KIND_QUERY has it, with the conversation with the tutor, the rating and earlier texts. Absent if that has none."""
+
+    @_builtins.property
+    def waiting_since(self) -> _timestamp_pb2.Timestamp:
+        """Only with Window.longest_waiting_first: when the oldest message was sent that waits for the staff."""
+
+    @_builtins.property
+    def staff_reply(self) -> Global___ThreadPost:
+        """The newest reply of the staff, also in a list."""
+
     def __init__(
         self,
         *,
@@ -5469,10 +5492,13 @@ class Thread(_message.Message):
         needs_review: _builtins.bool = ...,
         started_for_class: _builtins.bool = ...,
         time_request: Global___TimeRequest | None = ...,
+        query: Global___Query | None = ...,
+        waiting_since: _timestamp_pb2.Timestamp | None = ...,
+        staff_reply: Global___ThreadPost | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "time_request", b"time_request"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "query", b"query", "staff_reply", b"staff_reply", "time_request", b"time_request", "waiting_since", b"waiting_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "answered_by_staff", b"answered_by_staff", "audience", b"audience", "closed", b"closed", "endorsed", b"endorsed", "excerpt", b"excerpt", "following", b"following", "may_reply", b"may_reply", "me_too", b"me_too", "merged_into", b"merged_into", "needs_review", b"needs_review", "own", b"own", "own_name", b"own_name", "pinned", b"pinned", "posts", b"posts", "reply_count", b"reply_count", "started_for_class", b"started_for_class", "subject_id", b"subject_id", "time_request", b"time_request", "title", b"title", "unanswered", b"unanswered", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "answered_by_staff", b"answered_by_staff", "audience", b"audience", "closed", b"closed", "endorsed", b"endorsed", "excerpt", b"excerpt", "following", b"following", "may_reply", b"may_reply", "me_too", b"me_too", "merged_into", b"merged_into", "needs_review", b"needs_review", "own", b"own", "own_name", b"own_name", "pinned", b"pinned", "posts", b"posts", "query", b"query", "reply_count", b"reply_count", "staff_reply", b"staff_reply", "started_for_class", b"started_for_class", "subject_id", b"subject_id", "time_request", b"time_request", "title", b"title", "unanswered", b"unanswered", "unread", b"unread", "waiting_since", b"waiting_since"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9962,12 +9988,15 @@ class NewThread(_message.Message):
     NAMED_FIELD_NUMBER: _builtins.int
     SUBJECT_ID_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
+    PUBLISHABLE_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     audience: Global___ThreadAudience.ValueType
     named: _builtins.bool
     """Otherwise classmates and staff see a pseudonym."""
     subject_id: _builtins.str
     """An assignment or a material."""
+    publishable: _builtins.bool
+    """For a thread to the staff under a pseudonym: they may add the question to the FAQ."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Their content may show who asks: warn the student."""
@@ -9980,10 +10009,11 @@ class NewThread(_message.Message):
         named: _builtins.bool = ...,
         subject_id: _builtins.str = ...,
         files: _abc.Iterable[Global___File] | None = ...,
+        publishable: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "files", b"files", "named", b"named", "subject_id", b"subject_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "files", b"files", "named", b"named", "publishable", b"publishable", "subject_id", b"subject_id", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10000,12 +10030,15 @@ class NewReply(_message.Message):
     NAMED_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     PRIVATE_FIELD_NUMBER: _builtins.int
+    ENDORSE_FIELD_NUMBER: _builtins.int
     thread_id: _builtins.str
     text: _builtins.str
     named: _builtins.bool
     """A student's first post in a thread decides; another choice is refused later. Absent: as before, or else a pseudonym."""
     private: _builtins.bool
     """The writer saw the thread as private. The reply then stays private, even if the staff have shown the thread again meanwhile."""
+    endorse: _builtins.bool
+    """For staff: also adds the reply to the FAQ. A private reply in a class thread is only stored."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     def __init__(
@@ -10016,10 +10049,11 @@ class NewReply(_message.Message):
         named: _builtins.bool | None = ...,
         files: _abc.Iterable[Global___File] | None = ...,
         private: _builtins.bool = ...,
+        endorse: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "named", b"named"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "files", b"files", "named", b"named", "private", b"private", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "endorse", b"endorse", "files", b"files", "named", b"named", "private", b"private", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__named: _TypeAlias = _typing.Literal["named"]  # noqa: Y015
     _WhichOneofArgType__named: _TypeAlias = _typing.Literal["_named", b"_named"]  # noqa: Y015
@@ -10029,7 +10063,9 @@ Global___NewReply: _TypeAlias = NewReply  # noqa: Y015
 
 @_typing.final
 class NewPostEdit(_message.Message):
-    """By the post's author. If a student edits the question or the endorsed reply, the endorsement ends."""
+    """By the post's author; staff also correct one another's replies.
+    If a student edits the question or the endorsed reply, the endorsement ends.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -10037,10 +10073,15 @@ class NewPostEdit(_message.Message):
     POST_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     REMOVE_FILES_FIELD_NUMBER: _builtins.int
+    EDITS_FIELD_NUMBER: _builtins.int
+    SILENT_FIELD_NUMBER: _builtins.int
     thread_id: _builtins.str
     post: _builtins.int
     text: _builtins.str
     remove_files: _builtins.bool
+    edits: _builtins.int
+    """For a reply of staff in a thread that is not for the class, as in NewAnswerEdit."""
+    silent: _builtins.bool
     def __init__(
         self,
         *,
@@ -10048,12 +10089,16 @@ class NewPostEdit(_message.Message):
         post: _builtins.int = ...,
         text: _builtins.str = ...,
         remove_files: _builtins.bool = ...,
+        edits: _builtins.int | None = ...,
+        silent: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_edits", b"_edits", "edits", b"edits"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["post", b"post", "remove_files", b"remove_files", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_edits", b"_edits", "edits", b"edits", "post", b"post", "remove_files", b"remove_files", "silent", b"silent", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__edits: _TypeAlias = _typing.Literal["edits"]  # noqa: Y015
+    _WhichOneofArgType__edits: _TypeAlias = _typing.Literal["_edits", b"_edits"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__edits) -> _WhichOneofReturnType__edits | None: ...
 
 Global___NewPostEdit: _TypeAlias = NewPostEdit  # noqa: Y015
 
@@ -10397,6 +10442,7 @@ class NewResolution(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     DISMISSED_IDS_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
+    """Any thread. For a class thread, the response has only the id."""
     @_builtins.property
     def dismissed_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """By an instructor, instead of query_id: at most 1,000 questions that no longer count as a gap. Their threads do not change, nobody

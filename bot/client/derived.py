@@ -6,7 +6,7 @@ such a class.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from bot.client.values import (
@@ -30,6 +30,8 @@ from bot.client.values import (
     StatisticsFields,
     TeamFields,
     TeamMember,
+    ThreadFields,
+    ThreadPost,
     TimeRequestFields,
     TimeRequestState,
     UserFields,
@@ -347,3 +349,20 @@ class User(UserFields):
     def name(self) -> str:
         """The display name, with the user name if somebody else has the same one."""
         return self.distinct_name or self.display_name
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Thread(ThreadFields):
+    def __post_init__(self) -> None:
+        if self.query is not None:
+            object.__setattr__(self, "query", replace(self.query, id=self.id))
+
+    @property
+    def answers(self) -> list[ThreadPost]:
+        """The replies of the staff and the tutor, in the order of `Query.answers`."""
+        return [each for each in self.posts[1:] if each.by_staff or each.by_tutor]
+
+    @property
+    def all_files(self) -> list[File]:
+        """In the order of their numbers in /questions."""
+        return self.query.all_files if self.query else [file for post in self.posts for file in post.files]

@@ -142,9 +142,6 @@ class QuestionCalls(Calls):
         )
         return await self._write(Query, request_id, new)
 
-    async def resolve(self, request_id: str, query_id: str) -> Receipt[Query]:
-        return await self._write(Query, request_id, lms_pb2.NewResolution(query_id=query_id))
-
     async def rate(
         self, request_id: str, query_id: str, rating: Rating, *, with_earlier: bool = False
     ) -> Receipt[Query]:
@@ -160,13 +157,6 @@ class QuestionCalls(Calls):
     ) -> Receipt[Query]:
         """With `publish` and an empty `text`, the latest answer of an instructor is added to the FAQ."""
         new = lms_pb2.NewAnswer(query_id=query_id, text=text, publish=publish, files=map(to_file, files))
-        return await self._write(Query, request_id, new)
-
-    async def edit_answer(
-        self, request_id: str, query_id: str, place: int, text: str, edits: int, *, silent: bool
-    ) -> Receipt[Query]:
-        """Replaces the text of `Query.answers[place]`, an instructor's answer. `edits`: those known."""
-        new = lms_pb2.NewAnswerEdit(query_id=query_id, answer=place, text=text, edits=edits, silent=silent)
         return await self._write(Query, request_id, new)
 
     async def reword(

@@ -8,8 +8,9 @@ from datetime import datetime
 from google.protobuf.message import Message
 
 from bot.client.connection import PAGE_SIZE, Calls, item_of, post_request, receipt
-from bot.client.types import Receipt, to_file, to_timestamp
-from bot.client.values import File, Forum, ForumMode, Thread, ThreadAudience, TutorPassage
+from bot.client.derived import Thread
+from bot.client.types import Part, Receipt, Window, to_file, to_timestamp
+from bot.client.values import File, Forum, ForumMode, ThreadAudience, TutorPassage
 from bot.core.context import PAST_TERM
 from protos import lms_pb2 as lms
 
@@ -29,6 +30,18 @@ class ThreadCalls(Calls):
         wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id, past_term=PAST_TERM.get())
         request = lms.GetRequest(kind=lms.KIND_THREAD, filter=wanted, page_size=min(limit, PAGE_SIZE))
         return [item_of(Thread, item) for item in await self._items(request, limit)]
+
+    async def threads_part(
+        self,
+        part: Part,
+        selection: lms.ThreadSelection.ValueType = lms.THREAD_SELECTION_UNSPECIFIED,
+        *,
+        words: str = "",
+        subject_id: str = "",
+    ) -> Window[Thread]:
+        """A page of `threads`, and the number of all."""
+        wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id)
+        return await self._window(Thread, lms.KIND_THREAD, wanted, part)
 
     async def thread(self, thread_id: str) -> Thread:
         return await self._one(Thread, lms.KIND_THREAD, thread_id)
@@ -55,12 +68,14 @@ class ThreadCalls(Calls):
         named: bool = False,
         subject_id: str = "",
         files: Sequence[File] = (),
+        publishable: bool = False,
     ) -> Receipt[str]:
         new = lms.NewThread(
             text=text,
             audience=lms.ThreadAudience.Value(f"THREAD_AUDIENCE_{audience.name}"),
             named=named,
             subject_id=subject_id,
+            publishable=publishable,
             files=map(to_file, files),
         )
         return await self._write_thread(request_id, new)
@@ -73,22 +88,41 @@ class ThreadCalls(Calls):
         *,
         named: bool | None = None,
         private: bool = False,
+        endorse: bool = False,
         files: Sequence[File] = (),
     ) -> Receipt[str]:
         """Without `named`, a student keeps their name in this thread, or else gets a pseudonym."""
         new = lms.NewReply(
-            thread_id=thread_id, text=text, named=named, private=private, files=map(to_file, files)
+            thread_id=thread_id,
+            text=text,
+            named=named,
+            private=private,
+            endorse=endorse,
+            files=map(to_file, files),
         )
         return await self._write_thread(request_id, new)
 
     async def edit_post(
-        self, request_id: str, thread_id: str, post: int, text: str, *, remove_files: bool = False
+        self,
+        request_id: str,
+        thread_id: str,
+        post: int,
+        text: str,
+        *,
+        remove_files: bool = False,
+        edits: int | None = None,
+        silent: bool = False,
     ) -> Receipt[str]:
-        new = lms.NewPostEdit(thread_id=thread_id, post=post, text=text, remove_files=remove_files)
+        new = lms.NewPostEdit(
+            thread_id=thread_id, post=post, text=text, remove_files=remove_files, edits=edits, silent=silent
+        )
         return await self._write_thread(request_id, new)
 
     async def delete_posts(self, request_id: str, thread_id: str) -> Receipt[str]:
         return await self._write_thread(request_id, lms.NewPostDeletion(thread_id=thread_id))
+
+    async def close_thread(self, request_id: str, thread_id: str) -> Receipt[str]:
+        return await self._write_thread(request_id, lms.NewResolution(query_id=thread_id))
 
     async def mark_thread_read(self, request_id: str, thread_id: str, until: datetime | None) -> Receipt[str]:
         """An empty id means all threads."""

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
         Citation,
         GroupTotal,
         LatePolicy,
+        Query,
         QuizQuestion,
         RubricScore,
         Session,
@@ -168,7 +169,6 @@ __all__ = [
     "TestStatus",
     "TestVisibility",
     "TextEdit",
-    "Thread",
     "ThreadAudience",
     "ThreadPost",
     "TimeRequestState",
@@ -1860,7 +1860,7 @@ class TextEdit:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Thread:
+class ThreadFields:
     id: str = ""
     title: str = ""
     audience: ThreadAudience
@@ -1884,6 +1884,9 @@ class Thread:
     needs_review: bool = False
     started_for_class: bool = False
     time_request: TimeRequest | None = None
+    query: Query | None = None
+    waiting_since: datetime | None = None
+    staff_reply: ThreadPost | None = None
 
 
 class ThreadAudience(Enum):

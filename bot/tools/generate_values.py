@@ -94,10 +94,11 @@ def _answered(own: set[str]) -> dict[str, Any]:
 
 
 def _with_id() -> set[str]:
-    """The messages that get the id of their Item. One that also occurs outside an Item would have none."""
+    """The messages that get the id of their Item. One that also occurs outside an Item would have none, but
+    a Thread passes its id on to its Query."""
     others = [message for name, message in _MESSAGES.items() if name != "Item"]
     elsewhere = {each.name for message in others for each in _types_of(message.fields)}
-    return {each.name for each in _types_of(_MESSAGES["Item"].fields)} - elsewhere
+    return {each.name for each in _types_of(_MESSAGES["Item"].fields)} - (elsewhere - {"Query"})
 
 
 def _types_of(fields: Any) -> Iterator[Any]:

@@ -16,7 +16,7 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.threads.posts import load_threads
+from lms_cluster.classroom.questions.posts import load_threads
 from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
 from protos.limits import FILES_MAX

@@ -45,7 +45,7 @@ _ABOUT_WORK = (lms.EVENT_KIND_SUBMISSION_RECEIVED, lms.EVENT_KIND_REGRADE_REQUES
 """An assistant with sections gets these events only of their students. Not so with questions, which would
 reveal the section of who asked."""
 _SAME_FOR_ALL = (lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_THREAD_STARTED, lms.EVENT_KIND_THREAD_CHANGED)
-_SEARCHED_BY_NAME = (lms.KIND_USER, lms.KIND_PROGRESS, lms.KIND_SUBMISSION)
+_SEARCHED_IN_WINDOWS = (lms.KIND_USER, lms.KIND_PROGRESS, lms.KIND_SUBMISSION, lms.KIND_THREAD)
 _IS_PERSONAL = (Event.audience == int(Audience.PERSON)) & (Event.username == PARAMETER)
 _PERSONAL_EVENTS = EventQuery(_IS_PERSONAL)
 
@@ -142,7 +142,8 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
         fields.at_most(f"filter.{name}", len(values), FILTER_PEOPLE_MAX)
     if request.HasField("window") and (
         not collection.windows
-        or (request.filter.words and request.kind not in _SEARCHED_BY_NAME)
+        or (request.filter.words and request.kind not in _SEARCHED_IN_WINDOWS)
+        or request.filter.similar
         or request.page_token
     ):
         fields.wrong("window", "UNKNOWN_FILTER")

@@ -16,6 +16,7 @@ ERRORS = {
         "An instructor has turned off posts to the class. You can write to the staff.",
     ),
     "THREAD_CLOSED": (Code.FAILED_PRECONDITION, "{question} is closed. Ask a new question."),
+    "NOT_OWN_THREAD": (Code.FAILED_PRECONDITION, "Only the asker and the staff can close a thread."),
     "THREAD_FULL": (Code.FAILED_PRECONDITION, "{question} is full. Start a new thread."),
     "MERGED_INTO_ITSELF": (
         Code.FAILED_PRECONDITION,

@@ -178,6 +178,10 @@ class Course:
                     keys = [each.column_name for each in model._meta.get_primary_keys()]
                     for row in database.execute(f'SELECT * FROM "{table}"'):
                         found[model, *(row[key] for key in keys)] = dict(row)
+        # A file under a pseudonym is stored as a copy with a random digest.
+        for key, row in found.items():
+            if key[0].__name__ == "QuestionFile" and row["name"].startswith("file-"):
+                del row["file_sha256"]
         # The rules are independent of each other, but share a row.
         for key in [key for key in found if key[0] is CourseRules]:
             for field, rule in lms.CourseRules.FromString(found.pop(key)["content"]).ListFields():

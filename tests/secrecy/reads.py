@@ -87,6 +87,8 @@ def read_everything(story: Story, reader: Person) -> None:
             _get(story, reader, kind, filter=wanted, page_size=PAGE_SIZE_MAX)
         if collection.windows:
             _get(story, reader, kind, window={"newest_first": True})
+        if kind == lms.KIND_THREAD:
+            _get(story, reader, kind, filter={"threads": lms.THREAD_SELECTION_WITH_TUTOR})
         if collection.ids is None:
             _get(story, reader, kind, id=story.pick(story.students).username)
         # Names are also found by similar ones, and all markers are similar.

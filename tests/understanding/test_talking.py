@@ -27,7 +27,7 @@ async def test_a_message_for_the_instructors_needs_a_tap(course: Course) -> None
     course.restart()
     assert course.saved == []
     await amara.press("Send")
-    assert course.saved == ["ask"]
+    assert course.saved == ["start_thread"]
 
 
 async def test_a_sentence_below_the_card_of_a_regrade_is_added_to_its_reason(course: Course) -> None:
@@ -148,7 +148,7 @@ async def test_a_text_that_sounds_like_cancelling_is_not_sent_without_a_tap(cour
     assert "[Cancel]" in await amara.say("I changed my mind")
     assert course.saved == []
     await amara.press("Send")
-    assert course.saved == ["ask"]
+    assert course.saved == ["start_thread"]
 
 
 async def test_a_mistyped_date_is_not_taken_for_a_password(course: Course) -> None:

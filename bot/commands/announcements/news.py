@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Answer, Assignment, Grade, Part, Query
+from bot.client import Announcement, Assignment, Grade, Part, Query, Thread
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -23,6 +24,7 @@ from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, Text, quote
 from bot.replies import button, card
 from bot.replies.grade_lines import grade_points, whole_feedback
+from protos import lms_pb2 as lms
 
 LATELY = timedelta(days=7)
 ITEMS_MAX = 3
@@ -86,26 +88,43 @@ def grade_row(grade: Grade, characters: int = EXCERPT_CHARACTERS) -> Row:
     )
 
 
-def answer_row(query: Query, characters: int = EXCERPT_CHARACTERS) -> Row:
-    """For a question that an instructor has answered."""
-    answer = _by_instructors(query)[-1]
-    opens = button(query.label, "questions", query.id)
-    return Row(
-        query.label, [answer.author], body=_beginning(query.preview_of(answer), characters), button=opens
-    )
+@dataclass(frozen=True, slots=True)
+class StaffAnswer:
+    id: str
+    """The thread's id."""
+    question: str
+    author: str
+    text: str
+    at: datetime
+
+
+def staff_answer(item: Thread | Query) -> StaffAnswer | None:
+    """The newest answer of the staff. The events of a private thread have it as a Query."""
+    if isinstance(item, Query):
+        answer = next((each for each in reversed(item.answers) if not each.by_tutor), None)
+        if answer and answer.answered_at:
+            return StaffAnswer(item.id, item.text, answer.author, item.preview_of(answer), answer.answered_at)
+    elif item.query:
+        return staff_answer(item.query)
+    elif (post := item.staff_reply) and post.posted_at:
+        return StaffAnswer(item.id, item.title, post.author, post.text, post.posted_at)
+    return None
+
+
+async def read_staff_answers(chat: Chat, limit: int) -> list[StaffAnswer]:
+    """The answers in the student's own and followed threads, the newest first."""
+    threads = await chat.lms.threads(limit, lms.THREAD_SELECTION_FOLLOWED)
+    return [answer for each in threads if (answer := staff_answer(each))]
+
+
+def answer_row(answer: StaffAnswer, characters: int = EXCERPT_CHARACTERS) -> Row:
+    label = phrases.item_label(answer.id, answer.question)
+    opens = button(label, "questions", answer.id)
+    return Row(label, [answer.author], body=_beginning(answer.text, characters), button=opens)
 
 
 def released_at(grade: Grade) -> datetime:
     return grade.released_at or grade.graded_at
-
-
-def answered_at(query: Query) -> datetime | None:
-    """The time of the last answer of an instructor."""
-    return next((each.answered_at for each in reversed(_by_instructors(query))), None)
-
-
-def _by_instructors(query: Query) -> list[Answer]:
-    return [each for each in query.answers if not each.by_tutor]
 
 
 def _beginning(text: str, characters: int) -> Text | None:
@@ -153,10 +172,8 @@ async def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime)
 
 async def _for_student(chat: Chat, since: datetime) -> dict[str, list[Row]]:
     grades = await chat.lms.grades()
-    questions = await chat.lms.queries_part(Part(0, NEWEST_READ, newest_first=True))
+    answers = await read_staff_answers(chat, NEWEST_READ)
     return {
         _("New grades"): [grade_row(each) for each in reversed(grades) if released_at(each) >= since],
-        _("Answered by an instructor"): [
-            answer_row(each) for each in questions.items if (at := answered_at(each)) and at >= since
-        ],
+        _("Answered by an instructor"): [answer_row(each) for each in answers if each.at >= since],
     }

@@ -9,14 +9,16 @@ from datetime import datetime
 from typing import Any, TypeVar
 
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Event, Forum, Grade, Material, Part, Query
+from bot.client import Announcement, Assignment, Event, Forum, Grade, Material, Part, Query, Thread
 from bot.commands.announcements.news import (
     LATELY,
+    StaffAnswer,
     announcement_row,
     answer_row,
-    answered_at,
     grade_row,
+    read_staff_answers,
     released_at,
+    staff_answer,
 )
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge
 from bot.commands.materials.overview import current_week, material_row
@@ -49,7 +51,7 @@ _IN_THREADS = frozenset(
     {"change_thread", "edit_post", "mark_threads_read", "post", "reply_in_thread", "start_thread", "thread"}
 )
 
-Item = TypeVar("Item", Announcement, Assignment, Material, Query)
+Item = TypeVar("Item", Announcement, Assignment, Material, StaffAnswer)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +68,7 @@ class StudentOverview:
         self._grades = Kept[list[Grade]]()
         self._announcements = Kept[list[Announcement]]()
         self._materials = Kept[list[Material]]()
-        self._answered = Kept[list[Query]]()
+        self._answered = Kept[list[StaffAnswer]]()
         self._forum = Kept[Forum]()
 
     def note_event(self, event: Event) -> bool:
@@ -83,6 +85,7 @@ class StudentOverview:
             )
         elif event.kind in ABOUT_THREADS:
             parts = [self._forum]
+            self._answered.change(lambda kept: None if _outdates_answers(event, kept) else kept)
         elif isinstance(item, Announcement):
             self._announcements.change(lambda kept: _newest(_with(kept, item)))
         elif isinstance(item, Material) and event.kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN:
@@ -90,10 +93,10 @@ class StudentOverview:
         elif isinstance(item, Material):
             self._materials.change(lambda kept: _with(kept, item))
         elif isinstance(item, Query):
-            if answered_at(item) is None:
+            if (answer := staff_answer(item)) is None:
                 return False
             parts = [self._forum]
-            self._answered.change(lambda kept: _with(kept, item)[-QUESTIONS_READ:])
+            self._answered.change(lambda kept: _with(kept, answer)[-QUESTIONS_READ:])
         elif isinstance(item, Assignment) and topic != "grades" and not item.withdrawn:
             self._assignments.change(lambda kept: _current(_with(kept, item)))
         elif isinstance(item, Grade):
@@ -146,9 +149,7 @@ class StudentOverview:
             _Dated(announcement_row(chat, each, EXCERPT_CHARACTERS), each.announced_at)
             for each in announcements
         )
-        answers = (
-            _Dated(answer_row(each, EXCERPT_CHARACTERS), answered_at(each) or now) for each in answered
-        )
+        answers = (_Dated(answer_row(each, EXCERPT_CHARACTERS), each.at) for each in answered)
         heading, listed = _this_week(materials, now)
         to_read = [_Dated(material_row(each, heading), each.published_at) for each in listed]
         material_rows = [_marked(each.row) if is_new(each) else each.row for each in to_read]
@@ -199,9 +200,15 @@ async def _read_materials(chat: Chat) -> list[Material]:
     return [each for each in found if each.id in shown or (each.placement.week_start or now) > now]
 
 
-async def _read_answered(chat: Chat) -> list[Query]:
-    latest = await chat.lms.queries_part(Part(0, QUESTIONS_READ, newest_first=True))
-    return [each for each in reversed(latest.items) if answered_at(each)]
+async def _read_answered(chat: Chat) -> list[StaffAnswer]:
+    return (await read_staff_answers(chat, QUESTIONS_READ))[::-1]
+
+
+def _outdates_answers(event: Event, kept: Sequence[StaffAnswer]) -> bool:
+    """The event of a thread that has become private has no item."""
+    if not isinstance(thread := event.item, Thread):
+        return bool(kept)
+    return thread.answered_by_staff or any(each.id == thread.id for each in kept)
 
 
 def _with(items: Sequence[Item], item: Item) -> list[Item]:

@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Annotated
 
 from bot.chat import Chat
-from bot.client import File, ForumMode, Query, Thread, ThreadAudience, ThreadPost
+from bot.client import File, ForumMode, Thread, ThreadAudience, ThreadPost
 from bot.commands.chat import distress
 from bot.commands.places import router
 from bot.commands.places.views import PlaceFile, details
@@ -84,12 +84,12 @@ def _listed(chat: Chat, found: Sequence[Thread]) -> list[ListedThread]:
 
 @router.query("threads", MEMBERS)
 async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadList:
-    """A search covers all threads, or those of the assignment or material."""
+    """A search covers all threads, or else the questions to the tutor, an assignment or a material."""
     forum, is_staff = await chat.lms.forum(), chat.role is Role.INSTRUCTOR
     counts = {"unread": forum.unread, "unanswered": forum.unanswered, "review": forum.needs_review}
     waiting = (each for each in ("review", "unanswered") if is_staff and counts[each])
     view = thread_lists.parse_view(request.view or next(waiting, "all"))
-    view = "all" if request.words and view in thread_lists.VIEWS else view
+    view = "all" if request.words and view in thread_lists.VIEWS and view != "tutor" else view
     count = min(request.count, thread_lists.LISTED_MAX)
     found = await thread_lists.read_view(chat, view, count + 1, request.words)
     is_cut, term = len(found) > thread_lists.LISTED_MAX, with_term(Reply(Text()), chat.state)
@@ -159,21 +159,19 @@ class ThreadView:
 @router.query("thread", MEMBERS)
 async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     try:
-        thread, query = await threads.read_thread(chat, request.thread)
+        thread = await chat.lms.thread(request.thread)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
         raise BadValue(
             _("This thread is private, or does not exist. Staff can make a thread private.")
         ) from error
-    is_staff = chat.role is Role.INSTRUCTOR
+    query, is_staff = thread.query, chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
     may_reply = thread.may_reply and (is_staff or query is None or query.with_instructors)
-    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes"}
+    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes", f"edit:{thread.id}"}
     replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
-    if all(each.may_edit for each in thread.posts if each.by_staff):
-        replaced.add(f"edit:{thread.id}")
-    rows = await threads.private_buttons(chat, query) if query else ()
+    rows = await threads.command_buttons(chat, thread)
     buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
     entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
@@ -181,10 +179,11 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         thread_lists.state_badge(thread),
         details(
             threads.state_line(thread),
-            *(earlier_turns(query) + threads.remarks(query) if query else ()),
+            *(earlier_turns(query) if query else ()),
+            *threads.remarks(thread),
             *entry,
         ),
-        [_post_view(chat, thread, query, each) for each in thread.posts],
+        [_post_view(chat, thread, each) for each in thread.posts],
         steps_of_thread(chat.role, thread),
         [*buttons, *changes],
         thread.active_at if thread.unread else None,
@@ -198,7 +197,8 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     )
 
 
-def _post_view(chat: Chat, thread: Thread, query: Query | None, post: ThreadPost) -> PostView:
+def _post_view(chat: Chat, thread: Thread, post: ThreadPost) -> PostView:
+    query = thread.query
     text, shown = threads.typed_text(post.text), details(*threads.report_lines(post))
     if query and query.tutor_answer and post.by_tutor:
         text, shown = Text(), details(answer_text(query.tutor_answer, chat.calendar))

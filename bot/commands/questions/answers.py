@@ -339,11 +339,15 @@ def answer_text(answer: Answer, calendar: Calendar) -> Text:
         shown = lines(italic(_("Correction by {author}:", author=answer.author)), quote(answer.text))
     else:
         shown = lines(italic(_("From {author}:", author=answer.author)), quote(answer.text))
+    notes = answer_notes(answer, calendar)
+    return lines(shown, *notes) if notes else shown
+
+
+def answer_notes(answer: Answer, calendar: Calendar) -> list[Text]:
     notes = [_("Endorsed by {author}.", author=answer.endorsed_by)] if answer.endorsed_by else []
     notes += doubtful_notes("".join(citation.quote for citation in answer.citations))
     notes += [_outdated(answer)] if answer.outdated else []
-    edits = describe_edits(answer.edits, calendar)
-    return lines(shown, *map(italic, notes), *edits) if notes or edits else shown
+    return [*map(italic, notes), *describe_edits(answer.edits, calendar)]
 
 
 def latest_answer(query: Query, calendar: Calendar) -> Text:

@@ -24,6 +24,7 @@ from bot.client import (
     Recipient,
     Spelling,
     Study,
+    ThreadAudience,
     TutorPolicy,
 )
 from bot.commands.grading.own_marks import DEDUCTION, own_mark
@@ -36,7 +37,6 @@ from bot.commands.questions.answers import (
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
 from bot.commands.questions.homework import has_words_of_sheet
-from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, both_ways, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.questions.suggestions import suggestions
@@ -415,20 +415,27 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_anonymously(chat, values["files"], to_staff=True)
-        receipt = await asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
+        receipt = await asking(chat).start_thread(
+            chat.request_id,
+            typed,
+            ThreadAudience.STAFF,
+            files=files,
+            publishable=not private,
+        )
+        stored = await unless_failed(chat.lms.thread(receipt.item)) if files else None
         asked = saved_card(
             receipt,
             _("Asked the instructors"),
             quote(typed),
-            *sent_lines(receipt.item.files),
+            *sent_lines(stored.posts[0].files if stored else files),
             *((PRIVATE,) if private else ()),
             buttons=[
-                button(_("Open the question"), "questions", receipt.item.id),
+                button(_("Open the question"), "questions", receipt.item),
                 menu_button("questions"),
-                *withdrawal_buttons(receipt.item),
+                button(_("Withdraw the question"), "resolve", receipt.item).dangerous,
             ],
         )
-        return replace(asked, on_reply=f"followup:{receipt.item.id}")
+        return replace(asked, on_reply=f"followup:{receipt.item}")
     with chat.shown_answers.asking(chat.incoming.chat):
         return await _ask_tutor(chat, values)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.chat import Chat
-from bot.client import File, Query
+from bot.client import File, Thread
 from bot.content.files.photos import upload_anonymously, upload_for_post
 from bot.core import phrases
 from bot.core.blocks import Attached
@@ -40,10 +40,10 @@ def file_lines(files: Sequence[File | FileRef]) -> list[str]:
     return [phrases.file_line(file.name, file.size) for file in files]
 
 
-def files_in_thread(query: Query, files: Sequence[File]) -> Sequence[Content]:
+def files_in_thread(thread: Thread, files: Sequence[File]) -> Sequence[Content]:
     """The files of one message. A page draws all at the end, so it names them only to say whose they are."""
     names = file_lines(files)
-    return [Attached(names)] if names and len(names) == len(query.all_files) else names
+    return [Attached(names)] if names and len(names) == len(thread.all_files) else names
 
 
 def anonymous_file_lines(files: Sequence[FileRef]) -> list[str]:

@@ -18,12 +18,14 @@ from bot.commands.questions.attachments import (
     upload_post_files,
     without_text,
 )
+from bot.commands.questions.corrections import publication_card
 from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
 from bot.commands.questions.suggestions import similar_threads, suggestions
 from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
 from bot.commands.questions.thread_steps import (
     VOUCHING,
+    StepOffer,
     ThreadStep,
     outcome_of,
     steps_of_post,
@@ -32,7 +34,6 @@ from bot.commands.questions.thread_steps import (
 )
 from bot.commands.questions.threads import (
     faq_entry,
-    read_thread,
     readers_of,
     reply_call,
     signed_post,
@@ -115,8 +116,8 @@ def _open_button(thread_id: str) -> Button:
     return button(_("Open the thread"), "questions", thread_id)
 
 
-async def _receipt(chat: Chat, receipt: Receipt[str], text: str) -> Reply:
-    thread, query = await unless_failed(read_thread(chat, receipt.item)) or (None, None)
+async def _receipt(chat: Chat, receipt: Receipt[str], text: str, *, endorses: bool = False) -> Reply:
+    thread = await unless_failed(chat.lms.thread(receipt.item))
     own = [each for each in thread.posts if each.own] if thread else []
     is_held = own and own[-1].state is PostState.HELD
     sent = saved_card(
@@ -128,8 +129,14 @@ async def _receipt(chat: Chat, receipt: Receipt[str], text: str) -> Reply:
         _("The class sees it when the staff have approved it.")
         if is_held
         else _("You will be notified of replies."),
-        buttons=[_open_button(receipt.item), *(withdrawal_buttons(query) if query else ())],
+        buttons=[
+            _open_button(receipt.item),
+            *(withdrawal_buttons(thread.query) if thread and thread.query else ()),
+        ],
     )
+    if endorses and own:
+        private = _("The question is private, so nobody else sees the answer.")
+        sent = sent.with_line(outcome_of(ThreadStep.ENDORSE, own[-1].number) if own[-1].endorsed else private)
     return replace(sent, on_reply=reply_call(chat.role, receipt.item))
 
 
@@ -189,17 +196,15 @@ async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: b
     else:
         files = await upload_files(chat, values["files"])
     receipt = await asking(chat).reply_in_thread(
-        chat.request_id, thread_id, values["text"], named=named, private=chosen == _PRIVATE, files=files
+        chat.request_id,
+        thread_id,
+        values["text"],
+        named=named,
+        private=chosen == _PRIVATE,
+        endorse=endorses,
+        files=files,
     )
-    reply = await _receipt(chat, receipt, values["text"])
-    if not endorses:
-        return reply
-    thread = await chat.lms.thread(thread_id)
-    if chosen == _PRIVATE or thread.posts[0].state is not PostState.SHOWN:
-        return reply.with_line(_("The question is private, so nobody else sees the answer."))
-    number = max(each.number for each in thread.posts if each.own)
-    await chat.lms.moderate(f"{chat.request_id}-faq", thread_id, ThreadStep.ENDORSE.value, number)
-    return reply.with_line(outcome_of(ThreadStep.ENDORSE, number))
+    return await _receipt(chat, receipt, values["text"], endorses=endorses)
 
 
 def _parse_step(word: str) -> ThreadStep:
@@ -266,12 +271,20 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
         return _steps_card(chat, label_of(thread), thread, chosen)
     if values["seen"] not in {None, text_digest(chosen)}:
         return _steps_card(chat, _("The post was edited. Please read it again."), thread, chosen)
-    if step is ThreadStep.ENDORSE and not thread.started_for_class:
-        raise BadValue(_("This thread is not for the class. /publish adds it to the FAQ."))
     if step is ThreadStep.DELETE and values["seen"] is None:
         sure = button(_("Delete"), "thread", thread.id, step.value, f"seen={text_digest(thread.posts[0])}")
         question = _("Delete all your posts in this thread? The others' posts stay.")
         return card(question, label_of(thread), buttons=[sure, _open_button(thread.id)])
+    query = thread.query
+    if (
+        step is ThreadStep.ENDORSE
+        and query
+        and not query.private
+        and chosen in thread.answers
+        and not values["seen"]
+    ):
+        adds = StepOffer(step, _("Add to the FAQ")).button(thread, chosen)
+        return await publication_card(chat, thread, chosen, adds)
     if step is ThreadStep.MERGE and not text:
         return await _merge_card(chat, thread)
     text = QUESTION_ID(text) if step is ThreadStep.MERGE else chosen.text if step in VOUCHING else text

@@ -11,12 +11,12 @@ from bot import arguments
 from bot.arguments.people import student_names
 from bot.arguments.sections import listed
 from bot.chat import Chat
-from bot.client import Answer, Query
 from bot.client import Part as ListPart
+from bot.client import Query, Receipt, Thread, ThreadPost
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
-from bot.commands.questions.threads import class_thread, private_query
+from bot.commands.questions.threads import class_thread, signed_post
 from bot.core import phrases
 from bot.core.command import (
     PREPARED,
@@ -51,7 +51,7 @@ class _Published:
     edits: int
     """The number of earlier corrections."""
     place: int = 0
-    """In Query.answers."""
+    """In Thread.answers."""
     sections: Sequence[str] = ()
     """Of an announcement that is not for the whole course."""
     recipients: int = 0
@@ -70,7 +70,8 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     text, label = corrected(now.text, values["text"]), phrases.item_label(item_id)
     if text == now.text:
         raise BadValue(_("{item} already has this text.", item=label))
-    if values["notify"] is False:
+    thread = await chat.lms.thread(item_id) if item_id.startswith("Q") else None
+    if values["notify"] is False or (thread and thread.started_for_class):
         notice = _("Nobody is notified.")
     elif now.recipients:
         notice = _("The students who got it are notified.")
@@ -80,8 +81,7 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
         notice = _("Everyone in the course is notified.")
     else:
         notice = _("The student is notified.")
-    is_in_faq = item_id.startswith("Q") and (await chat.lms.query(item_id)).published
-    names = await names_warning(chat, "", text) if is_in_faq else []
+    names = await names_warning(chat, "", text) if thread and thread.endorsed else []
     reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice)
     return Card(reply, json.dumps([now.place, now.edits, text]))
 
@@ -145,11 +145,22 @@ async def edit(chat: Chat, values: EditArgs) -> Reply:
     receipt = (
         await chat.lms.edit_announcement(chat.request_id, item_id, text, edits, silent=silent)
         if is_announcement
-        else await chat.lms.edit_answer(chat.request_id, item_id, place, text, edits, silent=silent)
+        else await _edit_answer(chat, item_id, place, text, edits, silent=silent)
     )
     opened = button(phrases.open_item(item_id), "announcements" if is_announcement else "questions", item_id)
     return saved_card(
         receipt, _("Corrected {item}", item=phrases.item_label(item_id)), quote(text), buttons=[opened]
+    )
+
+
+async def _edit_answer(
+    chat: Chat, thread_id: str, place: int, text: str, edits: int, *, silent: bool
+) -> Receipt[str]:
+    answers = (await chat.lms.thread(thread_id)).answers
+    if place >= len(answers):
+        raise BadValue(_("This thread has no reply with that number."))
+    return await chat.lms.edit_post(
+        chat.request_id, thread_id, answers[place].number, text, edits=edits, silent=silent
     )
 
 
@@ -260,26 +271,27 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
             sections=announcement.sections,
             recipients=announcement.recipients,
         )
-    query = await private_query(chat, item_id)
-    answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
+    thread = await chat.lms.thread(item_id)
+    label = phrases.item_label(thread.id, thread.title)
+    answers = [(place, answer) for place, answer in enumerate(thread.answers) if not answer.by_tutor]
     if not answers:
-        raise BadValue(_("No instructor has answered {query} yet.", query=query.label))
+        raise BadValue(_("No instructor has answered {query} yet.", query=label))
     if number is None and len(answers) > 1:
-        raise BadValue(_which_answer(query.id, [answer for _place, answer in answers]))
+        raise BadValue(_which_answer(thread.id, [answer for _place, answer in answers]))
     if number is not None and number > len(answers):
         raise BadValue(phrases.out_of_range(str(number), 1, len(answers)))
     place, answer = answers[(number or 1) - 1]
-    return _Published(answer.text, len(answer.edits), place)
+    return _Published(answer.text, len(thread.query.answers[place].edits) if thread.query else 0, place)
 
 
 async def _public_question(chat: Chat, query_id: str) -> Query:
-    query = await private_query(chat, query_id)
+    query = await chat.lms.query(query_id)
     if query.private and not query.wording:
         raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
     return query
 
 
-def _which_answer(query_id: str, answers: list[Answer]) -> str:
+def _which_answer(query_id: str, answers: list[ThreadPost]) -> str:
     lines = [
         f"/edit {query_id} answer={place} – {phrases.shorten(each.text)}"
         for place, each in enumerate(answers, start=1)
@@ -315,7 +327,8 @@ def rephrase_button(query: Query) -> Button:
 
 async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
     """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    query = await private_query(chat, query_id)
+    if (query := (await chat.lms.thread(query_id)).query) is None:
+        return None
     question, answer = "" if query.published else query.public_text, typed or _explanation(query)
     if query.private or not (names := await names_warning(chat, question, answer)):
         return None
@@ -324,4 +337,20 @@ async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None
         quote(query.public_text),
         *names,
         buttons=[rephrase_button(query)],
+    )
+
+
+async def publication_card(chat: Chat, thread: Thread, answer: ThreadPost, *buttons: Button) -> Reply:
+    """Shows the entry before it is published, because a question can reveal its author. The nodes remove the
+    names from that of a class thread."""
+    query = thread.query
+    return card(
+        _("Add the question to the FAQ? Everyone in the course will see this:"),
+        quote(query.public_text if query else thread.posts[0].text),
+        answer_text(query.answers[thread.answers.index(answer)], chat.calendar)
+        if query
+        else signed_post(answer),
+        *([_("The attachments are not added to the FAQ.")] if thread.all_files else []),
+        *(await names_warning(chat, query.public_text, answer.text) if query else ()),
+        buttons=[*buttons, *([rephrase_button(query)] if query else [])],
     )

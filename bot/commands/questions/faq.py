@@ -9,17 +9,16 @@ from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import KnownAnswer
 from bot.commands.questions import router
-from bot.commands.questions.answers import answer_text, source_buttons
 from bot.commands.questions.personal_threads import ROW_CHARACTERS
 from bot.commands.questions.questions import open_thread
-from bot.commands.questions.threads import class_thread
+from bot.commands.questions.threads import class_thread, entry_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
 from bot.core.command import GROUP, SIGNED_IN, Prepared
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Text
 from bot.replies import PAGE, ListPage, button, card, paginate, read_page
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -45,13 +44,7 @@ async def show_faq(chat: Chat, values: FaqArgs) -> Reply:
     if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
         if chat.role in {Role.STUDENT, Role.INSTRUCTOR} and await class_thread(chat, question_id):
             return await open_thread(chat, question_id)
-        known = await chat.lms.known_answer(question_id)
-        return card(
-            _("From the FAQ"),
-            quote(known.question),
-            answer_text(known.answer, chat.calendar),
-            buttons=[*source_buttons(known.id, [known.answer]), menu_button("faq")],
-        )
+        return await entry_card(chat, question_id)
     next_step = menu_button({Role.STUDENT: "ask", Role.INSTRUCTOR: "inbox"}.get(chat.role, "materials"))
     if not which:
         page = await read_page(chat.lms.faq_part, values["page"], "faq")

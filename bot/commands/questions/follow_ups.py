@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Query, Recipient, Thread
+from bot.client import LmsError, Query, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -28,10 +28,10 @@ from bot.commands.questions.earlier_messages import (
 from bot.commands.questions.questions import (
     QUESTION_ID,
     WHICH_QUESTION,
-    as_choices,
     explaining_not_own,
+    read_latest,
 )
-from bot.commands.questions.threads import read_thread
+from bot.commands.questions.thread_lists import as_choices
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
@@ -48,10 +48,9 @@ _ALONE_WITH_FILES = "alone_with_files"
 
 
 async def _own_choices(chat: Chat, values: object) -> list[Choice]:
-    queries = await chat.lms.queries()
-    if not queries:
+    if not (threads := await read_latest(chat)):
         raise BadValue(_("You have no questions yet. Ask one with /ask."))
-    return as_choices(queries[::-1])
+    return as_choices(threads)
 
 
 def _follow_up_text(words: str) -> str:
@@ -87,10 +86,10 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
 
 
 async def _thread_of_reply(chat: Chat, values: FollowUpArgs) -> Thread | None:
-    """Returns None for a question to the tutor. Its write also explains why a thread takes no reply."""
+    """Returns None for a question that only the tutor has. Its write says why a thread takes no reply."""
     with ignoring("NOT_FOUND"):
-        thread, query = await read_thread(chat, values["question"])
-        is_reply = query and query.recipient is Recipient.INSTRUCTOR and values["text"] and thread.may_reply
+        thread = await chat.lms.thread(values["question"])
+        is_reply = thread.query and thread.query.with_instructors and values["text"] and thread.may_reply
         return thread if is_reply or thread.started_for_class else None
     return None
 
@@ -108,8 +107,6 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     if not (values["files"] or earlier_files):
         if earlier:
             return Card(conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
-        if chat.began_plainly and values["text"] and query.with_instructors:
-            return card(_("Send this as a reply to {thread}?", thread=query.label), quote(values["text"]))
         return None
     words = quote(values["text"] or query.text)
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")

@@ -2,46 +2,63 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Part, Query, Rating
+from bot.client import PAGE_SIZE, Part, PostState, Query, Rating, Thread
 from bot.commands.questions import personal_threads, router
-from bot.commands.questions.answers import answer_text, tutor_draft
+from bot.commands.questions.answers import tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
-from bot.commands.questions.class_threads import POST_NUMBER, preview_reply, send_reply
-from bot.commands.questions.corrections import names_card, names_warning, rephrase_button
+from bot.commands.questions.class_threads import POST_NUMBER, preview_reply, saved_step, send_reply
+from bot.commands.questions.corrections import names_card, names_warning, publication_card
 from bot.commands.questions.gaps import GAPS_HINT
-from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, as_choices, latest_questions
-from bot.commands.questions.thread_lists import class_listing, label_of, read_view, view_card
+from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
+from bot.commands.questions.thread_lists import (
+    as_choices,
+    label_of,
+    read_view,
+    read_waiting,
+    thread_row,
+    view_card,
+    view_title,
+)
+from bot.commands.questions.thread_steps import ThreadStep
 from bot.commands.questions.threads import (
     DRAFT,
     class_thread,
-    private_query,
     rating_remark,
-    read_thread,
+    readers_of,
     withdraw_button,
 )
 from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
+from bot.core.command import (
+    ADMINISTRATORS,
+    PREPARED,
+    STAFF,
+    Arg,
+    BadValue,
+    Card,
+    Choice,
+    NoCard,
+    Prepared,
+    with_item,
+)
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, bold, italic, lines, plain, quote
 from bot.replies import (
     PAGE,
-    PAGE_ITEMS,
     WORD_SEARCH,
     button,
     card,
-    paginate,
     read_page,
     saved_card,
     searched,
@@ -82,19 +99,20 @@ class InboxArgs(TypedDict):
     label=N_("Inbox"),
 )
 async def inbox(chat: Chat, values: InboxArgs) -> Reply:
-    """Lists the waiting questions, oldest first. Each private one is a message. A page shows its place."""
-    words, size = values["search"], INBOX_ITEMS
+    """Lists the waiting threads, oldest first. Each is a message. A page shows its place."""
+    words = values["search"] or ""
     if chat.incoming.draws_blocks:
-        return await view_card(chat, "unanswered", values["page"] or 1, words or "")
-    if words:
-        waiting = sorted(await chat.lms.queries(pending=True), key=_waiting_since)
-        found = [each for each in waiting if arguments.has_words(words, *_searched_texts(each))]
-        page = paginate(found, values["page"], "inbox", *searched(words), size=size)
-    else:
-        page = await read_page(chat.lms.waiting_queries, values["page"], "inbox", size=size)
-    of_class, to_all = await class_listing(chat, "review", "unanswered", words=words or "")
-    if of_class.rows and not page.total:
-        return card(of_class.heading, Listing(of_class.rows), buttons=to_all)
+        return await view_card(chat, "unanswered", values["page"], words)
+    page = await read_page(
+        lambda part: read_waiting(chat, part, words),
+        values["page"],
+        "inbox",
+        *searched(words),
+        size=INBOX_ITEMS,
+    )
+    to_review = [thread_row(chat, each) for each in await read_view(chat, "review", INBOX_ITEMS, words)]
+    if to_review and not page.total:
+        return await view_card(chat, "review", 1, words)
     if words and not page.total:
         no_match = _("No question matches “{words}”.", words=phrases.shorten(words))
         return card(no_match, buttons=[menu_button("inbox")])
@@ -102,10 +120,12 @@ async def inbox(chat: Chat, values: InboxArgs) -> Reply:
         nothing = _("No questions are waiting for an answer.")
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
     count = ngettext("{count} unanswered question", "{count} unanswered questions", page.total)
-    for query in page.items:
-        await chat.send(_item(chat, query))
+    for thread in page.items:
+        await chat.send(replace(_inbox_card(chat, thread), on_reply=f"answer:{thread.id}"))
     hint = _("Reply to one of these messages to answer it.")
-    return card(count, *page.place, hint, of_class, GAPS_HINT, buttons=to_all, pager=page.pager)
+    return card(
+        count, *page.place, hint, Listing(to_review, view_title("review")), GAPS_HINT, pager=page.pager
+    )
 
 
 class AnswerArgs(Prepared):
@@ -140,7 +160,9 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
     """While the card for files is open, more can be added."""
     if not values["files"]:
         return await names_card(chat, values["question"], values["text"]) if for_faq else None
-    query = await chat.lms.query(values["question"])
+    thread = await chat.lms.thread(values["question"])
+    if (query := thread.query) is None:
+        return None
     return card(
         _("Send this answer to {query}?", query=personal_threads.list_label(query)),
         quote(phrases.excerpt(values["text"], INBOX_EXCERPT_CHARACTERS)),
@@ -156,17 +178,13 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
 
 
 async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
-    waiting = await chat.lms.queries(pending=True)
-    of_class = [each for each in await read_view(chat, "unanswered", PAGE_ITEMS) if each.started_for_class]
-    if not (waiting or of_class):
+    if not (waiting := (await read_waiting(chat, Part(0, PAGE_SIZE))).items):
         raise BadValue(_("No questions are waiting for an answer."))
-    return as_choices(sorted(waiting, key=_waiting_since)) + [
-        Choice(each.id, _("In the class: {thread}", thread=label_of(each))) for each in of_class
-    ]
+    return as_choices(waiting)
 
 
 async def _count_waiting(chat: Chat, values: object) -> int:
-    return (await chat.lms.waiting_queries(Part(0, 1))).total
+    return (await read_waiting(chat, Part(0, 1))).total
 
 
 class AnswerSoFar(TypedDict):
@@ -175,7 +193,7 @@ class AnswerSoFar(TypedDict):
 
 
 async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
-    _thread, query = await read_thread(chat, values["question"])
+    query = (await chat.lms.thread(values["question"])).query
     drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if query and tutor_draft(query) else []
     return [*drafts, *await without_text(chat, values)]
 
@@ -204,17 +222,15 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
-    thread, query = await read_thread(chat, query_id)
-    if query is None:
+    thread = await chat.lms.thread(query_id)
+    if (query := thread.query) is None:
         return await send_reply(chat, thread, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
         words = await _draft(chat, query_id)
     files = await upload_files(chat, values["files"])
-    receipt = (
-        await chat.lms.answer(chat.request_id, query_id, words, True, files)
-        if values["faq"]
-        else await chat.lms.reply_in_thread(chat.request_id, query_id, words, files=files)
+    receipt = await chat.lms.reply_in_thread(
+        chat.request_id, query_id, words, endorse=bool(values["faq"]), files=files
     )
     if query.is_personal:
         decisions = personal_threads.decision_buttons(query)
@@ -237,28 +253,33 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     )
 
 
-class PublishArgs(TypedDict):
+class PublishArgs(Prepared):
     question: str
     faq: bool | None
 
 
-async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
-    """Shows the entry before it is published, because a question can reveal its author. None if it cannot
-    be published, or is being removed."""
+async def preview_publication(chat: Chat, values: PublishArgs) -> Card | Reply | None:
+    """Returns None if the question cannot be published, or is being removed."""
     if values["faq"] is False:
         return None
-    query = await private_query(chat, values["question"])
-    by_instructors = [each for each in query.answers if not each.by_tutor]
-    if query.private or not by_instructors or by_instructors[-1].outdated:
+    thread = await chat.lms.thread(values["question"])
+    if (query := thread.query) is None:
+        return await _preview_class_answer(chat, thread)
+    if query.private or not thread.staff_reply or query.answers[-1].outdated:
         return None
-    return card(
-        _("Add the question to the FAQ? Everyone in the course will see this:"),
-        quote(query.public_text),
-        answer_text(by_instructors[-1], chat.calendar),
-        *([_("The attachments are not added to the FAQ.")] if query.all_files else []),
-        *await names_warning(chat, query.public_text, by_instructors[-1].text),
-        buttons=[rephrase_button(query)],
-    )
+    return await publication_card(chat, thread, thread.answers[-1])
+
+
+async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
+    """Proposes the staff's newest reply, or else a classmate's."""
+    question, *replies = thread.posts
+    if question.state is not PostState.SHOWN:
+        raise BadValue(_("The question is private, so nobody else sees the answer."))
+    if not (shown := [each for each in replies if each.state is PostState.SHOWN]):
+        raise BadValue(_("No instructor has answered {query} yet.", query=label_of(thread)))
+    best = max(shown, key=lambda each: (each.by_staff, each.author != question.author, each.number))
+    opens = button(_("Open the thread"), "questions", thread.id)
+    return Card(await publication_card(chat, thread, best, opens), json.dumps([best.number, best.text]))
 
 
 @router.command(
@@ -275,6 +296,8 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
 async def publish(chat: Chat, values: PublishArgs) -> Reply:
     if values["faq"] is False:
         return await _withdraw(chat, values["question"])
+    if proposed := values.get(PREPARED):
+        return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
     receipt = await chat.lms.answer(chat.request_id, values["question"], "", publish=True)
     return saved_card(
         receipt,
@@ -297,11 +320,13 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     )
 
 
-class EndorseArgs(TypedDict):
+class EndorseArgs(Prepared):
     question: str
 
 
-async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Reply | None:
+async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply | None:
+    if thread := await class_thread(chat, values["question"]):
+        return await _preview_class_answer(chat, thread)
     return await names_card(chat, values["question"])
 
 
@@ -316,6 +341,8 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Reply | None:
     lists=("questions",),
 )
 async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
+    if proposed := values.get(PREPARED):
+        return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
     receipt = await chat.lms.endorse(chat.request_id, values["question"])
     return saved_card(
         receipt,
@@ -374,40 +401,27 @@ async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
     return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
 
 
-def _searched_texts(query: Query) -> list[str]:
-    request = [query.time_request.assignment_title, query.time_request.text] if query.time_request else []
-    return [query.pseudonym, query.text, *request, *(each.text for each in query.follow_ups)]
-
-
-def _item(chat: Chat, query: Query) -> Reply:
-    shown = (_personal_card if query.is_personal else _inbox_card)(chat, query)
-    return replace(shown, on_reply=f"answer:{query.id}")
-
-
-def _inbox_card(chat: Chat, query: Query) -> Reply:
+def _inbox_card(chat: Chat, thread: Thread) -> Reply:
+    query, question = thread.query, thread.posts[0]
+    since = chat.calendar.relative(thread.waiting_since or chat.calendar.now())
+    if query and query.is_personal:
+        return card(
+            f"{personal_threads.headline(query)}, {since}",
+            *personal_threads.message_lines(query, chat.calendar),
+            *_reasons(query),
+            buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query)],
+        )
+    has_draft = query and tutor_draft(query)
     return card(
-        f"{query.pseudonym}, {chat.calendar.relative(_waiting_since(query))}",
-        quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
-        *file_lines(query.files),
-        *_reasons(query),
+        f"{question.author}, {since}",
+        quote(phrases.excerpt(question.text, INBOX_EXCERPT_CHARACTERS)),
+        *file_lines(query.files if query else ()),
+        *(_reasons(query) if query else [italic(readers_of(thread))]),
         buttons=[
-            button(_("Answer {query}", query=query.label), "answer", query.id).primary,
-            *(
-                [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
-                if tutor_draft(query)
-                else []
-            ),
-            button(_("Open the question"), "questions", query.id),
+            button(_("Answer {query}", query=label_of(thread)), "answer", thread.id).primary,
+            *([button(_("Send the tutor's answer"), "answer", thread.id, DRAFT)] if has_draft else []),
+            button(_("Open the question"), "questions", thread.id),
         ],
-    )
-
-
-def _personal_card(chat: Chat, query: Query) -> Reply:
-    return card(
-        f"{personal_threads.headline(query)}, {chat.calendar.relative(_waiting_since(query))}",
-        *personal_threads.message_lines(query, chat.calendar),
-        *_reasons(query),
-        buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query)],
     )
 
 
@@ -416,10 +430,6 @@ async def _draft(chat: Chat, query_id: str) -> str:
     if answer is None:
         raise BadValue(_("The tutor has no answer to this question; please write one."))
     return answer.text
-
-
-def _waiting_since(query: Query) -> datetime:
-    return query.waiting_since or query.asked_at
 
 
 def _reasons(query: Query) -> Sequence[Text]:

@@ -14,7 +14,6 @@ from bot.commands.grading.grades import (
 )
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
-from bot.commands.questions.class_threads import saved_step
 from bot.commands.questions.earlier_messages import (
     WITH_CONVERSATION,
     conversation_card,
@@ -24,15 +23,14 @@ from bot.commands.questions.earlier_messages import (
 from bot.commands.questions.questions import (
     QUESTION_ID,
     WHICH_QUESTION,
-    as_choices,
     explaining_not_own,
     read_latest,
 )
-from bot.commands.questions.thread_steps import ThreadStep
-from bot.commands.questions.threads import class_thread, closed_word
+from bot.commands.questions.thread_lists import as_choices, closed_word, label_of
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
@@ -44,7 +42,8 @@ _RATINGS = {Rating.HELPFUL: N_("Helpful"), Rating.WRONG: N_("Wrong")}
 
 async def _open_items(chat: Chat, values: object) -> list[Choice]:
     """For staff, the regrade requests come first."""
-    regrades, questions = await open_regrades(chat), as_choices(await read_latest(chat))
+    regrades, threads = await open_regrades(chat), await read_latest(chat)
+    questions = as_choices(each for each in threads if each.own or chat.role is Role.INSTRUCTOR)
     questions = questions[: max(0, CHOICES_MAX - len(regrades))]
     return (regrades + questions if chat.role is Role.INSTRUCTOR else questions + regrades)[:CHOICES_MAX]
 
@@ -56,7 +55,8 @@ async def _rateable_choices(chat: Chat, values: object) -> list[Choice]:
     ]
     if not answered:
         raise BadValue(_("The tutor has not answered any of your questions yet."))
-    return as_choices([query for query in answered if not query.rating] or answered)
+    unrated = [query for query in answered if not query.rating]
+    return [Choice(query.id, query.label) for query in unrated or answered]
 
 
 class RateArgs(Prepared):
@@ -137,26 +137,24 @@ async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     if values["text"] or values["close"] is not None:
         raise BadValue(_only_closes(values["item"], for_staff=instructor))
-    if instructor and await class_thread(chat, values["item"]):
-        return await saved_step(chat, values["item"], ThreadStep.CLOSE)
     async with explaining_not_own(chat, values["item"]):
-        receipt = await chat.lms.resolve(chat.request_id, values["item"])
-    where = "inbox" if instructor else "questions"
-    if receipt.item.is_personal:
-        request = receipt.item.time_request
-        closed = (
-            closed_word(receipt.item) if request is None else personal_threads.outcome(request, chat.calendar)
-        )
-        return saved_card(
-            receipt, personal_threads.headline(receipt.item), closed, buttons=[menu_button(where)]
-        )
+        receipt = await chat.lms.close_thread(chat.request_id, values["item"])
+    thread = await unless_failed(chat.lms.thread(receipt.item))
+    query, buttons = thread.query if thread else None, [menu_button("inbox" if instructor else "questions")]
+    if thread and query and query.is_personal:
+        request = query.time_request
+        closed = personal_threads.outcome(request, chat.calendar) if request else closed_word(thread)
+        return saved_card(receipt, personal_threads.headline(query), closed, buttons=buttons)
+    label = label_of(thread) if thread else phrases.item_label(receipt.item)
+    is_locked = instructor and thread and thread.started_for_class
     return saved_card(
         receipt,
-        _("Withdrew {query}", query=receipt.item.label)
-        if receipt.item.is_withdrawn
-        else _("Resolved {query}", query=receipt.item.label),
-        *(() if instructor else (_("A follow-up reopens it."),)),
-        buttons=[menu_button(where)],
+        _("Withdrew {query}", query=label)
+        if query and query.is_withdrawn
+        else _("Resolved {query}", query=label),
+        *([_("Students cannot reply until you reopen it.")] if is_locked else []),
+        *([] if instructor else [_("A follow-up reopens it.")]),
+        buttons=buttons,
     )
 
 

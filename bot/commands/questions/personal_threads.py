@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.client import Query, TimeRequest, TimeRequestState
-from bot.commands.questions.attachments import file_lines, files_in_thread
+from bot.commands.questions.attachments import file_lines
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
@@ -62,11 +62,10 @@ def list_label(query: Query) -> str:
     return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
 
 
-def message_lines(query: Query, calendar: Calendar, *, in_thread: bool = False) -> list[Content]:
+def message_lines(query: Query, calendar: Calendar) -> list[Content]:
     """The student's whole text, and the dates and the state of a request."""
     if (request := query.time_request) is None:
-        files = files_in_thread(query, query.files) if in_thread else file_lines(query.files)
-        return [quote(query.text), *files]
+        return [quote(query.text), *file_lines(query.files)]
     requested = _("Requested"), calendar.deadline(request.requested_due)
     words = [quote(request.text)] if request.text else []
     if not request.waits:

@@ -2,16 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from dataclasses import replace
+
 from bot import arguments
 from bot.chat import Chat
-from bot.client import ForumMode, PostState, Thread, ThreadAudience
-from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES
+from bot.client import (
+    ForumMode,
+    Part,
+    PostState,
+    Query,
+    QueryState,
+    Thread,
+    ThreadAudience,
+    TimeRequestState,
+    Window,
+)
+from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES, list_label
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Search, Tone
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.command import Choice
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.replies import PAGE_ITEMS, button, card, searched
+from bot.replies import button, read_page, searched
 from protos import lms_pb2 as lms
 
 LISTED_MAX = 600
@@ -24,7 +38,11 @@ VIEWS = {
     "review": (N_("To review"), lms.THREAD_SELECTION_NEEDS_REVIEW),
     "mine": (N_("Following"), lms.THREAD_SELECTION_FOLLOWED),
     "faq": (N_("FAQ"), lms.THREAD_SELECTION_ENDORSED),
+    "tutor": (N_("Questions to the tutor"), lms.THREAD_SELECTION_TUTOR),
 }
+WITH_TUTOR = ""
+"""The view of /questions without `show`: both "all" and "tutor"."""
+_REQUEST_TONES = {TimeRequestState.WAITING: Tone.WARNING, TimeRequestState.GRANTED: Tone.GOOD}
 MODES = {
     ForumMode.OPEN: N_("Students can post to the class."),
     ForumMode.HELD: N_("Students' posts to the class wait for approval."),
@@ -48,14 +66,42 @@ def view_button(view: str, label: str = "") -> Button:
     return button(label or view_title(view), "questions", f"show={view}")
 
 
-async def read_view(chat: Chat, view: str, limit: int, words: str = "") -> list[Thread]:
+def _filter(view: str) -> tuple[lms.ThreadSelection.ValueType, str]:
+    """Returns the selection and the subject's id."""
     if view in VIEWS:
-        return await chat.lms.threads(limit, VIEWS[view][1], words=words)
-    return await chat.lms.threads(limit, subject_id=view, words=words)
+        return VIEWS[view][1], ""
+    return lms.THREAD_SELECTION_WITH_TUTOR if view == WITH_TUTOR else lms.THREAD_SELECTION_UNSPECIFIED, view
+
+
+async def read_view(chat: Chat, view: str, limit: int, words: str = "") -> list[Thread]:
+    selection, subject_id = _filter(view)
+    return await chat.lms.threads(limit, selection, subject_id=subject_id, words=words)
+
+
+async def read_part(chat: Chat, view: str, part: Part, words: str = "") -> Window[Thread]:
+    selection, subject_id = _filter(view)
+    return await chat.lms.threads_part(part, selection, subject_id=subject_id, words=words)
+
+
+async def read_waiting(chat: Chat, part: Part, words: str = "") -> Window[Thread]:
+    return await read_part(chat, "unanswered", replace(part, longest_waiting_first=True), words)
+
+
+def as_choices(threads: Iterable[Thread]) -> list[Choice]:
+    """A class thread is marked, because the class reads what is written there."""
+    return [
+        Choice(
+            each.id,
+            _("In the class: {thread}", thread=label_of(each))
+            if each.audience is ThreadAudience.CLASS
+            else label_of(each),
+        )
+        for each in threads
+    ]
 
 
 def label_of(thread: Thread) -> str:
-    return phrases.item_label(thread.id, thread.title)
+    return list_label(thread.query) if thread.query else phrases.item_label(thread.id, thread.title)
 
 
 def title_of(thread: Thread) -> str:
@@ -67,7 +113,7 @@ def title_of(thread: Thread) -> str:
 def state_badge(thread: Thread) -> Badge | None:
     if request := thread.time_request:
         return Badge(
-            phrases.capitalize(STATES[request.state]), Tone.WARNING if request.waits else Tone.NEUTRAL
+            phrases.capitalize(STATES[request.state]), _REQUEST_TONES.get(request.state, Tone.NEUTRAL)
         )
     states = (
         (thread.needs_review, Badge(_("To review"), Tone.BAD)),
@@ -75,10 +121,30 @@ def state_badge(thread: Thread) -> Badge | None:
         (bool(thread.merged_into), Badge(_("Merged"))),
         (thread.unanswered, Badge(_("Unanswered"), Tone.WARNING)),
         (thread.endorsed, Badge(_("Endorsed"), Tone.GOOD)),
-        (thread.closed, Badge(_("Closed"))),
+        (thread.closed, Badge(closed_word(thread))),
         (thread.answered_by_staff, Badge(_("Staff answer"), Tone.GOOD)),
     )
-    return next((badge for applies, badge in states if applies), None)
+    return next((badge for applies, badge in states if applies), _tutor_badge(thread.query))
+
+
+def _tutor_badge(query: Query | None) -> Badge | None:
+    if query is None or _tutor_doubt(query):
+        return None
+    if query.state is QueryState.PENDING:
+        return Badge(phrases.capitalize(_("waiting")), Tone.WARNING)
+    return Badge(phrases.capitalize(_("answered")), Tone.GOOD)
+
+
+def _tutor_doubt(query: Query) -> str:
+    is_answered = query.time_request is None and query.state is QueryState.ANSWERED
+    if not (is_answered and all(each.is_unsure for each in query.answers)):
+        return ""
+    has_quotes = any(each.citations for each in query.answers)
+    return _("the tutor is not sure") if has_quotes else _("the tutor found no answer")
+
+
+def closed_word(thread: Thread) -> str:
+    return _("Withdrawn") if thread.query and thread.query.is_withdrawn else _("Resolved")
 
 
 def me_too_count(thread: Thread) -> str:
@@ -86,12 +152,14 @@ def me_too_count(thread: Thread) -> str:
 
 
 def thread_row(chat: Chat, thread: Thread) -> Row:
-    is_private = thread.audience is not ThreadAudience.CLASS and not thread.excerpt
+    query = thread.query
+    is_private = query.private if query else thread.audience is not ThreadAudience.CLASS
     details = (
+        _tutor_doubt(query) if query else "",
         _("Unread") if thread.unread else "",
         _("Pinned") if thread.pinned else "",
         _("Private") if is_private else "",
-        thread.posts[0].author,
+        "" if query and query.own else thread.posts[0].author,
         ngettext("{count} reply", "{count} replies", thread.reply_count) if thread.reply_count else "",
         me_too_count(thread),
     )
@@ -104,39 +172,30 @@ def thread_row(chat: Chat, thread: Thread) -> Row:
     )
 
 
-async def view_card(chat: Chat, view: str, page: int, words: str) -> Reply:
-    end = min(page * PAGE_ITEMS, LISTED_MAX)
-    found = await read_view(chat, view, min(end + 1, LISTED_MAX), words)
-    rows = [thread_row(chat, each) for each in found[end - PAGE_ITEMS : end]]
-    pages = ((_("Newer threads"), page - 1, page > 1), (_("Older threads"), page + 1, len(found) > end))
-    return card(
-        view_title(view),
-        Search(f"questions:show={view}", _("Search the questions"), words, "search"),
-        Listing(rows) if rows else _("There are no such threads."),
-        buttons=[
-            *(view_button(each) for each in ("all", "unread", "unanswered") if each != view),
-            menu_button("post", *([] if view in VIEWS else [f"about={view}"])),
-        ],
-        pager=[
-            button(label, "questions", f"show={view}", f"page={number}", *searched(words))
-            for label, number, exists in pages
-            if exists
-        ],
+async def view_card(chat: Chat, view: str, number: int | None, words: str, headline: str = "") -> Reply:
+    show = [] if view == WITH_TUTOR else [f"show={view}"]
+    page = await read_page(
+        lambda part: read_part(chat, view, part, words), number, "questions", *show, *searched(words)
+    )
+    if page.total:
+        count = ngettext("{count} question", "{count} questions", page.total)
+    elif words:
+        count = _("No question matches “{words}”.", words=phrases.shorten(words))
+    else:
+        count = _("There are no such threads.") if show else _("No questions yet.")
+    if words:
+        buttons = [menu_button("questions")]
+    elif page.total or show:
+        buttons = [view_button(each) for each in ("all", "unread", "unanswered") if each != (view or "all")]
+        buttons.append(menu_button("post", *([f"about={view}"] if show and view not in VIEWS else [])))
+    else:
+        buttons = [menu_button("pending" if chat.role is Role.INSTRUCTOR else "ask")]
+    return page.card(
+        headline or (f"{view_title(view)}: {count}" if show else count),
+        *page.option_search(_("Search the questions"), words, *show),
+        Listing([thread_row(chat, each) for each in page.items]),
+        buttons=buttons,
     ).at("questions", view, words)
-
-
-async def class_listing(chat: Chat, *views: str, words: str = "") -> tuple[Listing, list[Button]]:
-    """The first class threads of the views, and the buttons for all. It goes below a list of private
-    questions."""
-    rows: dict[str, Row] = {}
-    buttons = []
-    for view in views:
-        found = await read_view(chat, view, 4 * BESIDE_MAX, words)
-        for_class = [each for each in found if each.started_for_class][:BESIDE_MAX]
-        rows |= {each.id: thread_row(chat, each) for each in for_class}
-        if for_class or len(found) == 4 * BESIDE_MAX:
-            buttons.append(view_button(view))
-    return Listing([*rows.values()], _("Class threads")), buttons
 
 
 async def threads_about(chat: Chat, subject_id: str) -> tuple[list[Listing], list[Button]]:

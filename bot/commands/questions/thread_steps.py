@@ -57,14 +57,18 @@ def steps_of_thread(role: Role, thread: Thread) -> list[StepOffer]:
     may_merge = is_staff and not thread.merged_into and thread.audience is not ThreadAudience.INSTRUCTORS
     may_delete = not is_staff and is_public and any(each.own for each in thread.posts)
     follow = _("Follow") if is_staff or thread.own or thread.posts[0].by_staff else _("Me too")
+    is_withdrawn = bool(thread.query and thread.query.is_withdrawn) and not thread.merged_into
     reopen = _("Undo the merge") if thread.merged_into else _("Reopen")
     return _offered(
         (may_follow and not thread.following, ThreadStep.FOLLOW, follow),
         (may_follow and thread.following, ThreadStep.UNFOLLOW, _("Stop following")),
         (moderates and is_public and not thread.pinned, ThreadStep.PIN, _("Pin")),
         (moderates and thread.pinned, ThreadStep.UNPIN, _("Unpin")),
-        (moderates and not thread.closed, ThreadStep.CLOSE, _("Close the thread")),
-        ((moderates and thread.closed) or (is_staff and bool(thread.merged_into)), ThreadStep.REOPEN, reopen),
+        (
+            is_staff and thread.closed and not is_withdrawn and not thread.time_request,
+            ThreadStep.REOPEN,
+            reopen,
+        ),
         (may_merge, ThreadStep.MERGE, _("Merge")),
         (may_delete, ThreadStep.DELETE, _("Delete my posts")),
     )
@@ -107,9 +111,10 @@ async def take_step(chat: Chat, thread_id: str, step: ThreadStep, post: int, tex
             return await lms.delete_posts(request_id, thread_id)
         case ThreadStep.REPORT:
             return await lms.report_post(request_id, thread_id, post, text)
-        case ThreadStep.MERGE:
-            return await lms.moderate(request_id, thread_id, step.value, into=text)
-    return await lms.moderate(request_id, thread_id, step.value, post, seen=text if step in VOUCHING else "")
+        case ThreadStep.CLOSE:
+            return await lms.close_thread(request_id, thread_id)
+    seen, into = text if step in VOUCHING else "", text if step is ThreadStep.MERGE else ""
+    return await lms.moderate(request_id, thread_id, step.value, post, seen=seen, into=into)
 
 
 def outcome_of(step: ThreadStep, post: int) -> str:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import (
-    FollowUp,
     PostState,
     Query,
-    QueryState,
     Rating,
     Recipient,
     Thread,
@@ -18,6 +17,7 @@ from bot.client import (
 )
 from bot.commands.questions import personal_threads
 from bot.commands.questions.answers import (
+    answer_notes,
     answer_text,
     earlier_turns,
     source_buttons,
@@ -26,16 +26,15 @@ from bot.commands.questions.answers import (
 )
 from bot.commands.questions.ask import PRIVATE, answer_buttons
 from bot.commands.questions.attachments import file_lines, files_in_thread
-from bot.commands.questions.thread_lists import me_too_count, view_button
-from bot.commands.questions.thread_steps import steps_of_post, steps_of_thread
+from bot.commands.questions.thread_lists import closed_word, me_too_count
+from bot.commands.questions.thread_steps import ThreadStep, steps_of_post, steps_of_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Tone
-from bot.core.command import BadValue
-from bot.core.errors import LmsError, ignoring, unless_failed
+from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, code, italic, lines, quote
+from bot.core.richtext import Content, Text, code, italic, lines, quote
 from bot.replies import PAGE_ITEMS, button, card, in_rows, paginate
 from protos.shared import fences
 
@@ -56,32 +55,12 @@ DRAFT = "draft"
 """Typed as the text of an answer, it means the tutor's answer."""
 
 
-async def read_thread(chat: Chat, thread_id: str) -> tuple[Thread, Query | None]:
-    """A thread that was not started for the class is also a Query, which has the tutor's conversation, the
-    rating and the wording for the FAQ."""
-    thread = await chat.lms.thread(thread_id)
-    return thread, None if thread.started_for_class or thread.excerpt else await chat.lms.query(thread_id)
-
-
 async def class_thread(chat: Chat, thread_id: str) -> Thread | None:
     """Returns None unless the user can read a thread with this id that was started for the class."""
     with ignoring("NOT_FOUND"):
         thread = await chat.lms.thread(thread_id)
         return thread if thread.started_for_class and not thread.excerpt else None
     return None
-
-
-async def private_query(chat: Chat, thread_id: str) -> Query:
-    """Reads the question for a command that cannot say which post of a class thread it means."""
-    try:
-        return await chat.lms.query(thread_id)
-    except LmsError as error:
-        if error.code != "NOT_FOUND" or not await class_thread(chat, thread_id):
-            raise
-        command = f"/questions {thread_id}"
-        raise BadValue(
-            _("That is a thread of the class. Open it with {command}, and use its buttons.", command=command)
-        ) from error
 
 
 def reply_call(role: Role, thread_id: str) -> str:
@@ -109,10 +88,16 @@ def author_of(post: ThreadPost) -> str:
 
 
 def post_badges(post: ThreadPost) -> list[Badge]:
-    badges = (
+    whose = (
         (post.own, Badge(_("You"))),
         (post.by_staff, Badge(_("Staff"), Tone.NEW)),
         (post.anonymous and bool(post.author), Badge(_("Pseudonym"))),
+    )
+    return [*(badge for applies, badge in whose if applies), *_state_badges(post)]
+
+
+def _state_badges(post: ThreadPost) -> list[Badge]:
+    badges = (
         (post.endorsed, Badge(_("Endorsed"), Tone.GOOD)),
         (post.state is PostState.HELD, Badge(_("Waits for approval"), Tone.WARNING)),
         (post.state is PostState.HIDDEN, Badge(_("Hidden from the class"), Tone.WARNING)),
@@ -158,7 +143,7 @@ def readers_of(thread: Thread) -> str:
 
 def state_line(thread: Thread) -> str:
     why = ""
-    if thread.started_for_class and thread.closed:
+    if thread.closed and not (thread.may_reply or thread.query):
         why = _("The thread is closed.")
     elif thread.started_for_class and not thread.may_reply:
         why = _("Replies are not possible: posts to the class are turned off, or the term has ended.")
@@ -191,135 +176,145 @@ def links(thread: Thread) -> list[Button]:
     return found
 
 
-async def thread_card(chat: Chat, thread: Thread, query: Query | None, page: int | None) -> Reply:
-    shown = await _private_card(chat, thread, query) if query else await _class_card(chat, thread, page)
+async def entry_card(chat: Chat, thread_id: str) -> Reply:
+    """What somebody gets who reads only the thread's entry in the FAQ."""
+    known = await chat.lms.known_answer(thread_id)
+    return card(
+        _("From the FAQ"),
+        quote(known.question),
+        answer_text(known.answer, chat.calendar),
+        buttons=[*source_buttons(known.id, [known.answer]), menu_button("faq")],
+    )
+
+
+async def thread_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
+    """It begins at the page with the first unread reply, or else at the last. Scripts expect one page."""
     if thread.excerpt:
-        return shown
-    is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
-    return replace(shown, on_reply=reply_call(chat.role, thread.id), invites_reply=is_answered)
-
-
-async def _class_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
-    """It begins at the page with the first unread reply, or else at the last."""
-    question, *replies = thread.posts
+        return await entry_card(chat, thread.id)
+    (question, *replies), query, request = thread.posts, thread.query, thread.time_request
+    size = len(thread.posts) if query and chat.incoming.may_be_program else PAGE_ITEMS
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
-    shown = paginate(replies, page or unread // PAGE_ITEMS + 1, "questions", thread.id)
-    steps = [*steps_of_thread(chat.role, thread), *steps_of_post(chat.role, thread, question)]
-    reply = Button(_("Write a reply"), reply_call(chat.role, thread.id))
+    listed = paginate(replies, page or unread // size + 1, "questions", thread.id, size=size)
     entry, changes = await faq_entry(chat, thread)
-    return shown.card(
-        state_line(thread),
-        signed_post(question),
-        *(lines("", signed_post(each)) for each in shown.items),
-        *entry,
-        buttons=[
-            *([reply] if thread.may_reply else []),
-            *links(thread),
-            *(each.button(thread, question) for each in steps),
-            *(
-                button(_signature(each), "thread", thread.id, f"post={each.number}")
-                for each in shown.items
-                if steps_of_post(chat.role, thread, each)
-            ),
-            *changes,
-            view_button("all"),
-        ],
-    )
-
-
-async def _private_card(chat: Chat, thread: Thread, query: Query) -> Reply:
-    request = query.time_request
-    shown = card(
-        _thread_headline(query, chat.calendar.absolute(query.asked_at)),
-        *earlier_turns(query),
-        *personal_threads.message_lines(query, chat.calendar, in_thread=True),
-        *_messages(chat, query),
+    is_unanswered = not (thread.answers or request) and (thread.unanswered or query)
+    shown = listed.card(
+        _with_badges(_thread_headline(chat, thread), question),
+        *(earlier_turns(query) if query else ()),
+        *(
+            personal_threads.message_lines(query, chat.calendar)
+            if query and request
+            else _body(thread, question)
+        ),
+        *(_reply_text(chat, thread, each) for each in listed.items),
         *([_("Not decided yet.")] if request and request.waits else []),
-        *([] if query.answers or request else [_("Not answered yet.")]),
-        *([italic(readers_of(thread))] if query.is_personal else [italic(PRIVATE)] if query.private else []),
-        *remarks(query),
+        *([_("Not answered yet.")] if is_unanswered else []),
+        *_readers_lines(thread),
+        *remarks(thread),
+        *entry,
+        buttons=[*links(thread), *_step_buttons(chat.role, thread, listed.items), *changes],
     )
-    merged = in_rows(links(thread) if thread.merged_into else [])
-    return replace(shown, buttons=(*merged, *await private_buttons(chat, query)))
+    is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
+    return replace(
+        shown,
+        buttons=(*await command_buttons(chat, thread), *shown.buttons),
+        on_reply=reply_call(chat.role, thread.id),
+        invites_reply=is_answered,
+    )
 
 
-async def private_buttons(chat: Chat, query: Query) -> Buttons:
-    if query.is_personal:
-        return in_rows([*_personal_buttons(query), menu_button("questions" if query.own else "inbox")])
-    withdrawn = await withdrawn_sources(chat.lms, query.answers)
-    return (_instructor_buttons if chat.role is Role.INSTRUCTOR else _student_buttons)(query, withdrawn)
+def _readers_lines(thread: Thread) -> list[Text]:
+    if thread.query is None or thread.query.is_personal:
+        return [italic(state_line(thread))]
+    return [italic(PRIVATE)] if thread.query.private else []
 
 
-def _personal_buttons(query: Query) -> list[Button]:
-    request, is_open = query.time_request, query.state is not QueryState.RESOLVED
-    if query.own:
-        return [button(_("Follow up"), "followup", query.id), *(_closing_buttons(query) if is_open else ())]
-    buttons = personal_threads.staff_buttons(query)
-    if query.answers:
-        buttons.append(button(_("Edit the answer"), "edit", query.id))
-    if is_open and (not request.waits if request else query.answers):
-        buttons.append(button(_("Resolve"), "resolve", query.id))
+def _with_badges(heading: str, post: ThreadPost) -> str:
+    return " · ".join([heading, *(each.words for each in _state_badges(post))])
+
+
+def _body(thread: Thread, post: ThreadPost) -> list[Content]:
+    missing = italic(_("Forwarded to the instructors.") if post.number else NO_QUESTION)
+    text = typed_text(post.text) if post.text else missing
+    return [text, *files_in_thread(thread, post.files), *report_lines(post)]
+
+
+def _reply_text(chat: Chat, thread: Thread, post: ThreadPost) -> Text:
+    answers = zip(thread.answers, thread.query.answers if thread.query else (), strict=False)
+    answer = next((given for each, given in answers if each is post), None)
+    if answer and post.by_tutor:
+        return answer_text(answer, chat.calendar)
+    if thread.started_for_class:
+        return lines("", signed_post(post))
+    if answer is None:
+        heading = _("Follow-up, {when}:", when=_posted_at(chat, post))
+        return lines(*([italic(_with_badges(heading, post))] if post.text else []), *_body(thread, post))
+    name = post.author
+    heading = (
+        _("Correction by {author}:", author=name) if answer.correction else _("From {author}:", author=name)
+    )
+    return lines(italic(heading), *_body(thread, post), *answer_notes(answer, chat.calendar))
+
+
+def _posted_at(chat: Chat, post: ThreadPost) -> str:
+    return chat.calendar.absolute(post.posted_at) if post.posted_at else ""
+
+
+def _step_buttons(role: Role, thread: Thread, replies: Sequence[ThreadPost]) -> list[Button]:
+    """A reply's button leads to its steps. The staff's replies are edited with "Edit the answer"."""
+    question = thread.posts[0]
+    steps = [*steps_of_thread(role, thread), *steps_of_post(role, thread, question)]
+    buttons = [each.button(thread, question) for each in steps]
+    for post in replies:
+        offers = steps_of_post(role, thread, post)
+        if any(each.step is not ThreadStep.EDIT for each in offers):
+            buttons.append(button(_signature(post), "thread", thread.id, f"post={post.number}"))
+        elif offers and not post.by_staff:
+            label = _("Edit {text}", text=phrases.quoted(phrases.shorten(post.text)))
+            buttons.append(replace(offers[0], label=label).button(thread, post))
     return buttons
 
 
-def _closing_buttons(query: Query) -> list[Button]:
-    return personal_threads.withdrawal_buttons(query) or [button(_("Resolved"), "resolve", query.id)]
+async def command_buttons(chat: Chat, thread: Thread) -> Buttons:
+    """The buttons that begin a command of the chat. Scripts rely on their labels and their order."""
+    if thread.excerpt:
+        return ()
+    withdrawn = await withdrawn_sources(chat.lms, thread.query.answers if thread.query else ())
+    return (_staff_buttons if chat.role is Role.INSTRUCTOR else _student_buttons)(thread, withdrawn)
 
 
-def closed_word(query: Query) -> str:
-    return _("Withdrawn") if query.is_withdrawn else _("Resolved")
-
-
-def _messages(chat: Chat, query: Query) -> list[Text]:
-    """Answers and follow-ups in their order."""
-    found: list[Text] = []
-    for place, answer in enumerate((*query.answers, None)):
-        found += [_followed_up(chat, query, each) for each in query.follow_ups if each.after_answers == place]
-        if answer is not None:
-            found.append(lines(answer_text(answer, chat.calendar), *files_in_thread(query, answer.files)))
-    return found
-
-
-def _followed_up(chat: Chat, query: Query, follow_up: FollowUp) -> Text:
-    files = files_in_thread(query, follow_up.files)
-    if not follow_up.text:
-        return lines(italic(_("Forwarded to the instructors.")), *files)
-    return lines(
-        italic(_("Follow-up, {when}:", when=chat.calendar.absolute(follow_up.asked_at))),
-        quote(follow_up.text),
-        *files,
-    )
-
-
-def remarks(query: Query) -> list[Text]:
-    conditions = [
-        (query.published and not query.wording, _("In the FAQ.")),
-        (query.published and bool(query.wording), _("In the FAQ as: “{question}”", question=query.wording)),
-        (query.state is QueryState.RESOLVED and not query.time_request, closed_word(query)),
-    ]
-    found = [italic(str(words)) for applies, words in conditions if applies]
-    if query.rating is not None:
-        found.append(italic(rating_remark(query, query.rating)))
-    return found
-
-
-def rating_remark(query: Query, rating: Rating) -> AnyText:
-    unhelpful = rating is Rating.WRONG and query.tutor_answer is not None and query.tutor_answer.abstained
-    return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
-
-
-def _student_buttons(query: Query, withdrawn: set[str]) -> Buttons:
-    rows = list(answer_buttons(query, withdrawn)) if query.recipient is Recipient.TUTOR else []
-    last = [] if query.is_about_feedback else [button(_("Follow up"), "followup", query.id)]
-    if query.state is not QueryState.RESOLVED:
-        last += _closing_buttons(query)
+def _student_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
+    query = thread.query
+    rows = answer_buttons(query, withdrawn) if query and query.recipient is Recipient.TUTOR else ()
+    label = _("Follow up") if thread.own else _("Write a reply")
+    last = [button(label, "followup", thread.id)] if thread.may_reply else []
+    if thread.own and not thread.closed:
+        withdrawals = personal_threads.withdrawal_buttons(query) if query else []
+        last += withdrawals or [button(_("Resolved"), "resolve", thread.id)]
     return (*rows, *([tuple(last)] if last else []), (menu_button("questions"),))
 
 
-def _instructor_buttons(query: Query, withdrawn: set[str]) -> Buttons:
-    by_instructor = any(not answer.by_tutor for answer in query.answers)
-    answer = button(_("Answer"), "answer", query.id)
-    rows = [answer.primary if query.state is QueryState.PENDING else answer]
+def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
+    query, request = thread.query, thread.time_request
+    answer = button(_("Answer"), "answer", thread.id)
+    if query and query.is_personal:
+        rows = personal_threads.staff_buttons(query)
+    else:
+        rows = [answer.primary if thread.unanswered else answer] if thread.may_reply else []
+        rows += _review_buttons(query) if query else []
+    if thread.answered_by_staff:
+        rows.append(button(_("Edit the answer"), "edit", thread.id))
+    if not thread.closed and (not request.waits if request else thread.answers or thread.started_for_class):
+        rows.append(button(_("Resolve"), "resolve", thread.id))
+    rows += source_buttons(thread.id, query.answers if query else (), withdrawn)
+    asker = (
+        [button(_("Who asked?"), "questions", thread.id, "asker=yes")] if thread.posts[0].anonymous else []
+    )
+    return (*in_rows(rows), (menu_button("inbox"), *asker))
+
+
+def _review_buttons(query: Query) -> list[Button]:
+    """The buttons that judge the tutor's answer, and that add a question to the FAQ or remove it."""
+    rows, by_instructor = [], any(not answer.by_tutor for answer in query.answers)
     if (draft := tutor_draft(query)) is not None:
         if not by_instructor:
             rows.append(button(_("Send the tutor's answer"), "answer", query.id, DRAFT))
@@ -330,20 +325,37 @@ def _instructor_buttons(query: Query, withdrawn: set[str]) -> Buttons:
         rows.append(button(_("Add to the FAQ"), "publish", query.id))
     if query.published:
         rows += [withdraw_button(query.id), button(_("Change the question"), "rephrase", query.id)]
-    if by_instructor:
-        rows.append(button(_("Edit the answer"), "edit", query.id))
-    if query.answers and query.state is not QueryState.RESOLVED:
-        rows.append(button(_("Resolve"), "resolve", query.id))
-    rows += source_buttons(query.id, query.answers, withdrawn)
-    asker = button(_("Who asked?"), "questions", query.id, "asker=yes")
-    return (*((each,) for each in rows), (menu_button("inbox"), asker))
+    return rows
+
+
+def remarks(thread: Thread) -> list[Text]:
+    query = thread.query
+    found: list[AnyText] = []
+    if thread.endorsed and not thread.excerpt:
+        wording = query.wording if query else ""
+        found.append(_("In the FAQ as: “{question}”", question=wording) if wording else _("In the FAQ."))
+    if thread.closed and not (thread.time_request or thread.merged_into):
+        found.append(closed_word(thread))
+    if query and query.rating is not None:
+        found.append(rating_remark(query, query.rating))
+    return [italic(each) for each in found]
+
+
+def rating_remark(query: Query, rating: Rating) -> AnyText:
+    unhelpful = rating is Rating.WRONG and query.tutor_answer is not None and query.tutor_answer.abstained
+    return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
 
 
 def withdraw_button(query_id: str) -> Button:
     return button(_("Remove from the FAQ"), "publish", query_id, "faq=no").dangerous
 
 
-def _thread_headline(query: Query, when: str) -> str:
+def _thread_headline(chat: Chat, thread: Thread) -> str:
+    query, question = thread.query, thread.posts[0]
+    when = _posted_at(chat, question)
+    if query is None:
+        name = author_of(question)
+        return _("{pseudonym} to the class, {when}", pseudonym=name, when=when) if when else name
     if query.is_personal:
         return f"{personal_threads.headline(query)}, {when}"
     if query.own:

@@ -12,6 +12,7 @@ from bot.client import Part
 from bot.core.messages import Role
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.values.source import Source, likeliest, value
+from protos import lms_pb2 as lms
 from protos.shared.words import split, words_of
 
 ITEMS_READ = 50
@@ -193,6 +194,6 @@ async def find_last_question(source: Source) -> str:
 async def find_question_about(source: Source) -> str:
     """The waiting question that has the most terms of the sentence."""
     terms = {word.text[:6] for word in split(" ".join(source.unknown_words())) if len(word.text) > 3}
-    waiting = (await source.chat.lms.waiting_queries(Part(0, ITEMS_READ))).items
-    shared = {each.id: terms & {word.text[:6] for word in split(each.text)} for each in waiting}
+    waiting = await source.chat.lms.threads(ITEMS_READ, lms.THREAD_SELECTION_UNANSWERED)
+    shared = {each.id: terms & {word.text[:6] for word in split(each.posts[0].text)} for each in waiting}
     return likeliest([Mention(Kind.QUESTION, 0, 0, each, len(found)) for each, found in shared.items()])

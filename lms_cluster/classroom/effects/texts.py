@@ -15,7 +15,9 @@ from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
     faq_question,
+    readable_post,
     readable_question,
+    readable_thread,
     shared_question,
 )
 from lms_cluster.classroom.times import utc
@@ -30,7 +32,7 @@ without_effects("publish_material", "read_material", "record_sync", "set_tutorin
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
 # An approval names the text that it is for, and each step of moderation can be undone.
-without_effects("start_thread", "edit_post", "delete_posts", "mark_thread", "report_post")
+without_effects("start_thread", "delete_posts", "mark_thread", "report_post")
 without_effects("moderate_thread", "set_forum_mode")
 
 
@@ -100,7 +102,9 @@ def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
 @effects_of("reply_in_thread")
 def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
     if context.author.is_staff and not existing_question(data.thread_id).for_class:
-        yield from _answering(lms.NewAnswer(query_id=data.thread_id, text=data.text), context)
+        yield from _answering(
+            lms.NewAnswer(query_id=data.thread_id, text=data.text, publish=data.endorse), context
+        )
 
 
 @effects_of("resolve")
@@ -135,6 +139,16 @@ def _editing_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[
     if given := Answer.get_or_none(this & Answer.author.is_null(False)):
         yield Effect("CURRENT_TEXT", text=given.text)
         if KnownAnswer.get_or_none(KnownAnswer.query == query, KnownAnswer.answer_place == given.place):
+            yield Effect("EDITS_FAQ")
+
+
+@effects_of("edit_post")
+def _editing_post(data: lms.NewPostEdit, context: ApplyContext) -> Iterator[Effect]:
+    thread = readable_thread(data.thread_id, context)
+    post = readable_post(thread, data.post, context.author)
+    if post.is_staff_reply and context.author.is_staff:
+        yield Effect("CURRENT_TEXT", text=post.text)
+        if post == thread.endorsed:
             yield Effect("EDITS_FAQ")
 
 

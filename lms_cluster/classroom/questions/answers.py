@@ -10,7 +10,6 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.past_terms import faq_existed_in
 from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.conversations import continue_conversation
@@ -37,6 +36,7 @@ from lms_cluster.classroom.questions.visibility import (
     existing_question,
     faq_question,
     readable_question,
+    reads_entry,
     shared_question,
     show_to_staff,
 )
@@ -563,9 +563,7 @@ def _nameless(entry: KnownAnswer) -> lms.Answer:
 
 
 def _faq_page(search: Search) -> list[KnownAnswer]:
-    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms, ~KnownAnswer.provisional)
-    if search.principal.left_term:
-        query = query.where(faq_existed_in(search.principal.left_term))
+    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms, reads_entry(search.principal))
     return list(search.page(query, KnownAnswer.query))
 
 
@@ -580,11 +578,9 @@ def _matching_faq(search: Search) -> list[KnownAnswer]:
     ]
     by_meaning = faq_meant(words, search.meaning, newest_faq())
     both = {row.query_id: row for row in (*by_meaning, *by_words)}
-    found = [row for row in both.values() if row.known_ms >= search.since_ms and not row.provisional]
-    if search.principal.left_term:
-        earlier = KnownAnswer.select(KnownAnswer.query).where(faq_existed_in(search.principal.left_term))
-        readable = set(values(earlier))
-        found = [row for row in found if row.query_id in readable]
+    entries = KnownAnswer.select(KnownAnswer.query).where(among(KnownAnswer.query, both))
+    readable = set(values(entries.where(reads_entry(search.principal))))
+    found = [row for row in both.values() if row.known_ms >= search.since_ms and row.query_id in readable]
     places = {row.query_id: place for place, row in enumerate(found)}
     after = places.get(search.after, -1) if isinstance(search.after, int) else -1
     return found[after + 1 :][: search.limit]

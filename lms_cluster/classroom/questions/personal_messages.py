@@ -10,10 +10,13 @@ from lms_cluster.classroom.deadlines.due_dates import due_ms_for
 from lms_cluster.classroom.deadlines.time_requests import WAITING, close_request, waiting_request
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
-from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
-from lms_cluster.classroom.questions.attachments import attach
-from lms_cluster.classroom.questions.questions import notify_instructors, question_item, require_below_limit
+from lms_cluster.classroom.questions.questions import (
+    notify_instructors,
+    question_item,
+    require_below_limit,
+    store_question,
+)
 from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import Fields, require_text
@@ -40,18 +43,7 @@ def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -
     asks_for_time = bool(data.assignment_id) or data.HasField("due")
     require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=asks_for_time)
     require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
-    query = Query.create(
-        asker=context.author.username,
-        text=data.text,
-        recipient=lms.RECIPIENT_INSTRUCTOR,
-        answered=False,
-        delay_reported=False,
-        asked_ms=context.now_ms,
-        private=True,
-        named=True,
-        after_term=last_ended_term(context),
-    )
-    attach(query, data.files, context)
+    query = store_question(data, context, private=True, named=True)
     if asks_for_time:
         _add_request(query, data, context)
     notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)

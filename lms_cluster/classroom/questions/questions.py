@@ -31,12 +31,13 @@ from lms_cluster.classroom.questions.next_steps import REQUESTS, next_steps_of
 from lms_cluster.classroom.questions.quote_marks import marks_of
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_answer, tutor_policy
 from lms_cluster.classroom.questions.visibility import (
+    asker_pseudonym,
     existing_question,
     is_about_feedback,
     is_anonymous,
-    is_readable_by,
     readable_question,
-    refuse_class_thread,
+    readable_thread,
+    reads_thread,
     show_to_staff,
     staff_audience,
 )
@@ -53,6 +54,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, CompiledSelect, Row
+from storage.state.events import Audience
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.questions import (
@@ -71,9 +73,6 @@ from storage.state.models.questions import (
 from storage.state.search import is_narrower, is_similar
 from storage.state.sets import grouped, values
 
-_PSEUDONYM_STEP = 2_531
-_REPLIER_STEP = 1_237
-"""An odd step visits all names before one repeats, since their number is a power of two."""
 FOLLOW_UPS_MAX = 20
 """The limit for one question, so that its thread fits into one message."""
 ASKED_MAX = 20
@@ -84,31 +83,6 @@ ASKED_MAX_IN_GROUP = 100
 """Questions of one group chat in an hour. Many students share it."""
 QUESTIONS_SEARCHED_MAX = 1_000
 """The newest questions that a search compares."""
-
-
-_COLOURS = """
-    Amber Ash Auburn Azure Beige Blue Brass Bronze Brown Cedar Cherry Clay Cobalt Copper Coral Cream
-    Crimson Cyan Ebony Emerald Fawn Flint Ginger Golden Green Grey Hazel Indigo Iron Ivory Jade Khaki
-    Lavender Lemon Lilac Lime Maroon Mauve Mint Moss Navy Ochre Olive Onyx Opal Orange Pearl Pewter Pink
-    Plum Purple Quartz Red Rose Ruby Russet Saffron Sandy Scarlet Silver Slate Teal Violet White
-""".split()  # noqa: SIM905
-_ANIMALS = """
-    Badger Bear Beaver Bison Bittern Buzzard Camel Cat Chough Cobra Condor Crane Cricket Crow Deer
-    Dolphin Dove Eagle Egret Falcon Ferret Finch Fox Gecko Goat Goose Gull Hare Hawk Hedgehog Heron
-    Horse Hyena Ibis Jackal Jay Kestrel Kite Koala Lark Lemur Lion Lynx Magpie Marmot Mole Moose Newt
-    Octopus Orca Osprey Otter Owl Panda Panther Puffin Rabbit Raven Robin Salmon Seal Swan Tapir Tiger
-""".split()  # noqa: SIM905
-
-_PSEUDONYM_COUNT = len(_COLOURS) * len(_ANIMALS)
-
-
-def pseudonym(query: int, first_post: int = 0) -> str:
-    """A name that follows from the numbers of the question and of the student's first post in it, so that it
-    reveals nothing. The first 4,096 askers have different names, as have the students in one thread."""
-    place = (query * _PSEUDONYM_STEP + first_post * _REPLIER_STEP) % _PSEUDONYM_COUNT
-    name = f"{_COLOURS[place % len(_COLOURS)]} {_ANIMALS[place // len(_COLOURS)]}"
-    earlier = (query - 1) // _PSEUDONYM_COUNT
-    return name if earlier == 0 else f"{name} {earlier + 1}"
 
 
 def _of_questions(query: ModelSelect[Row]) -> CompiledSelect[Row]:
@@ -173,7 +147,7 @@ def question_item(row: Query, thread: lms.Query | None = None, own: bool = False
         text=text if request is None else as_text(request),
         recipient=lms.Recipient.ValueType(row.recipient),
         state=lms.QUERY_STATE_PENDING if request is not None and request.state == WAITING else _state(row),
-        pseudonym=shown_name(row.asker) if row.named or row.shows_name else pseudonym(row.number),
+        pseudonym=asker_pseudonym(row) or shown_name(row.asker),
         student=row.asker_id if row.named else "",
         spelling_corrected=bool(row.corrected) and not row.study,
         asked_at=timestamp(row.asked_ms),
@@ -294,9 +268,9 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     if data.quotes_grade and ids.SUBMISSION.number(_opened_id(data, context)) is None:
         raise lms_error("ABOUT_FEEDBACK")
     require_below_limit(data.recipient, context)
-    query = Query.create(
-        asker=context.author.username,
-        text=data.text,
+    query = store_question(
+        data,
+        context,
         corrected=data.corrected if data.recipient == lms.RECIPIENT_TUTOR else "",
         opened_id=_opened_id(data, context),
         new_subject=data.new_subject,
@@ -304,17 +278,33 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
         study=data.study if data.study in REQUESTS else 0,
         study_ids=_study_ids(data),
         recipient=data.recipient,
-        answered=False,
-        delay_reported=False,
-        asked_ms=context.now_ms,
         private=data.private or data.quotes_grade,
         asker_only=data.recipient == lms.RECIPIENT_TUTOR and context.version >= PRIVATE_QUESTIONS_VERSION,
-        after_term=last_ended_term(context),
     )
-    attach(query, data.files, context)
     if data.recipient == lms.RECIPIENT_INSTRUCTOR:
         notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
     return context.accepted(question_item(query, None if data.files else lms.Query(), own=True))
+
+
+def store_question(
+    data: lms.NewThread | lms.NewQuery | lms.NewPersonalMessage,
+    context: ApplyContext,
+    recipient: int = lms.RECIPIENT_INSTRUCTOR,
+    **columns: object,
+) -> Query:
+    """Stores the first post of a thread, with its files."""
+    row = Query.create(
+        asker=context.author.username,
+        text=data.text,
+        recipient=recipient,
+        answered=context.author.is_staff,
+        delay_reported=False,
+        asked_ms=context.now_ms,
+        after_term=last_ended_term(context),
+        **columns,
+    )
+    attach(row, data.files, context)
+    return row
 
 
 def _study_ids(data: lms.NewQuery) -> str:
@@ -385,10 +375,12 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     new_fields={"NewResolution.dismissed_ids": 9},
 )
 def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
-    """The asker can always resolve a question, an instructor only after it has an answer. Resolving
+    """The asker can always resolve a question, staff a private one only after it has an answer. Resolving
     withdraws a request for more time."""
     if data.dismissed_ids:
         return dismiss(data, context)
+    if existing_question(data.query_id).for_class:
+        return _resolve_in_class(data.query_id, context)
     by_instructor = context.author.is_staff
     if by_instructor:
         query = readable_question(data.query_id, context.author)
@@ -407,6 +399,21 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     query.resolved = True
     query.save()
     return context.accepted(question_item(query, own=not by_instructor))
+
+
+def _resolve_in_class(thread_id: str, context: ApplyContext) -> lms.PostResponse:
+    """Only staff can stop the replies of classmates."""
+    thread, by_asker = readable_thread(thread_id, context), not context.author.is_staff
+    if by_asker and thread.row.asker_id != context.author.username:
+        raise lms_error("NOT_OWN_THREAD")
+    if thread.is_locked or (by_asker and thread.row.resolved):
+        raise lms_error("ALREADY_RESOLVED", item=thread.id)
+    thread.change(thread.posts[0], resolved=True, closed_by_asker=by_asker)
+    if not by_asker:
+        context.action, context.detail = "moderate_thread", "CLOSE 0"
+    audience = Audience.COURSE if thread.is_public else Audience.INSTRUCTORS
+    context.notify(lms.EVENT_KIND_THREAD_CHANGED, thread.id, audience, context.author.username)
+    return context.accepted(lms.Item(id=thread.id))
 
 
 @command(
@@ -456,10 +463,7 @@ def _can_be_rated(query: Query, context: ApplyContext) -> bool:
 
 def _own_question(query_id: str, context: ApplyContext) -> Query:
     """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
-    query = existing_question(query_id)
-    if query.asker_id != context.author.username:
-        raise ids.QUERY.unknown(query_id)
-    refuse_class_thread(query)
+    query = readable_question(query_id, context.author)
     if query.past_term:
         raise lms_error("PAST_TERM", item=query_id)
     return query
@@ -544,8 +548,8 @@ def find_questions(search: Search) -> list[lms.Item]:
     """The filter `pending` selects unanswered questions, and for instructors those that wait for them. The
     filter `words` selects similar questions."""
     for_instructors = search.filter.pending and not search.own
-    query = Query.select(Query, _waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
-    query = query.where(_readable(search))
+    query = Query.select(Query, waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
+    query = query.where(reads_thread(search.principal, of_class=False))
     query = search.since(query, Query.asked_ms)
     if search.filter.pending:
         unanswered = ((Query.answered == 0) & (Query.resolved == 0)) | Query.number.in_(waiting_requests())
@@ -569,11 +573,6 @@ def find_questions(search: Search) -> list[lms.Item]:
         if search.keys is not None:
             _add_details(item, row, search)
     return items
-
-
-def _readable(search: Search) -> Expression:
-    reader = search.principal
-    return (Query.asker == reader.username) & ~Query.for_class if search.own else is_readable_by(reader)
 
 
 def _add_details(item: lms.Item, row: Query, search: Search) -> None:
@@ -610,7 +609,7 @@ def awaits_instructors() -> Expression:
     return (Query.resolved == 0) & (waits | Query.number.in_(doubted) | Query.number.in_(waiting_requests()))
 
 
-def _waiting_since() -> Any:
+def waiting_since() -> Any:
     """An expression on a waiting Query: the time of its oldest message that no instructor has answered."""
     by_instructor = (Answer.query == Query.number) & Answer.author.is_null(False)
     answered = fn.COALESCE(Answer.select(fn.MAX(Answer.place) + 1).where(by_instructor), 0)
@@ -626,13 +625,15 @@ def _waiting_since() -> Any:
     rated = AnswerRating.select(AnswerRating.rated_ms).where(AnswerRating.query == Query.number)
     decided = TimeRequest.select(TimeRequest.query).where(TimeRequest.state != WAITING)
     asked = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) & (answered == 0) & Query.number.not_in(decided)
-    return Case(None, [(asked, Query.asked_ms)], fn.COALESCE(followed_up, rated, Query.asked_ms))
+    return Case(
+        None, [(asked | Query.for_class, Query.asked_ms)], fn.COALESCE(followed_up, rated, Query.asked_ms)
+    )
 
 
 def searched_questions(search: Search) -> list[Query]:
     """The numbers and texts of the questions that a search compares."""
     query = Query.select(Query.number, Query.text).where(Query.past_term == search.past_term)
-    query = query.where(_readable(search) & is_anonymous())
+    query = query.where(reads_thread(search.principal, of_class=False) & is_anonymous())
     return list(query.order_by(Query.number.desc()).limit(QUESTIONS_SEARCHED_MAX))
 
 

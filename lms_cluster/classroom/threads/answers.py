@@ -11,7 +11,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.questions.faq_copies import retract_quotes
-from lms_cluster.classroom.threads.posts import (
+from lms_cluster.classroom.questions.posts import (
     HIDDEN,
     PRIVATE,
     SHOWN,
@@ -19,8 +19,8 @@ from lms_cluster.classroom.threads.posts import (
     Thread,
     load_thread,
 )
+from lms_cluster.classroom.questions.visibility import CLASSMATE, seen_posts
 from lms_cluster.classroom.threads.typed_names import TypedNames
-from lms_cluster.classroom.threads.visibility import CLASSMATE, seen_posts
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.models.questions import KnownAnswer, Query
 from storage.state.search import delete_known_answer, delete_known_answers, store_known_answer

@@ -17,9 +17,9 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.faq_copies import replace_copies
+from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, REMOVED, load_threads
+from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.classroom.threads.answers import is_answered, remove_lost_quotes
-from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, REMOVED, load_threads
-from lms_cluster.classroom.threads.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.course import TextVersion

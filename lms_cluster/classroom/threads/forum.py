@@ -7,8 +7,8 @@ from typing import Final
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
+from lms_cluster.classroom.questions.posts import HIDDEN, SHOWN, Post, Thread
 from lms_cluster.classroom.questions.visibility import is_about_feedback
-from lms_cluster.classroom.threads.posts import HIDDEN, SHOWN, Post, Thread
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
@@ -52,18 +52,19 @@ def may_reply(thread: Thread, reader: Principal, mode: int) -> bool:
         return not (row.for_class and row.past_term)
     if row.past_term or is_about_feedback(row):
         return False
-    return not row.for_class or (not row.resolved and (mode != lms.FORUM_MODE_OFF or row.state == HIDDEN))
+    return not row.for_class or (not thread.is_locked and (mode != lms.FORUM_MODE_OFF or row.state == HIDDEN))
 
 
 def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:
     """An edit must not bring a text past the staff, nor change what they or the tutor have acted on."""
     row = thread.row
-    if post.author != reader.username or not post.text or (row.past_term and not reader.is_staff):
+    is_own = post.author == reader.username or (reader.is_staff and post.is_staff_reply)
+    if not is_own or not post.text or (row.past_term and not reader.is_staff):
         return False
     if reader.is_staff:
         return post.shows_name
     if row.for_class:
-        return post.state != SHOWN or (mode == lms.FORUM_MODE_OPEN and not row.resolved)
+        return post.state != SHOWN or (mode == lms.FORUM_MODE_OPEN and not thread.is_locked)
     is_answered = any(later.is_staff_reply for later in thread.posts[post.number :])
     if is_answered or post.table is not Query:
         return not is_answered

@@ -17,10 +17,11 @@ from lms_cluster.classroom.files import file_message
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.permissions import STAFF, Principal
 from lms_cluster.classroom.questions.answers import find_faq
-from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions, pseudonym
+from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, SHOWN, Thread, load_threads
+from lms_cluster.classroom.questions.pseudonyms import pseudonym
+from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions
+from lms_cluster.classroom.questions.visibility import SeenPost, seen_posts
 from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
-from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Thread, load_threads
-from lms_cluster.classroom.threads.visibility import SeenPost, seen_posts
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fences
@@ -28,7 +29,7 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.questions import Answer, KnownAnswer, Query, QuestionFile
-from storage.state.models.threads import AllThreadsRead, PostReport, ThreadMark
+from storage.state.models.threads import AllThreadsRead, ListedThread, PostReport, ThreadMark
 from storage.state.sets import grouped, rows_by_key
 
 TITLE_CHARACTERS: Final = 120
@@ -53,6 +54,9 @@ _reports = CompiledSelect(
 )
 _waiting = CompiledSelect(
     Query.select(Query.number).where(Query.number.in_(LIST_PARAMETER), awaits_instructors())
+)
+_listed = CompiledSelect(
+    ListedThread.select(ListedThread.number).where(ListedThread.number.in_(LIST_PARAMETER))
 )
 _staff = CompiledSelect(
     User.select(User.username).where(User.username.in_(LIST_PARAMETER), User.role.in_(sorted(STAFF)))
@@ -118,7 +122,14 @@ def excerpt_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]
 def _by_keys(search: Search, numbers: Sequence[int]) -> Search:
     own, keys = not search.principal.is_staff, tuple(numbers)
     return replace(
-        search, own=own, keys=keys, limit=len(keys), after=None, in_full=False, filter=lms.Filter()
+        search,
+        own=own,
+        keys=keys,
+        limit=len(keys),
+        after=None,
+        window=None,
+        in_full=False,
+        filter=lms.Filter(),
     )
 
 
@@ -132,8 +143,9 @@ class _Page:
         self._marks = {number: mark for number, *mark in _marks.tuples(reader.username, numbers)}
         self._me_too = dict(_me_too.tuples(numbers))
         self._waiting = {number for (number,) in _waiting.tuples(numbers)}
+        self._listed = {number for (number,) in _listed.tuples(numbers)}
         self._reports = grouped((each[:2], each[2]) for each in _reports.tuples(numbers) if reader.is_staff)
-        shown = (post for thread in threads for post in thread.posts[: None if self._is_whole else 1])
+        shown = (post for thread in threads for post in thread.posts)
         named = [reader.username, *(post.author for post in shown if post.shows_name and post.author)]
         self._names = shown_names(named)
         self._staff = {username for (username,) in _staff.tuples(named)}
@@ -142,8 +154,7 @@ class _Page:
             for row in _files.rows(numbers if self._is_whole else [])
         )
         # The tutor's answers and requests for more time depend on the reader and on the present dates.
-        rows = (thread.row for thread in threads)
-        private = [row.number for row in rows if row.named or (self._is_whole and not row.for_class)]
+        private = [thread.row.number for thread in threads if not thread.row.for_class]
         self._questions = (
             {each.id: each.query for each in find_questions(_by_keys(search, private))} if private else {}
         )
@@ -176,7 +187,10 @@ class _Page:
                 post.state == HELD or (row.number, post.number) in self._reports for post in thread.posts
             ),
             started_for_class=row.for_class,
+            query=self._questions.get(thread.id),
         )
+        if by_staff := [each for each in current if each.post.is_staff_reply and each.post.text]:
+            item.staff_reply.CopyFrom(self._post(thread, by_staff[-1], unread))
         item.following |= item.own and not row.for_class
         if reader.is_staff:
             item.own_name = self._names[reader.username]
@@ -184,9 +198,8 @@ class _Page:
             item.own_name = (
                 self._names[reader.username] if own.shows_name else pseudonym(row.number, own.number)
             )
-        question = self._questions.get(thread.id)
-        if question is not None and question.HasField("time_request"):
-            item.time_request.CopyFrom(question.time_request)
+        if item.query.HasField("time_request"):
+            item.time_request.CopyFrom(item.query.time_request)
         item.title = title_of(item.posts[0].text or next((each.post.text for each in current[1:]), "…"))
         return item
 
@@ -199,7 +212,7 @@ class _Page:
         """Matches the condition `lists.is_unread`."""
         row, reader = thread.row, self._reader
         is_readers_turn = not row.resolved and row.answered != reader.is_staff
-        if row.past_term or not (row.for_class or is_readers_turn):
+        if row.past_term or row.number not in self._listed or not (row.for_class or is_readers_turn):
             return set()
         read_ms = max(self._all_read_ms, self._marks.get(row.number, (0, False))[0])
         new = [each.post for each in current if each.post.posted_ms > read_ms]
@@ -215,7 +228,8 @@ class _Page:
             text=post.text,
             author=seen.pseudonym or self._names.get(post.author or "", ""),
             anonymous=bool(seen.pseudonym),
-            by_staff=post.is_staff_reply or (not seen.pseudonym and post.author in self._staff),
+            by_staff=post.is_staff_reply
+            or (thread.row.for_class and not seen.pseudonym and post.author in self._staff),
             by_tutor=post.author is None,
             own=post.author == self._reader.username,
             posted_at=timestamp(post.posted_ms),

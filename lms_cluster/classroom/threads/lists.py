@@ -16,12 +16,14 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.operations import ItemFiles, collection, event_items
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
-from lms_cluster.classroom.questions.questions import awaits_instructors
+from lms_cluster.classroom.questions.posts import HELD
+from lms_cluster.classroom.questions.questions import awaits_instructors, waiting_since
+from lms_cluster.classroom.questions.visibility import is_public, reads_entry, reads_thread
 from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode
 from lms_cluster.classroom.threads.items import all_read_ms, excerpt_items, thread_items, title_of
-from lms_cluster.classroom.threads.posts import HELD
 from lms_cluster.classroom.threads.suggestions import similar_threads
-from lms_cluster.classroom.threads.visibility import is_public, reads_entry, reads_thread
+from lms_cluster.classroom.threads.unindexed_search import unindexed_matches
+from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -31,6 +33,12 @@ from storage.state.search import match_all
 from storage.state.sets import among, tuples, values
 
 COUNT_MAX: Final = 100
+RECENT: Final = 300
+"""So many of the newest threads are also found by their asker's name, or by a part of a word."""
+RECENT_TO_TUTOR: Final = 2_000
+"""A search reads so many of the newest questions to the tutor."""
+_ALL: Final = 2**31
+_WITH_TUTOR: Final = lms.THREAD_SELECTION_TUTOR, lms.THREAD_SELECTION_WITH_TUTOR
 _Place = tuple[int, int, int]
 """Whether a thread is pinned, its time and its number. A list has the highest first."""
 
@@ -46,6 +54,7 @@ def _thread_files(item: lms.Item, search: Search) -> ItemFiles:
     see_own=STUDENT,
     action="see threads",
     filters=["similar", "subject_id", "threads", "words"],
+    windows=True,
     files=_thread_files,
     events=[
         lms.EVENT_KIND_THREAD_REPLIED,
@@ -58,10 +67,17 @@ def find_threads(search: Search) -> list[lms.Item]:
         numbers = sorted(set(map(int, search.keys)))
     elif search.filter.similar:
         numbers = similar_threads(search) if search.after is None else []
+    elif search.window is not None:
+        numbers = _window(search, search.window)
     else:
         numbers = _matches(search) if search.filter.words.strip() else _page(search)
     whole = values(Query.select(Query.number).where(among(Query.number, numbers), _reads_whole(search)))
     items = thread_items(whole, search) | excerpt_items(sorted(set(numbers) - set(whole)), search)
+    if _is_by_waiting(search):
+        for number, since_ms in tuples(
+            Query.select(Query.number, waiting_since()).where(among(Query.number, whole))
+        ):
+            items[number].thread.waiting_since.CopyFrom(timestamp(since_ms))
     return [items[number] for number in numbers if number in items]
 
 
@@ -102,18 +118,50 @@ def _listed() -> ModelSelect[Any]:
     return ListedThread.select(*columns).join(Query, on=Query.number == ListedThread.number)
 
 
-def _page(search: Search) -> list[int]:
-    """An excerpt has the time of its entry, which private replies do not change."""
-    whole, selected = _listed().where(_reads_whole(search)), _selected(search)
+def _tutor_chats(search: Search) -> ModelSelect[Any]:
+    """The questions that only the tutor has got. They are not in the index."""
+    return Query.select(0, Query.asked_ms, Query.number).where(
+        reads_thread(search.principal, of_class=False),
+        search.may_read(Query.past_term),
+        ~fn.EXISTS(ListedThread.select(1).where(ListedThread.number == Query.number)),
+    )
+
+
+def _sources(search: Search) -> list[ModelSelect[Any]]:
+    """Each selects a `_Place`. An excerpt has the time of its entry, which private replies do not change."""
+    whole = _listed().where(_reads_whole(search))
     excerpts = KnownAnswer.select(0, KnownAnswer.known_ms, KnownAnswer.query).join(Query)
-    excerpts = excerpts.where(_is_excerpt(search))
-    parts = [
-        whole.where(Query.pinned == 1, *selected),
-        whole.where(without_index(Query.pinned) == 0, *selected),
-        *([excerpts.where(*selected)] if _has_excerpts(search) else []),
+    return [
+        whole.where(Query.pinned == 1),
+        whole.where(without_index(Query.pinned) == 0),
+        *([excerpts.where(_is_excerpt(search))] if _has_excerpts(search) else []),
+        *([_tutor_chats(search)] if search.filter.threads in _WITH_TUTOR else []),
     ]
+
+
+def _is_by_waiting(search: Search) -> bool:
+    is_inbox = search.principal.is_staff and search.filter.threads == lms.THREAD_SELECTION_UNANSWERED
+    return is_inbox and search.window is not None and search.window.longest_waiting_first
+
+
+def _window(search: Search, window: lms.Window) -> list[int]:
+    end, has_words = window.skip + search.limit, bool(search.filter.words.strip())
+    if not (has_words or _is_by_waiting(search)):
+        search.totals.append(sum(each.where(*_selected(search)).count() for each in _sources(search)))
+        return _page(replace(search, limit=end))[window.skip :]
+    numbers = (_matches if has_words else _page)(replace(search, limit=_ALL))
+    if _is_by_waiting(search):
+        waiting = Query.select(waiting_since(), Query.number).where(among(Query.number, numbers))
+        numbers = [number for _, number in sorted(tuples(waiting))]
+    search.totals.append(len(numbers))
+    return numbers[window.skip : end]
+
+
+def _page(search: Search) -> list[int]:
+    sources, selected = _sources(search), _selected(search)
+    parts = [each.where(*selected) for each in sources]
     if search.after is not None:
-        last = [row for part in (whole, excerpts) for row in tuples(part.where(Query.number == search.after))]
+        last = [row for each in sources for row in tuples(each.where(Query.number == search.after))]
         if not last:
             raise invalid_field("page_token", "UNKNOWN_PAGE")
         parts = [part.where(Tuple(*part.selected_columns) < Tuple(*last[0])) for part in parts]
@@ -147,11 +195,22 @@ def _with_words(search: Search, wildcard: str) -> list[int]:
     if _has_excerpts(search):
         readable = _is_excerpt(search) | (_reads_whole(search) & ~KnownAnswer.provisional)
         numbers += found(KnownAnswerIndex, KnownAnswer, KnownAnswer.query, readable)
+    recent = _listed().where(_reads_whole(search)).order_by(ListedThread.active_ms.desc()).limit(RECENT)
+    chats = _tutor_chats(search).order_by(Query.number.desc()).limit(RECENT_TO_TUTOR)
+    for rows in (recent, *([chats] if search.filter.threads in _WITH_TUTOR else [])):
+        others = unindexed_matches(
+            rows.where(*_selected(search)), search.filter.words, in_words=bool(wildcard)
+        )
+        numbers += [each for each in others if search.after is None or each < int(search.after)]
     return sorted(set(numbers), reverse=True)[: search.limit]
 
 
 def _has_excerpts(search: Search) -> bool:
-    selections = lms.THREAD_SELECTION_UNSPECIFIED, lms.THREAD_SELECTION_ENDORSED
+    selections = (
+        lms.THREAD_SELECTION_UNSPECIFIED,
+        lms.THREAD_SELECTION_ENDORSED,
+        lms.THREAD_SELECTION_WITH_TUTOR,
+    )
     return search.filter.threads in selections and not search.filter.past_term
 
 
@@ -184,7 +243,9 @@ def _selected(search: Search) -> Sequence[Expression]:
             )
         case lms.THREAD_SELECTION_NEEDS_REVIEW:
             conditions.append(_needs_review(reader))
-        case unknown if unknown:
+        case lms.THREAD_SELECTION_TUTOR:
+            conditions.append(Query.recipient == lms.RECIPIENT_TUTOR)
+        case unknown if unknown not in (lms.THREAD_SELECTION_UNSPECIFIED, lms.THREAD_SELECTION_WITH_TUTOR):
             raise invalid_field("filter.threads", "UNKNOWN_THREAD_OPTION")
     return conditions
 

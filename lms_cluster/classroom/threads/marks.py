@@ -5,9 +5,9 @@ from __future__ import annotations
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
+from lms_cluster.classroom.questions.posts import HELD, SHOWN, Post, Thread
+from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.classroom.threads.forum import change_forum
-from lms_cluster.classroom.threads.posts import HELD, SHOWN, Post, Thread
-from lms_cluster.classroom.threads.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.events import Audience

@@ -11,8 +11,15 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import endorse
+from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, Post, Thread, load_thread
 from lms_cluster.classroom.questions.questions import resolve
-from lms_cluster.classroom.questions.visibility import existing_question, require_anonymous
+from lms_cluster.classroom.questions.visibility import (
+    existing_question,
+    readable_post,
+    readable_thread,
+    require_anonymous,
+    require_class_thread,
+)
 from lms_cluster.classroom.threads.answers import (
     endorse_reply,
     public_replies,
@@ -26,8 +33,6 @@ from lms_cluster.classroom.threads.marks import (
     announce_text,
     followers,
 )
-from lms_cluster.classroom.threads.posts import HELD, HIDDEN, SHOWN, Post, Thread, load_thread
-from lms_cluster.classroom.threads.visibility import readable_post, readable_thread, require_class_thread
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import invalid_field, lms_error
@@ -101,7 +106,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_CLOSE if not (thread.row.for_class or thread.row.resolved):
             resolve(lms.NewResolution(query_id=thread.id), context)
         case lms.MODERATION_CLOSE:
-            thread.change(question, resolved=True)
+            thread.change(question, resolved=True, closed_by_asker=False)
         case lms.MODERATION_REOPEN:
             thread.change(question, resolved=False, merged_into=0)
         case lms.MODERATION_MERGE:
@@ -143,7 +148,9 @@ def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:
         raise lms_error("NO_CLASS_THREAD", question=target.id)
     if target.id == thread.id or target.row.merged_into:
         raise lms_error("MERGED_INTO_ITSELF")
-    thread.change(thread.posts[0], resolved=True, pinned=False, merged_into=target.row.number)
+    thread.change(
+        thread.posts[0], resolved=True, closed_by_asker=False, pinned=False, merged_into=target.row.number
+    )
     people = followers(thread)
     if is_live:
         add_followers(target.row.number, people)

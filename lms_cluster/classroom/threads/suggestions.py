@@ -15,8 +15,8 @@ from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.outdated_answers import require_current
 from lms_cluster.classroom.questions.tutoring import tutor_policy
+from lms_cluster.classroom.questions.visibility import is_public, reads_entry
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
-from lms_cluster.classroom.threads.visibility import is_public, reads_entry
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.tutor_index import RELATED_QUESTIONS_MAX

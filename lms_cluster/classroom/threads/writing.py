@@ -8,22 +8,27 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
-from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import answer, edit_answer
 from lms_cluster.classroom.questions.attachments import attach
+from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, SHOWN, Post, Thread, load_thread
+from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import (
     follow_up,
     notify_instructors,
-    pseudonym,
     require_below_limit,
+    store_question,
 )
+from lms_cluster.classroom.questions.visibility import readable_post, readable_thread
 from lms_cluster.classroom.text_versions import EDITS_MAX, edits_of
-from lms_cluster.classroom.threads.answers import endorse_reply, remove_lost_quotes, update_answer
+from lms_cluster.classroom.threads.answers import (
+    endorse_reply,
+    public_replies,
+    remove_lost_quotes,
+    update_answer,
+)
 from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
 from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
-from lms_cluster.classroom.threads.posts import HELD, HIDDEN, PRIVATE, SHOWN, Post, Thread, load_thread
-from lms_cluster.classroom.threads.visibility import readable_post, readable_thread
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import invalid_field, lms_error
@@ -60,22 +65,16 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
     shows_name = data.named or is_personal or context.author.is_staff
     if for_staff:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=shows_name)
-    row = Query.create(
-        asker=context.author.username,
-        text=data.text,
-        recipient=lms.RECIPIENT_INSTRUCTOR,
-        answered=context.author.is_staff,
-        delay_reported=False,
-        asked_ms=context.now_ms,
-        after_term=last_ended_term(context),
-        private=for_staff,
+    row = store_question(
+        data,
+        context,
+        private=for_staff and (shows_name or not data.publishable),
         named=is_personal,
         for_class=for_class,
         shows_name=shows_name,
         subject_id=_subject_id(data.subject_id, context),
         state=_admit(context, shows_name=shows_name, is_private=False) if for_class else SHOWN,
     )
-    attach(row, data.files, context)
     thread = load_thread(row.number)
     if for_class:
         announce_post(thread, thread.posts[0], context)
@@ -137,14 +136,21 @@ def _follow(thread: Thread, context: ApplyContext) -> lms.PostResponse:
 def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostResponse:
     thread, is_staff = readable_thread(data.thread_id, context), context.author.is_staff
     require_text("text", data.text, TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX)
+    if data.endorse and not is_staff:
+        raise invalid_field("endorse", "UNKNOWN_THREAD_OPTION")
     shows_name = is_staff or _chosen_name(thread, data, context)
     if thread.row.for_class:
         _add_class_reply(thread, data, context, shows_name=shows_name)
         thread = update_answer(thread.row.number)
+        if data.endorse and thread.posts[-1] in public_replies(thread):
+            context.action = "answer"
+            endorse_reply(thread, thread.posts[-1], context)
         announce_post(thread, thread.posts[-1], context)
     elif is_staff:
         context.action = "answer"
-        answer(lms.NewAnswer(query_id=thread.id, text=data.text, files=data.files), context)
+        answer(
+            lms.NewAnswer(query_id=thread.id, text=data.text, publish=data.endorse, files=data.files), context
+        )
     else:
         context.action = "follow_up"
         follow_up(lms.NewFollowUp(query_id=thread.id, text=data.text, files=data.files), context)
@@ -170,6 +176,9 @@ def _add_class_reply(thread: Thread, data: lms.NewReply, context: ApplyContext, 
     if not may_reply(thread, context.author, forum_mode()):
         raise lms_error("THREAD_CLOSED", question=thread.id)
     _require_room(thread, posts=1, characters=len(data.text))
+    is_seen_by_all = state == SHOWN or not thread.is_public
+    if row.resolved and not thread.is_locked and context.author.username == row.asker_id and is_seen_by_all:
+        thread.change(thread.posts[0], resolved=False)
     answers, follow_ups = thread.count(Answer), thread.count(FollowUp)
     post = {"query": row, "author": context.author.username, "text": data.text, "state": state}
     if context.author.is_staff:
@@ -217,17 +226,21 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
             QuestionFile.follow_up_place == follow_up_place,
             QuestionFile.answer_place == answer_place,
         ).execute()
+    if post.is_staff_reply:
+        context.action = "edit_answer"
     if data.text != post.text:
-        _replace_text(thread, post, data.text, context)
+        _replace_text(thread, post, data, context)
     announce_text(thread, post, context)
     return context.accepted(lms.Item(id=thread.id))
 
 
-def _replace_text(thread: Thread, post: Post, text: str, context: ApplyContext) -> None:
-    row = thread.row
+def _replace_text(thread: Thread, post: Post, data: lms.NewPostEdit, context: ApplyContext) -> None:
+    row, text = thread.row, data.text
     if post.is_staff_reply and not row.for_class:
-        edits = len(edits_of([thread.id]).get((thread.id, post.place), ()))
-        edit_answer(lms.NewAnswerEdit(query_id=thread.id, answer=post.place, text=text, edits=edits), context)
+        stored = len(edits_of([thread.id]).get((thread.id, post.place), ()))
+        edit = lms.NewAnswerEdit(query_id=thread.id, answer=post.place, text=text, silent=data.silent)
+        edit.edits = data.edits if data.HasField("edits") else stored
+        edit_answer(edit, context)
     thread.change(post, text=text, edited_ms=context.now_ms)
     if not row.for_class:
         return

@@ -93,6 +93,8 @@ class Query(BaseModel):
     shows_name = since(12, BooleanField(default=False))
     subject_id = since(12, impersonal(TextField(default="", index=True)))
     pinned = since(12, BooleanField(default=False, index=True))
+    closed_by_asker = since(12, BooleanField(default=False))
+    """For a resolved class thread: it still takes replies, and one of the asker reopens it."""
     merged_into = since(12, IntegerField(default=0))
     state = since(12, IntegerField(default=POST_STATE_SHOWN))
     """lms.v1.PostState."""

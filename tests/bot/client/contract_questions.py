@@ -56,7 +56,8 @@ class QuestionsContract:
             ("Overlap with what?", 1)
         ]
         assert (followed.state, followed.own) == (QueryState.PENDING, True)
-        resolved = (await client.as_user(grace).resolve(fresh_id(), query_id)).item
+        await client.as_user(grace).close_thread(fresh_id(), query_id)
+        resolved = await client.as_user(grace).query(query_id)
         assert (resolved.state, resolved.own) == (QueryState.RESOLVED, False)
         assert not await waits(client, grace, query_id)
         await client.as_user(ada).follow_up(fresh_id(), query_id, "Still: with what?")

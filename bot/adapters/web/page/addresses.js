@@ -52,7 +52,7 @@ export function isEditor(address) {
  * @param {string} address
  */
 export function isThreads(address) {
-  return /^questions(\/([QAM]\d{1,9}|all|unread|unanswered|review|mine|faq|new(\/[AM]\d{1,9})?))?$/.test(
+  return /^questions(\/([QAM]\d{1,9}|all|unread|unanswered|review|mine|faq|tutor|new(\/[AM]\d{1,9})?))?$/.test(
     address,
   );
 }

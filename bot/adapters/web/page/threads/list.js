@@ -101,7 +101,6 @@ export function List({ item, isShown }) {
     <div class="buttons">
       ${list.hasMore && button(_("Older threads"), () => setCount(count + 2 * ROWS))}
       ${hasUnread && button(_("Mark all as read"), () => act("mark_threads_read", {}, { isTransient: true }))}
-      ${button(_("Questions to the tutor"), () => choose("questions:page=1"))}
       ${list.isStaff && button(_("Gaps in the materials"), () => choose("gaps"))}
     </div>`;
 }

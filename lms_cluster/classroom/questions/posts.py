@@ -95,6 +95,11 @@ class Thread:
         return self.row.for_class and self.row.state == SHOWN
 
     @property
+    def is_locked(self) -> bool:
+        """Whether the staff have closed this class thread."""
+        return self.row.resolved and not self.row.closed_by_asker
+
+    @property
     def endorsed(self) -> Post | None:
         place = None if self.entry is None else self.entry.answer_place
         return next((post for post in self.posts[1:] if post.answer_place == place), None)
@@ -131,11 +136,15 @@ def load_thread(number: int) -> Thread:
     return load_threads([Query.get_by_id(number)])[0]
 
 
+def first_post(row: Query) -> Post:
+    shows_name, state = row.named or row.shows_name, lms.PostState.ValueType(row.state)
+    return Post(0, Query, 0, row.asker_id, shows_name, row.text, state, row.asked_ms, row.edited_ms)
+
+
 def _posts(row: Query, follow_ups: Sequence[Any], answers: Sequence[Any]) -> list[Post]:
-    asker = row.asker_id, row.named or row.shows_name
-    ordered: dict[tuple[int, ...], tuple[Any, ...]] = {
-        (): (Query, 0, *asker, row.text, row.state, row.asked_ms, row.edited_ms)
-    }
+    question = first_post(row)
+    asker = question.author, question.shows_name
+    ordered: dict[tuple[int, ...], tuple[Any, ...]] = {(): question[1:]}
     for after_answers, place, author, shows_name, *rest in follow_ups:
         writer = asker if author is None else (author, bool(shows_name))
         ordered[after_answers, 0, place] = FollowUp, place, *writer, *rest

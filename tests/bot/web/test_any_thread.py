@@ -1,0 +1,77 @@
+"""The same commands list, find, answer, edit and close a thread, whichever command began it."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.bot.web.client import buttons_of, text_of
+from tests.bot.web.test_threads import answered, posts, result
+
+pytestmark = pytest.mark.slow
+
+
+async def listed(page, **data) -> list[str]:
+    return [each["id"] for each in (await result(page, "threads", **data))["threads"]]
+
+
+async def test_lists_counts_and_searches_have_the_threads_of_every_audience(room) -> None:
+    ada, grace, linus = [await room.open(name) for name in ("ada", "grace", "linus")]
+    for number, audience in enumerate(3 * ["class", "staff", "instructors"], start=1):
+        await result(ada, "start_thread", text=f"Zebra {number}?", audience=audience, named=number == 1)
+    for page, count in ((ada, 9), (grace, 9), (linus, 3)):
+        for line in ("/questions", "/questions search=zebra", "/questions search=ebr"):
+            assert text_of(await page.say(line)).startswith(f"{count} questions"), line
+    assert "Zebra 1?" in text_of(await grace.say("/questions page=2"))
+    assert "9 questions" in text_of(await grace.say("/inbox", blocks=True))
+    assert await listed(grace, words="Ada") == ["Q9", "Q6", "Q3", "Q1"]
+    assert await listed(linus, words="Ada") == ["Q1"]
+
+
+@pytest.mark.parametrize("audience", ["class", "staff", "instructors"])
+async def test_a_thread_is_edited_closed_and_reopened_in_one_way(room, audience) -> None:
+    ada, grace = await answered(room, audience)
+    labels = {each["label"] for each in buttons_of(await grace.say("/questions Q1"))}
+    assert labels >= {"Answer", "Edit the answer", "Resolve"}
+    await grace.say("/edit Q1 notify=no version -> system")
+    await grace.press("Confirm")
+    assert await posts(ada) == ["It does not start.", "Which system?"]
+    assert "Which system?" in text_of(await ada.say("/news"))
+    assert text_of(await ada.say("/questions about=answered")).startswith("Yes")
+    await ada.say("/questions Q1")
+    await ada.press("Resolved")
+    assert "Resolved" in text_of(await grace.say("/questions"))
+    await ada.say("/followup Q1 It is back.")
+    assert "Resolved" not in json.dumps(await result(grace, "threads", view="all"))
+
+
+async def test_only_staff_stop_the_replies_of_classmates(room) -> None:
+    (ada, grace), linus = await answered(room, "class"), await room.open("linus")
+    assert "Only the asker and the staff" in text_of(await linus.say("/resolve Q1"))
+    await ada.say("/thread Q1 close")
+    await result(linus, "reply_in_thread", thread="Q1", text="Mine does not either.")
+    await grace.say("/resolve Q1")
+    assert "already" in text_of(await ada.say("/resolve Q1"))
+    for page in (ada, linus):
+        assert "refusal" in await page.act("reply_in_thread", {"thread": "Q1", "text": "More."})
+
+
+@pytest.mark.parametrize("command", ["publish", "endorse"])
+async def test_an_answer_in_a_class_thread_is_added_to_the_faq_by_command(room, command) -> None:
+    ada, grace = await answered(room, "class")
+    assert "Which version?" in text_of(await grace.say(f"/{command} Q1"))
+    await grace.press("Confirm")
+    assert await listed(ada, view="faq") == ["Q1"]
+
+
+async def test_a_question_to_the_staff_is_endorsed_after_a_look_and_never_a_private_one(room) -> None:
+    (ada, grace), linus = await answered(room, "staff"), await room.open("linus")
+    assert "private" in text_of(await grace.say("/thread Q1 endorse post=1"))
+    await ada.say("/ask instructor Which room?")
+    await grace.shows("Which room?")
+    await grace.say("/answer Q2 Room 4.")
+    assert "Everyone in the course" in text_of(await grace.say("/thread Q2 endorse post=1"))
+    assert await listed(linus) == []
+    await grace.press("Add to the FAQ")
+    assert await listed(linus) == ["Q2"]
