@@ -270,6 +270,7 @@ function FolderRow({ folder, actions }) {
   const countIn = (ticks) => files.filter((file) => isChecked(file, ticks)).length;
   const count = countIn(actions.ticks);
   const held = files.filter((file) => file.state === "held" && !isChecked(file, actions.ticks)).length;
+  const hasHeldFile = folder.entries.some((entry) => "state" in entry && entry.state === "held");
   function toggle() {
     const ticked = withFolder(actions.ticks, path, true);
     if (countIn(ticked) > count) actions.setTicks(ticked);
@@ -288,6 +289,7 @@ function FolderRow({ folder, actions }) {
           <span class="tree-count">${_("{count} of {total}", { count, total: files.length })}</span>
         </button>
       </div>
+      ${isOpen && hasHeldFile && html`<p class="tree-detail held tree-own-tick">${_("Tick each held file that students should get.")}</p>`}
       ${isOpen && html`<${Rows} entries=${folder.entries} actions=${actions} />`}
     </li>`;
 }

@@ -121,6 +121,15 @@ async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Sit
     assert (await started.value).suggested_filename == f"{work}.zip"
 
 
+async def test_a_material_opens_by_itself_after_a_long_conversion(site: Site, monkeypatch) -> None:
+    use_libreoffice(monkeypatch)
+    monkeypatch.setattr("bot.adapters.web.viewer.routes.WAIT_SECONDS", 0)
+    material = await Course(site.client).publish("colonies.docx", report())
+    tab = await site.open("ada")
+    await tab.send(f"/materials {material}")
+    await expect(tab.page.get_by_role("img", name="Page 1")).to_be_visible(timeout=60_000)
+
+
 async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines(
     site: Site, monkeypatch
 ) -> None:

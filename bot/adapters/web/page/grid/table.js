@@ -177,10 +177,11 @@ function placed(at, cursor) {
 }
 
 /** @param {StudentScores} scores */
-export function describedTotal({ total, totalNotes, states }) {
+export function describedTotal({ total, totalNotes, states, cells }) {
+  const lacksZero = cells.some((cell) => cell.states & STATE.missing && cell.states & STATE.empty);
   const notes = [
     states & STATE.draft && _("with drafts"),
-    states & STATE.missing && _("missing work counts only with 0 points"),
+    lacksZero && _("missing work counts only with 0 points"),
   ];
   return [total, ...totalNotes, ...notes].filter(Boolean).join(", ");
 }

@@ -21,7 +21,7 @@ export function PartView({ part, onPress }) {
   const [path, setPath] = useState("");
   const [zoom, setZoom] = useState(1);
   const body = useRef(/** @type {HTMLElement | null} */ (null));
-  const response = useResponse("api/view/content", { ...part.source, ...place });
+  const response = useResponse("api/view/content", { ...part.source, ...place, polls: true });
   /** @type {Content | null} */
   const content = response.asked.member === place.member ? response.data : null;
   const root = content?.view.root;

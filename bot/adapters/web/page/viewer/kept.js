@@ -3,6 +3,7 @@
 import { RequestError, request } from "../api.js";
 import { chat } from "../chat.js";
 import { useLayoutEffect, useState } from "../ui.js";
+import { POLL_MS } from "./loading.js";
 
 /** Lower ranks are sent first. */
 export const RANKS = { file: 0, ahead: 1, page: 2 };
@@ -10,7 +11,6 @@ const CHARACTERS_MAX = 24_000_000;
 const RESPONSES_MAX = 200;
 /** A hidden tab draws nothing. */
 const DRAWING_MS_MAX = 300;
-const POLL_MS = 400;
 
 /**
  * The least recently used response is the first.

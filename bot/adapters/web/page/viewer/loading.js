@@ -6,6 +6,7 @@ import { html, useEffect, useState } from "../ui.js";
 
 /** The browser has six connections, which the chat needs too, and the server takes a user's requests in turn. */
 const BACKGROUND_REQUESTS_MAX = 2;
+export const POLL_MS = 400;
 
 /** @type {Promise<unknown>[]} */
 const lanes = Array.from({ length: BACKGROUND_REQUESTS_MAX }, () => Promise.resolve());
@@ -40,7 +41,13 @@ export function useResponse(path, body, isBackground = false) {
     if (!body) return;
     const controller = new AbortController();
     const { signal } = controller;
-    const send = () => request(path, { body, signal });
+    /** @returns {Promise<unknown>} */
+    const send = async () => {
+      const data = await request(path, { body, signal });
+      if (!data.isConverting) return data;
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      return signal.aborted ? null : send();
+    };
     (isBackground ? inBackground(send) : send()).then(
       (data) => signal.aborted || setState({ key, data, asked: body, error: "" }),
       (error) => {
