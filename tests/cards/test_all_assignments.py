@@ -54,6 +54,7 @@ async def test_open_assignments_are_left_out_and_named(course):
     await course.play("grace: [Release]")
     assert await drafts(course) == {"Proofs": 2, "Once": 1}
     assert "Once\nIt is still open." in await said(course, "grace: /release *")
+    assert "Release 1 grade" in await said(course, "grace: [Once]")
 
 
 async def test_extensions_late_periods_and_held_work_get_neither_zeros_nor_a_release(course):

@@ -49,7 +49,7 @@ from bot.content.tables.grade_files import FoundGrade, NoGrades, read_grades, st
 from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.blocks import BULLET, Badge, Listing, Row, Tone
 from bot.core.command import MAY_ASSIGN, PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
@@ -159,7 +159,7 @@ def _score_lines(scores: Sequence[FoundGrade], book: Gradebook) -> list[str]:
     names = {each.username: each.name for each in book.students}
     titles = {each.id: each.title for each in book.assignments}
     shown = [
-        f"{names[each.student]}, {titles[each.assignment_id]}: "
+        f"{BULLET}{names[each.student]}, {titles[each.assignment_id]}: "
         + phrases.format_points(each.score_hundredths or 0)
         for each in scores[:LATE_SCORES_SHOWN]
     ]

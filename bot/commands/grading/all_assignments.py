@@ -19,7 +19,7 @@ from bot.core.blocks import Listing, Row
 from bot.core.command import BadValue, Card
 from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews, report
-from bot.core.errors import unless_failed
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.richtext import plain
@@ -48,7 +48,7 @@ async def preview_zeros(chat: Chat) -> Card:
             rows.append(Row(assignment.label, [_names(missing)], body=note))
             zeros += (f"{assignment.id}:{each.username}" for each in missing)
     if not rows:
-        raise _nothing_fits(left_out, _("No missing work needs a zero."))
+        raise _nothing_fits("assignment", left_out, _("No missing work needs a zero."))
     reply = card(
         ngettext("Give {count} zero for missing work?", "Give {count} zeros for missing work?", len(zeros)),
         Listing(rows),
@@ -93,7 +93,7 @@ async def preview_releases(chat: Chat) -> Card:
             releases.append(f"{assignment.id}:{preview.digest}")
             total += count
     if not rows:
-        raise _nothing_fits(left_out, _("There are no drafts."))
+        raise _nothing_fits("item", left_out, _("There are no drafts."))
     report(Preview())  # Otherwise the core rehearses the first release, and lists only its grades.
     reply = card(
         ngettext("Release {count} grade?", "Release {count} grades?", total),
@@ -197,5 +197,6 @@ def _left_out(rows: Sequence[Row]) -> list[Listing]:
     return [Listing(rows, _("Left out: choose these one by one"))] if rows else []
 
 
-def _nothing_fits(left_out: Sequence[Row], otherwise: str) -> BadValue:
-    return BadValue(_left_out(left_out)[0].text.plain if left_out else otherwise)
+def _nothing_fits(argument: str, left_out: Sequence[Row], otherwise: str) -> BadArgument | BadValue:
+    """If assignments are left out, the bot asks for one of them."""
+    return BadArgument(argument, _left_out(left_out)[0].text.plain) if left_out else BadValue(otherwise)
