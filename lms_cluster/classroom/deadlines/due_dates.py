@@ -138,7 +138,15 @@ class Extensions:
             return self.limits.due_ms(assignment, student, due_ms)
         return due_ms
 
-    def dates(self, assignment: Assignment, student: str) -> DueDates:
+    def planned_cutoff_ms(self, assignment: Assignment, student: str) -> int | None:
+        """The close of a timed quiz with extra time, before added minutes move it."""
+        due_ms, cutoff_ms, _ = self._granted(assignment, student)
+        if cutoff_ms is None and not assignment.limit_minutes:
+            return None
+        return self.limits.with_extra_time(assignment, student, max(cutoff_ms or 0, due_ms))
+
+    def _granted(self, assignment: Assignment, student: str) -> tuple[int, int | None, str]:
+        """The due date and the cut-off after extensions, and the section whose dates these are."""
         key = assignment.number, student
         due_ms, cutoff_ms, section = assignment.due_ms, assignment.cutoff_ms, ""
         if (of_section := self._section_dues.get(key)) and of_section.due_ms > due_ms:
@@ -146,6 +154,11 @@ class Extensions:
             cutoff_ms = cutoff_with(assignment, of_section)
         if self._due_ms.get(key, 0) > due_ms:
             due_ms, section = self._due_ms[key], ""
+        return due_ms, cutoff_ms, section
+
+    def dates(self, assignment: Assignment, student: str) -> DueDates:
+        key = assignment.number, student
+        due_ms, cutoff_ms, section = self._granted(assignment, student)
         if assignment.limit_minutes and not self.hides_extra_time:
             cutoff_ms = self.limits.cutoff_ms(assignment, student, max(cutoff_ms or 0, due_ms))
             due_ms = self.limits.due_ms(assignment, student, due_ms)

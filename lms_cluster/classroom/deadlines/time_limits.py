@@ -59,14 +59,14 @@ class TimeLimits:
 
     def due_ms(self, assignment: Assignment, student: str, due_ms: int) -> int:
         moved_ms, _ = self._moved.get((assignment.number, student), (0, 0))
-        return max(self._with_extra_time(assignment, student, due_ms), moved_ms)
+        return max(self.with_extra_time(assignment, student, due_ms), moved_ms)
 
     def cutoff_ms(self, assignment: Assignment, student: str, cutoff_ms: int) -> int:
         """The quiz never closes before the end that an open attempt was given."""
         _, end_ms = self._moved.get((assignment.number, student), (0, 0))
-        return max(self._with_extra_time(assignment, student, cutoff_ms), first_ms(end_ms))
+        return max(self.with_extra_time(assignment, student, cutoff_ms), first_ms(end_ms))
 
-    def _with_extra_time(self, assignment: Assignment, student: str, date_ms: int) -> int:
+    def with_extra_time(self, assignment: Assignment, student: str, date_ms: int) -> int:
         """Only what was set before the date counts, so a change reopens no quiz and changes no penalty."""
         minutes = -(-self.limit_ms(assignment, student, last_ms(date_ms)) // MINUTE_MS)
         return date_ms + (minutes - assignment.limit_minutes) * MINUTE_MS

@@ -80,9 +80,9 @@ def end_of(assignment: Assignment, attempt: Attempt, extensions: Extensions) -> 
     """An open attempt gains from a longer limit, extra time or a later close, and never loses time."""
     if attempt.ended_ms or not attempt.deadline_ms:
         return attempt.deadline_ms
-    return max(
-        attempt.deadline_ms, end_if_started(assignment, attempt.student_id, attempt.started_ms, extensions)
-    )
+    limit_ms = extensions.limits.limit_ms(assignment, attempt.student_id) or FOREVER_MS
+    close_ms = last_ms(extensions.planned_cutoff_ms(assignment, attempt.student_id) or FOREVER_MS)
+    return max(attempt.deadline_ms, min(attempt.started_ms + limit_ms + attempt.added_ms, close_ms))
 
 
 def deadline_of(assignment: Assignment, student: str, attempt: Attempt | None) -> Deadline:

@@ -197,7 +197,7 @@ def _late_answers(attempts: Sequence[Attempt]) -> Mapping[int, list[LateAnswer]]
     return grouped((row.attempt_id, row) for row in _of_attempts.rows([each.number for each in attempts]))
 
 
-def count_late_answers(assignment: Assignment, attempts: Sequence[Attempt]) -> None:
+def count_late_answers(assignment: Assignment, attempts: Sequence[Attempt], context: ApplyContext) -> None:
     """Staff have given these open attempts more time, so their late answers become saved ones. Those of an
     attempt stay listed if one fits no question."""
     late, quiz = _late_answers(attempts), quiz_of(assignment)
@@ -216,7 +216,7 @@ def count_late_answers(assignment: Assignment, attempts: Sequence[Attempt]) -> N
         last_ms = max(answer.received_ms for answer in answers)
         rows += [
             (assignment.number, student, *row.content, *Times(last_ms, last_ms), row.revision, False, None)
-            for row in merged.rows(as_saved=True)
+            for row in merged.rows(saved_as=context.index)
             if row.question in merged.changed
         ]
     delete_answers(replaced)

@@ -137,16 +137,17 @@ class Merged:
     def characters(self) -> int:
         return sum(len(row.text) for row in self.rows()) + sum(map(len, self._unmatched))
 
-    def rows(self, *, as_saved: bool = False) -> list[Given]:
+    def rows(self, *, saved_as: int = 0) -> list[Given]:
         """One for each question. A late text has its note, and is a draft so that staff grade it, unless
-        it is to be saved."""
-        rows = []
+        it is to be saved. No device has seen joined texts, so they get the new revision `saved_as`."""
+        rows, as_saved = [], bool(saved_as)
         for place, parts in sorted(self._parts.items()):
             texts = [each for part in parts for each in ("" if as_saved else part.note, part.text) if each]
             is_draft = (
                 parts[-1].is_draft or len(parts) > 1 or bool(texts and place in self.changed and not as_saved)
             )
-            rows.append(parts[-1]._replace(text=QUIZ_DRAFT_SEPARATOR.join(texts), is_draft=is_draft))
+            row = parts[-1]._replace(text=QUIZ_DRAFT_SEPARATOR.join(texts), is_draft=is_draft)
+            rows.append(row._replace(revision=saved_as) if as_saved and len(parts) > 1 else row)
         return rows
 
     def sheet(self, student: str, times: Times) -> Sheet:

@@ -58,6 +58,7 @@ class Story:
         self.version, self.marks = 0, map(str, count(70_000))
         self.close_ms = self.own_close_ms = START_MS + self.random.choice((2, 5)) * MINUTE_MS
         self.percent, self.granted_ms, self.lost_ms = self.random.choice((100, 150)), 0, 0
+        self.added_ms = 0
         self.saved: list[Entry] = []
         self.late: list[Entry] = []
         self.allowed: list[Entry] = []
@@ -85,7 +86,9 @@ class Story:
         if not self.is_timed:
             return close_ms
         gain_ms = LIMIT_MINUTES * MINUTE_MS * (self.percent - 100) // 100
-        return max(self.granted_ms, gain_ms + min(START_MS + LIMIT_MINUTES * MINUTE_MS, close_ms))
+        return max(
+            self.granted_ms, gain_ms + min(START_MS + LIMIT_MINUTES * MINUTE_MS + self.added_ms, close_ms)
+        )
 
     @property
     def is_open(self) -> bool:
@@ -186,10 +189,9 @@ class Story:
         if self.is_timed and self.is_open:
             time = {"give_back": True} if self.lost_ms else {"minutes": 1}
             assert self.post("grace", add_time={"assignment_id": "A1", **time}).accepted.changed == 1
-            self.granted_ms, self.lost_ms = (
-                max(self.end_ms, self.course.now_ms) + (self.lost_ms or MINUTE_MS),
-                0,
-            )
+            end_ms = self.end_ms
+            self.granted_ms = max(end_ms, self.course.now_ms) + (self.lost_ms or MINUTE_MS)
+            self.added_ms, self.lost_ms = self.added_ms + self.granted_ms - end_ms, 0
             self.allowed += self.late
 
     def correct(self) -> None:

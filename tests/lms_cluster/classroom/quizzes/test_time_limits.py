@@ -357,6 +357,31 @@ def test_a_corrected_limit_takes_no_time_from_an_open_attempt(course, minutes, e
     assert (left(course), seen(course, "bob").limit_seconds) == (expected, 60 * minutes)
 
 
+def test_after_added_time_no_device_overwrites_the_late_text_of_another(course) -> None:
+    publish(course, ESSAY, LEADER)
+    start(course)
+    outage(course, 11)
+    saves = [
+        save(course, 0, text=text, replaces=0, typed_at=at(course.now_ms)) for text in ("Phone.", "Laptop.")
+    ]
+    add(course, minutes=5)
+    for each in saves:
+        assert save(course, 0, text="More.", replaces=each.accepted.index).details.reason == "ANSWER_CHANGED"
+    assert seen(course).drafts[0].text.split() == ["Phone.", "Laptop."]
+    assert not save(course, 0, text="Both.").details.reason
+
+
+def test_added_minutes_and_extra_time_add_up_in_any_order(course) -> None:
+    publish(course)
+    start(course)
+    add(course, minutes=3)
+    for percent, minutes in ((150, 18), (100, 13), (150, 18)):
+        extra(course, percent)
+        assert left(course) == minutes
+    add(course, minutes=2)
+    assert left(course) == 20
+
+
 def test_extra_time_just_after_the_end_continues_the_attempt_and_is_no_outage(course) -> None:
     publish(course)
     start(course)
