@@ -22,6 +22,7 @@ RESPELLINGS_MAX = 8
 FOR_INSTRUCTORS = "ask_instructor"
 _NO_LOOK_UPS = frozenset({QUESTION, "cancel", "login", "draftquiz"})
 """These save nothing, but they begin or end something."""
+_FOUND_BY_PERSON = frozenset({"student", "person", "submission", "work_of"})
 _TO_PEOPLE = frozenset({FOR_INSTRUCTORS, "announce"})
 
 
@@ -52,6 +53,15 @@ class Guess:
         """Whether it probably asks for a command that only reads, and nothing else is half as likely."""
         rival = max((share for _name, share in self.ranked[1:]), default=0.0)
         return _only_reads(intents()[self.intent]) and self.probability >= max(LOOK_UP_FLOOR, 2 * rival)
+
+    @property
+    def expects_person(self) -> bool:
+        """Also true for a request that saves or has an exception: it must not overlook a name."""
+        likely = [intents()[name] for name, share in self.ranked if 2 * share > self.probability]
+        takes_one = any(
+            template.value_names & _FOUND_BY_PERSON for each in likely for template in each.templates
+        )
+        return takes_one or bool(self.sentence.exclusions) or (self.is_request and likely[0].saves)
 
     def probability_of(self, name: str) -> float:
         return next((share for each, share in self.ranked if family(each) == name), 0.0)

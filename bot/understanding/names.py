@@ -19,6 +19,7 @@ from protos.shared.name_search import Fit, fit, is_letter
 from protos.shared.names import Form, Item, Spelling, find_numbered, find_titles
 from protos.shared.names_nouns import KINDS, WORK
 from protos.shared.person_names import TITLES, Match, people_called, spellings
+from protos.shared.typed_text import SHORTHAND
 from protos.shared.words import Word, folded, is_typo, number
 
 TRANSLATION_MIN = 0.8
@@ -35,6 +36,8 @@ class Names:
     materials: Sequence[Item] = ()
     people: Mapping[str, str] = field(default_factory=dict)
     """Full names by user name."""
+    corrects_people: bool = True
+    """Whether an unknown word in lower case may be a name with a typo."""
 
 
 def spelling_of(vocabulary: Vocabulary) -> Spelling:
@@ -53,7 +56,7 @@ def find_names(text: str, words: Sequence[Word], names: Names, vocabulary: Vocab
         found.append(Mention(kind, each.start, each.end, each.ids[0], each.weight, hidden))
     topics = (each for each in find_titles(words, names.materials, spelling) if each.form is Form.TITLE)
     found += (Mention(Kind.TOPIC, each.start, each.end, each.ids[0], each.weight) for each in topics)
-    return [*found, *_people(text, words, names.people, vocabulary)]
+    return [*found, *_people(text, words, names, vocabulary)]
 
 
 @lru_cache(65_536)
@@ -72,16 +75,18 @@ def _resembles(vocabulary: Vocabulary, typed: str, word: str) -> bool:
     return is_alike or float(word_vectors().of(typed) @ word_vectors().of(word)) >= TRANSLATION_MIN
 
 
-def _people(
-    text: str, words: Sequence[Word], people: Mapping[str, str], vocabulary: Vocabulary
-) -> Iterator[Mention]:
+def _people(text: str, words: Sequence[Word], names: Names, vocabulary: Vocabulary) -> Iterator[Mention]:
     """Finds people by user name, or by words of their name. "Mark" and "Will" need a capital within the
     sentence, or the last name."""
+    people = names.people
     if not (people and words):
         return
     parts = {part for name in people.values() for part in spellings(name)}
     spans = _spans(text[: words[-1].end])
-    spelled = [_as_in_names(text[start:end], parts, vocabulary) for start, end in spans]
+    spelled = [
+        _as_in_names(text[start:end], parts, vocabulary, corrects=names.corrects_people)
+        for start, end in spans
+    ]
     reached = 0
     for first, (start, end) in enumerate(spans):
         count, found = _longest_name(text, spans[first:], spelled[first:], people)
@@ -138,13 +143,15 @@ def _is_name(typed: str, is_within: bool, how: Fit, vocabulary: Vocabulary) -> b
     return is_capital and how is Fit.BEGINNING and len(word) > 2 and not vocabulary.is_word(word)
 
 
-def _as_in_names(typed: str, parts: set[str], vocabulary: Vocabulary) -> str:
+def _as_in_names(typed: str, parts: set[str], vocabulary: Vocabulary, *, corrects: bool) -> str:
     """The word without the s of a genitive, and without a typo. `parts` are the words of all names."""
     word = min(spellings(typed), default="")
-    if spellings(typed) & parts or word in vocabulary:
+    if spellings(typed) & parts or word in vocabulary or word in SHORTHAND:
         return typed
     if word.removesuffix("s") in parts:
         return typed[:-1]
+    if not (corrects or typed.istitle()):
+        return typed
     if vocabulary.corrected(word) in vocabulary or (len(word) <= 5 and vocabulary.is_word(word)):
         return typed
     alike = sorted(part for part in parts if is_typo(word, part) or is_typo(word, f"{part}s"))

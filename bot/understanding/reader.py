@@ -27,6 +27,7 @@ from bot.understanding.ignored import orders_an_action
 from bot.understanding.intents import NONE, QUESTION, family, intents
 from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
+from bot.understanding.names import Names
 from bot.understanding.passwords import (
     has_form_of_password,
     is_foreign_sentence,
@@ -291,7 +292,18 @@ class _Message:
         )
 
     def _guess(self, text: str) -> Guess:
-        sentence = read_sentence(text, self._names, self._model.vocabulary)
+        """A word is corrected to a name, as "prolly" to Polly, only where a person is expected."""
+        guessed = self._guess_with(text, self._names)
+        has_person = any(each.kind is Kind.PERSON for each in guessed.sentence.mentions)
+        may_answer = self._dialog is not None and (
+            not guessed.is_request or family(guessed.intent) == CORRECTION
+        )
+        if has_person and not (may_answer or guessed.expects_person):
+            return self._guess_with(text, replace(self._names, corrects_people=False))
+        return guessed
+
+    def _guess_with(self, text: str, names: Names) -> Guess:
+        sentence = read_sentence(text, names, self._model.vocabulary)
         # In a language that it has not learned, the model sees a password, or only the borrowed terms.
         is_unlearned = is_foreign_sentence(text) and language_of(text) != GERMAN
         is_no_secret = (is_unlearned or ends_with_question_mark(text)) and is_no_password(text)

@@ -84,9 +84,7 @@ TERM_COUNT_MIN = 10
 
 _ALPHABET = "abcdefghijklmnopqrstuvwxyz"
 _WORD = re.compile(r"[^\W\d_]+")
-_SHORTHAND = frozenset(
-    [*SHORTHAND, *_WORD.findall("asap btw diff hmm huh idk lol prof smth sth tbh tho thx tia")]
-)
+_SHORTHAND = frozenset([*SHORTHAND, *_WORD.findall("asap btw diff hmm huh idk lol prof sth tbh tho thx tia")])
 """Abbreviations of chats. They are not corrected, because the tutor understands them."""
 _WITHIN_SENTENCE = re.compile(r"(?<=[\w,] )[A-Z][a-z]+")
 """Capitalised words that do not start a sentence."""

@@ -21,6 +21,7 @@ SHORTHAND = {
     "abt": "about",
     "msg": "message",
     "msgs": "messages",
+    "smth": "something",
     "thru": "through",
 }
 """The tutor expands it, so the nodes must not take it for typing errors."""
