@@ -15,7 +15,6 @@ class EntryRow(NamedTuple):
     key: str
     slot: int
     received_ms: int
-    claimed_ms: int = 0
     place: int = 0
     file: str | None = None
     content: bytes = b""

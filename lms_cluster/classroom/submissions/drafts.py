@@ -129,7 +129,6 @@ def _row(entry: lms.DraftEntry, earlier: EntryRow | None, context: ApplyContext)
         entry.key,
         Slot.FILE if entry.HasField("file") else Slot.TEXT,
         context.now_ms,
-        claimed_ms,
         earlier.place if earlier else claimed_ms,
         stored.file.sha256 or None,
         stored.SerializeToString(deterministic=True),

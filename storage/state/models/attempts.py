@@ -105,8 +105,6 @@ class Entry(BaseModel):
     answer = impersonal(TextField(default=""))
     """Of a vote. This and `text` are as in QuizAnswer."""
     text = written(TextField(default=""))
-    claimed_ms = PastTimeField()
-    """When the client says that it was sent."""
     received_ms = PastTimeField()
 
     class Meta:
