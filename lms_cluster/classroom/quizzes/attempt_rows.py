@@ -82,7 +82,7 @@ def end_of(assignment: Assignment, attempt: Attempt, extensions: Extensions) -> 
         return attempt.deadline_ms
     limit_ms = extensions.limits.limit_ms(assignment, attempt.student_id) or FOREVER_MS
     close_ms = last_ms(extensions.planned_cutoff_ms(assignment, attempt.student_id) or FOREVER_MS)
-    return max(attempt.deadline_ms, min(attempt.started_ms + limit_ms + attempt.added_ms, close_ms))
+    return max(attempt.deadline_ms, min(attempt.started_ms + limit_ms + attempt.added_time_ms, close_ms))
 
 
 def deadline_of(assignment: Assignment, student: str, attempt: Attempt | None) -> Deadline:

@@ -114,8 +114,8 @@ def _prolong(
         dates, due_ms = extensions.dates(assignment, row.student_id), row.due_ms
         if dates.is_late(new_ms) and not dates.is_late(row.started_ms):
             due_ms = first_ms(min(end_ms, last_ms(dates.due_ms)) + new_ms - end_ms)
-        changes.append((new_ms, row.added_ms + new_ms - end_ms, due_ms, row.number))
-    update_rows([Attempt.deadline_ms, Attempt.added_ms, Attempt.due_ms], [Attempt.number], changes)
+        changes.append((new_ms, row.added_time_ms + new_ms - end_ms, due_ms, row.number))
+    update_rows([Attempt.deadline_ms, Attempt.added_time_ms, Attempt.due_ms], [Attempt.number], changes)
     count_late_answers(assignment, [row for row, _ in attempts], context)
     events = [(_ATTEMPT.id(row.number), row.student_id) for row, _ in attempts]
     context.notify_each(lms.EVENT_KIND_TIME_ADDED, events)

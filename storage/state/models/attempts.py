@@ -49,7 +49,7 @@ class Attempt(BaseModel):
     started_ms = PastTimeField()
     deadline_ms = BigIntegerField(default=0)
     """The end of its time limit, with the minutes that staff have added. 0 without a limit."""
-    added_ms = BigIntegerField(default=0)
+    added_time_ms = BigIntegerField(default=0)
     """The time that staff have added. It stays on top of a limit that grows afterwards."""
     due_ms = BigIntegerField(default=0)
     """The student's due date, if added minutes have moved it. Otherwise 0."""
