@@ -299,3 +299,19 @@ async def test_a_recovered_copy_deletes_nothing_until_it_is_the_only_one(
         await copy.alerts("bucket_shared", expected=False)
     finally:
         await copy.stop()
+
+
+async def test_an_anonymous_copy_is_the_same_on_every_node_and_is_erased_from_the_bucket(
+    course: Course, bucket: BucketClient
+) -> None:
+    await course.move("bucket")
+    ada, content = course.people["ada"], await course.hand_in("ada")
+    new = {"text": "Why?", "audience": lms.THREAD_AUDIENCE_CLASS, "files": [await ada.upload(content)]}
+    for node_id in NODES:
+        assert (await ada.post(node_id, request_id="one request", thread=new)).item.id == "Q1"
+    _file, copy = await course.people["linus"].download("Q1")
+    assert copy.removeprefix(content).isspace()
+    assert set(course.in_bucket(bucket)) == set(digests(content, copy))
+    await course.check_downloads()
+    await course.erase("ada")
+    await until(lambda: not course.in_bucket(bucket))
