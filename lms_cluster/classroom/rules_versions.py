@@ -150,6 +150,8 @@ CORRECTIONS_VERSION: Final = 13
 """Graded work follows a changed maximum, and a piece has the grading of an earlier attempt."""
 LARGE_FILES_VERSION: Final = 13
 """A file can have more than 20 MB, and an interrupted upload can continue."""
+RETRACTED_QUOTES_VERSION: Final = 13
+"""An answer that was on its way cannot bring back a quote that its source has lost."""
 STUDY_VERSION: Final = 13
 """A message to the tutor and its reply can have a kind, and the reply next steps. Earlier messages reach
 the staff only on request. The text extraction has version 6."""

@@ -366,7 +366,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
     if data.explained and data.continues and query.new_subject:
         raise lms_error("ANSWER_OUTDATED")  # it has left its conversation, which the model's text may repeat
     if context.version >= PRIVATE_QUESTIONS_VERSION:
-        require_current_wording(data.answer)
+        require_current_wording(data.answer, context)
     place = _next_place(query)
     Answer.create(
         query=query,

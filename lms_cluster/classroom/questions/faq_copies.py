@@ -16,6 +16,7 @@ from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.questions.outdated_answers import find_quote, mark_replaced
 from lms_cluster.classroom.questions.questions import threads_of
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
+from lms_cluster.classroom.rules_versions import RETRACTED_QUOTES_VERSION
 from lms_cluster.classroom.text_versions import ITEM
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -41,7 +42,7 @@ def quotable_text(answer: lms.Answer) -> str:
     return "\n\n".join(quotes) if is_quoted else answer.text
 
 
-def require_current_wording(answer: lms.Answer) -> None:
+def require_current_wording(answer: lms.Answer, context: ApplyContext) -> None:
     """A cited question may have been reworded or erased since the tutor was asked. Raises LmsError
     ANSWER_OUTDATED."""
     for citation in answer.citations:
@@ -52,6 +53,16 @@ def require_current_wording(answer: lms.Answer) -> None:
         entry = KnownAnswer.get_or_none(KnownAnswer.query == number) if cited.for_class else None
         if citation.heading not in ("", entry.question if entry else cited.wording or cited.text):
             raise lms_error("ANSWER_OUTDATED")
+        if context.version >= RETRACTED_QUOTES_VERSION and _has_lost(cited, citation.quote):
+            raise lms_error("ANSWER_OUTDATED")
+
+
+def _has_lost(cited: Query, quote: str) -> bool:
+    """A retracted quote leaves no earlier text by which it could be recognised as outdated."""
+    if AnswerCitation.get_or_none(query=cited, quote=ERASED) is None:
+        return False
+    entry = KnownAnswer.get_or_none(query=cited)
+    return entry is None or not find_quote(entry.answer, quote)
 
 
 def remove_copies_of_earlier_rules(context: ApplyContext) -> None:

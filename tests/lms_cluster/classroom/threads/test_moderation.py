@@ -123,8 +123,10 @@ def test_a_private_thread_leaves_the_answers_of_the_tutor(forum: Forum, course: 
     passed_on["answer"]["citations"][0]["material_id"] = "Q2"
     course.accepted("", record_tutor_answer=passed_on)
     assert all("zqx" in str(forum.read("cem", id_)) for id_ in ("Q2", "Q4"))
+    passed_on["query_id"] = course.question("cem", TUTOR)
     forum.moderate("HIDE")
-    assert course.refused("", record_tutor_answer=on_its_way).reason == "ANSWER_OUTDATED"
+    for late in (on_its_way, passed_on):
+        assert course.refused("", record_tutor_answer=late).reason == "ANSWER_OUTDATED"
     assert "zqx" not in str([course.get("cem", lms.KIND_QUERY), course.events("cem")])
 
 
