@@ -21,7 +21,7 @@ _MARKS = (
     (codecs.BOM_UTF16_LE, "utf-16"),
     (codecs.BOM_UTF16_BE, "utf-16"),
 )
-_UTF_16 = (
+UTF_16_STARTS = (
     ("utf-16-le", re.compile(rb"(?:[\t\n\r -~]\0){2}")),
     ("utf-16-be", re.compile(rb"(?:\0[\t\n\r -~]){2}")),
 )
@@ -50,7 +50,7 @@ def decode(content: bytes, declared: str = "") -> Decoded:
     for mark, encoding in _MARKS:
         if content.startswith(mark):
             return Decoded(content.decode(encoding).removeprefix("\ufeff"), guessed=False)
-    for encoding, start in _UTF_16:
+    for encoding, start in UTF_16_STARTS:
         if start.match(content):
             return Decoded(content.decode(encoding), guessed=False)
     if declared:

@@ -8,10 +8,12 @@ any node, and the padding shows nothing about the author.
 from __future__ import annotations
 
 import codecs
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 
+from documents.text_files import UTF_16_STARTS
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom import ids
@@ -30,6 +32,9 @@ _WIDE_TEXTS = (
     (codecs.BOM_UTF16_LE, "utf-16-le"),
     (codecs.BOM_UTF16_BE, "utf-16-be"),
 )
+_IGNORES_ITS_END = re.compile(rb"%PDF|\x89PNG|OggS|.{8}WAVE|\xff[\xd8\xe2\xe3\xf2\xf3\xfa\xfb]", re.DOTALL)
+"""The last are JPEG and MP3."""
+_SPACES_ARE_DATA = (".csv", ".tsv", ".yaml", ".yml")
 _BLANK_LINES, _LINE_LENGTHS = 4, 120
 """LibreOffice opens a file only if its archive ends within the last 512 bytes."""
 
@@ -56,8 +61,9 @@ class AnonymousFiles:
             size = self.reader.read_now(partial(owned_file_size, file.sha256, author.username))
             if size and file.size in {0, size}:
                 seed = self.secret.sign(f"copy {file.sha256} {author.username} {request.request_id}")
+                padded = partial(padded_end, bytes.fromhex(seed), file.name)
                 file.sha256, file.size = await self.transfers.copy_with_end(
-                    file.sha256, partial(padded_end, bytes.fromhex(seed)), author, token_sha256, deadline
+                    file.sha256, padded, author, token_sha256, deadline
                 )
 
 
@@ -70,12 +76,27 @@ def _shows_name(request: lms.PostRequest, student: Principal) -> bool:
     return request.thread.named or request.reply.named or is_personal
 
 
-def padded_end(seed: bytes, start: bytes, end: bytes) -> bytes:
-    """Returns the end of a file with blank lines, in a form that its programs ignore."""
+def padded_end(seed: bytes, name: str, start: bytes, end: bytes) -> bytes:
+    """Returns the end of a file with blank lines, in a form that its programs ignore. An unknown binary
+    format stays as it is, because many are read from the end."""
     blanks = "\n".join(" " * (count % _LINE_LENGTHS) for count in (0, *seed[:_BLANK_LINES], 0))
-    padding = blanks.encode(next((name for mark, name in _WIDE_TEXTS if start.startswith(mark)), "ascii"))
     if end.startswith(b"PK\5\6", -22):  # the comment of a zip archive, such as an office file
-        return end[:-2] + len(padding).to_bytes(2, "little") + padding
+        return end[:-2] + len(blanks).to_bytes(2, "little") + blanks.encode()
     if start.startswith(b"ftyp", 4):  # an unused box of MP4
-        return end + (8 + len(padding)).to_bytes(4) + b"free" + padding
-    return end + padding
+        return end + (8 + len(blanks)).to_bytes(4) + b"free" + blanks.encode()
+    if _IGNORES_ITS_END.match(start):
+        return end + blanks.encode()
+    if not (encoding := _encoding_of(start)):
+        return end
+    if name.lower().endswith(_SPACES_ARE_DATA):
+        blanks = "\n" * (1 + seed[0])
+    if "\r\n".encode(encoding) in start:
+        blanks = blanks.replace("\n", "\r\n")
+    return end + blanks.encode(encoding)
+
+
+def _encoding_of(start: bytes) -> str:
+    """Returns how a text encodes blanks, and nothing for a binary file."""
+    wide = [name for mark, name in _WIDE_TEXTS if start.startswith(mark)]
+    wide += [name for name, pattern in UTF_16_STARTS if pattern.match(start)]
+    return wide[0] if wide else "" if b"\0" in start else "ascii"

@@ -56,6 +56,8 @@ class FileTransfers:
         self._file_mb = sizes = config.file_mb
         self._of_students = HourlyUse((config.hourly.upload_mb or STUDENT_FILES_AN_HOUR * sizes.student) * MB)
         self._of_staff = HourlyUse((config.hourly.upload_mb or STAFF_FILES_AN_HOUR * sizes.staff) * MB)
+        self._copies = HourlyUse(self._of_students.limit)
+        """The shared chunks of copies, which need a row each. They take no room from hand-ins."""
         self._reader = reader
         self._moves = Moves(reader, proposer)
         self._student_files = student_files
@@ -130,10 +132,12 @@ class FileTransfers:
             if not self._reader.read_now(partial(owned_file_size, header.sha256, owner.username)):
                 self._require_bucket()
                 self._require_room(self._recent(owner), owner.username, len(end))
+                self._require_room(self._copies, owner.username, offset)
                 command = await self._store_chunks(
                     header, shared, _chunks_of(end), owner, token_sha256, deadline
                 )
                 await self._complete(command, token_sha256, deadline)
+                self._copies.add(owner.username, offset)
         return header.sha256, header.size
 
     async def _complete(self, command: Command, token_sha256: bytes, deadline: Deadline) -> None:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import csv
+import gzip
 from collections import Counter
 from dataclasses import replace
 from datetime import timedelta
-from io import BytesIO
+from io import BytesIO, StringIO
 from pathlib import Path
 from random import Random
 from zipfile import ZipFile
@@ -14,11 +16,14 @@ import grpc
 import pytest
 
 from bot.client import AssignmentRules, File, LmsClient, LmsError, Recipient, ThreadAudience
+from documents.without_metadata import without_metadata
 from lms_cluster.api.anonymous_files import padded_end
+from lms_cluster.api.limits import HourlyUse
 from protos import lms_pb2 as lms
 from storage.state.blobs import CHUNK_BYTES_MAX
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
+from tests.documents.test_without_metadata import signed_mp4, signed_ogg, signed_pdf, signed_picture
 from tests.secrecy.test_hidden_places import Client
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
@@ -69,13 +74,13 @@ async def send(ada: LmsClient, grace: LmsClient, way: str, named: bool, files: l
 @pytest.mark.parametrize("seed", seeds(20, in_every_run=3))
 async def test_a_file_under_a_pseudonym_is_like_no_other(tmp_path: Path, seed: int) -> None:
     random = Random(seed)
-    content = random.randbytes(SIZES[seed % len(SIZES)])
+    content = b"%PDF" + random.randbytes(SIZES[seed % len(SIZES)] - 4)
     async with seated() as room, serving(room.client, tmp_path) as served, Page(served.url) as page:
         ada, grace = [room.client.as_user(await token_of(room.client, name)) for name in ("ada", "grace")]
         await page.sign_in("grace")
         due = time_of_day() + timedelta(days=2)
         await grace.add_assignment("assignment", "Herons", "Count them.", 5, due, AssignmentRules())
-        original = await ada.upload("ada.log", "text/plain", content)
+        original = await ada.upload("ada.pdf", "application/pdf", content)
         seen, anonymous, sizes = Counter[str](), [], set()
         for way, named in random.sample(WAYS, len(WAYS)):
             item = await send(ada, grace, way, named, [original])
@@ -90,7 +95,7 @@ async def test_a_file_under_a_pseudonym_is_like_no_other(tmp_path: Path, seed: i
                 continue
             anonymous += signs
             sizes.add(file.size)
-            assert (file.name, received.removeprefix(content).isspace()) == ("file-1.log", True)
+            assert (file.name, received.removeprefix(content).isspace()) == ("file-1.pdf", True)
             assert original.sha256 not in repr(await grace.thread(item))
             with pytest.raises(LmsError) as guess:
                 await grace.download(item, original.sha256)
@@ -115,15 +120,47 @@ async def test_only_its_owner_gets_a_copy_of_a_file_and_a_released_client_none()
         assert await released.download(item_id="Q1", sha256=file.sha256) == b"print(1)"
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-16", "utf-32"])
-def test_a_padded_text_ends_with_blank_lines(encoding: str) -> None:
-    text = "größe = 1".encode(encoding)
-    assert padded_end(b"\1\0\2", text, text).decode(encoding) == "größe = 1\n \n\n  \n"
+@pytest.mark.slow
+async def test_copies_have_an_hourly_limit_that_spares_retries_and_uploads(monkeypatch) -> None:
+    monkeypatch.setattr("lms_cluster.api.files.HourlyUse", lambda _: HourlyUse(10 * CHUNK_BYTES_MAX))
+    async with seated() as room:
+        ada = room.client.as_user(await token_of(room.client, "ada"))
+        files = [await ada.upload("a.log", "", b"a" * (4 * CHUNK_BYTES_MAX + 99))]
+        for number in (1, 1, 2, 2):
+            assert (await ada.start_thread(f"request {number}", "Why?", files=files)).item == f"Q{number}"
+        with pytest.raises(LmsError) as refusal:
+            await ada.start_thread("request 3", "Why?", files=files)
+        assert refusal.value.reason == "UPLOADS_PER_HOUR"
+        await ada.upload("a.py", "", b"print(1)")
+
+
+def padded(name: str, content: bytes) -> bytes:
+    return padded_end(b"\1\0\2", name, content, content)
+
+
+@pytest.mark.parametrize("line_end", ["\n", "\r\n"])
+@pytest.mark.parametrize("encoding", ["utf-8", "cp1252", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+def test_a_text_gets_blank_lines_and_a_table_no_record(encoding: str, line_end: str) -> None:
+    text = f"größe,n{line_end}1,2"
+    code, table = (padded(name, text.encode(encoding)).decode(encoding) for name in ("a.py", "a.CSV"))
+    assert code == text + "\n \n\n  \n".replace("\n", line_end)
+    assert table != text
+    assert list(csv.DictReader(StringIO(table))) == [{"größe": "1", "n": "2"}]
+
+
+def test_every_cleaned_file_is_padded_and_no_unknown_format() -> None:
+    sounds = signed_mp4(), signed_ogg(), b"RIFF\0\0\0\0WAVEdata\2\0\0\0ab", b"\xff\xfb\x90".ljust(417, b"\0")
+    for signed in (*sounds, signed_pdf(), signed_picture("PNG"), signed_picture("JPEG")):
+        _type, bare = without_metadata(signed)
+        assert len(padded("a", bare)) > len(bare) > 0
+    assert gzip.decompress(padded("a.gz", gzip.compress(b"data", mtime=0))) == b"data"
 
 
 def test_the_padding_of_an_archive_is_its_comment() -> None:
     with ZipFile(packed := BytesIO(), "w") as archive:
         archive.writestr("a.py", "")
-    assert ZipFile(BytesIO(padded_end(b"\1\0\2", b"PK", packed.getvalue()))).comment == b"\n \n\n  \n"
-    ends = (padded_end(bytes([each]) * 32, b"PK", packed.getvalue()[-22:]) for each in range(256))
+    assert (
+        ZipFile(BytesIO(padded_end(b"\1\0\2", "a.zip", b"PK", packed.getvalue()))).comment == b"\n \n\n  \n"
+    )
+    ends = (padded_end(bytes([each]) * 32, "a.zip", b"PK", packed.getvalue()[-22:]) for each in range(256))
     assert max(map(len, ends)) <= 512, "LibreOffice searches no further"

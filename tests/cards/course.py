@@ -27,6 +27,7 @@ from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
 from storage.files import STATE_FILE
+from storage.state.blobs import read_file
 from storage.state.models import REPLICATED
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.syllabus import CourseRules
@@ -178,10 +179,11 @@ class Course:
                     keys = [each.column_name for each in model._meta.get_primary_keys()]
                     for row in database.execute(f'SELECT * FROM "{table}"'):
                         found[model, *(row[key] for key in keys)] = dict(row)
-        # A file under a pseudonym is stored as a copy with a random digest.
+        # A file under a pseudonym is stored as a copy with random blanks at its end.
         for key, row in found.items():
             if key[0].__name__ == "QuestionFile" and row["name"].startswith("file-"):
-                del row["file_sha256"]
+                with self.classroom.reading():
+                    row["file_sha256"] = b"".join(read_file(row["file_sha256"])).rstrip()
         # The rules are independent of each other, but share a row.
         for key in [key for key in found if key[0] is CourseRules]:
             for field, rule in lms.CourseRules.FromString(found.pop(key)["content"]).ListFields():

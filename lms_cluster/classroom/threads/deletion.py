@@ -20,6 +20,7 @@ from lms_cluster.classroom.questions.faq_copies import replace_copies
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, REMOVED, load_threads
 from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.classroom.threads.answers import is_answered, remove_lost_quotes
+from lms_cluster.classroom.threads.forum import is_reported
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.course import TextVersion
@@ -59,11 +60,7 @@ def delete_posts(data: lms.NewPostDeletion, context: ApplyContext) -> lms.PostRe
     own = [post.number for post in seen if post.author == author and post.text]
     if not own:
         raise lms_error("NO_SUCH_POST", question=thread.id)
-    reports = PostReport.select().where(PostReport.query == number, PostReport.is_open)
-    if (
-        any(post.state in (HIDDEN, PRIVATE) for post in seen)
-        or reports.where(among(PostReport.post, own)).exists()
-    ):
+    if any(post.state in (HIDDEN, PRIVATE) for post in seen) or is_reported(thread, own):
         raise lms_error("POSTS_WITH_STAFF")
     remove_posts([author], [number], context)
     ThreadMark.update(follows=False, me_too=False).where(

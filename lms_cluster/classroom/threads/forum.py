@@ -13,7 +13,8 @@ from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.questions import Query, TimeRequest
-from storage.state.models.threads import Forum
+from storage.state.models.threads import Forum, PostReport
+from storage.state.sets import among
 
 FORUM_ID: Final = "forum"
 _MODES: Final = {lms.FORUM_MODE_OPEN: "open", lms.FORUM_MODE_HELD: "held", lms.FORUM_MODE_OFF: "off"}
@@ -53,6 +54,12 @@ def may_reply(thread: Thread, reader: Principal, mode: int) -> bool:
     if row.past_term or is_about_feedback(row):
         return False
     return not row.for_class or (not thread.is_locked and (mode != lms.FORUM_MODE_OFF or row.state == HIDDEN))
+
+
+def is_reported(thread: Thread, posts: list[int]) -> bool:
+    """Whether staff have yet to decide on a report. Until then, a student cannot change the post."""
+    reports = PostReport.select().where(PostReport.query == thread.row.number, PostReport.is_open)
+    return bool(reports.where(among(PostReport.post, posts)).exists())
 
 
 def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:

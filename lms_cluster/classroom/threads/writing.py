@@ -27,7 +27,7 @@ from lms_cluster.classroom.threads.answers import (
     remove_lost_quotes,
     update_answer,
 )
-from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
+from lms_cluster.classroom.threads.forum import forum_mode, is_reported, may_edit, may_reply
 from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import require_text
@@ -211,7 +211,8 @@ def _require_room(thread: Thread, *, posts: int, characters: int) -> None:
 def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     thread = readable_thread(data.thread_id, context)
     post, number = readable_post(thread, data.post, context.author), thread.row.number
-    if not may_edit(thread, post, context.author, forum_mode()):
+    is_with_staff = not context.author.is_staff and is_reported(thread, [post.number])
+    if is_with_staff or not may_edit(thread, post, context.author, forum_mode()):
         raise lms_error("POST_NOT_EDITABLE")
     require_text("text", data.text, TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX)
     mark = own_mark(number, context)

@@ -305,7 +305,7 @@ async def test_an_anonymous_copy_is_the_same_on_every_node_and_is_erased_from_th
     course: Course, bucket: BucketClient
 ) -> None:
     await course.move("bucket")
-    ada, content = course.people["ada"], await course.hand_in("ada")
+    ada, content = course.people["ada"], await course.hand_in("ada", b"%PDF" + os.urandom(2 * CHUNK + 3))
     new = {"text": "Why?", "audience": lms.THREAD_AUDIENCE_CLASS, "files": [await ada.upload(content)]}
     for node_id in NODES:
         assert (await ada.post(node_id, request_id="one request", thread=new)).item.id == "Q1"

@@ -220,6 +220,19 @@ def test_a_student_deletes_only_their_own_posts_and_keeps_their_pseudonym(
     )
 
 
+@pytest.mark.parametrize("decision", ["SHOW", "HIDE"])
+def test_a_reported_post_stays_as_it_is_until_the_staff_decide(forum: Forum, decision: str) -> None:
+    forum.start("ann")
+    forum.reply("ann", "You fools.")
+    forum.write("bob", "report_post", post=1)
+    for edit in ({"text": "Thanks."}, {"text": "You fools.", "remove_files": True}):
+        assert forum.refusal("ann", "edit_post", post=1, **edit) == "POST_NOT_EDITABLE"
+    forum.write("ann", "edit_post", text="How?")
+    assert forum.texts("grace") == ["How?", "You fools."]
+    forum.moderate(decision, 1)
+    forum.write("ann", "edit_post", post=1, text="Thanks.")
+
+
 def test_a_student_deletes_nothing_that_the_staff_are_dealing_with(forum: Forum) -> None:
     forum.start("ann")
     forum.write("bob", "report_post")
