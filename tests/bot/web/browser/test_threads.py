@@ -108,12 +108,30 @@ async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site)
     await on_its_way.request.response()
     await expect(ada.view.get_by_label("You cannot send this text")).to_have_value("And pens?")
     await ada.page.reload()
-    await expect(ada.view.get_by_label("You cannot send this text")).to_have_value("And pens?")
     await ada.button("Draft: New thread").tap()
     await expect(ada.view.get_by_label("Your question")).to_have_value("Are calculators allowed?")
     await ada.view_button("Send to the staff").tap()
     await expect(ada.view).to_contain_text("Only the asker and the staff")
     await expect(ada.button("Draft: New thread")).to_be_hidden()
+
+
+async def test_the_button_of_a_draft_does_not_move_while_a_thread_loads(site) -> None:
+    await result(await site.other("linus"), "start_thread", text="Why?", audience="class")
+    ada = await site.open("ada", fragment="#questions/new", **PHONE)
+    await ada.view.get_by_label("Your question").fill("How?")
+    await ada.page.evaluate("location.hash = 'questions/Q1'")
+    await expect(ada.view.get_by_label("Your reply")).to_be_visible()
+    draft = ada.page.locator(".parked button")
+    settled = await draft.bounding_box()
+    steps = [await ada.hold(path) for path in ("**/threads/place.js", "api/actions/thread")]
+    await ada.page.reload(wait_until="commit")
+    for held in steps:
+        request = await held.get()
+        await expect(draft).to_be_attached()
+        assert not await draft.is_visible() or await draft.bounding_box() == settled
+        await request.continue_()
+    await draft.tap()
+    await expect(ada.view.get_by_label("Your question")).to_have_value("How?")
 
 
 async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
