@@ -68,9 +68,21 @@ def _get(story: Story, reader: Person, kind: lms.Kind.ValueType, **request: Any)
         story.check(reader, way, error.outcome())
         return lms.GetResponse()
     story.check(reader, way, response)
+    for item in response.items if "id" in request else ():
+        if item.thread.HasField("query"):
+            _check_embedded_query(story, reader, item)
     if response.next_page_token:
         _get(story, reader, kind, **request | {"page_token": response.next_page_token})
     return response
+
+
+def _check_embedded_query(story: Story, reader: Person, item: lms.Item) -> None:
+    """A thread has no more than the reader gets from KIND_QUERY."""
+    assert not (item.thread.excerpt or item.thread.started_for_class)
+    allowed = story.course.get(reader.username, lms.KIND_QUERY, id=item.id).items[0].query
+    allowed.ClearField("ahead")
+    allowed.ClearField("named_students")
+    assert item.thread.query == allowed
 
 
 def read_items(story: Story, reader: Person, ids: Iterable[str]) -> None:
