@@ -10063,7 +10063,7 @@ Global___NewReply: _TypeAlias = NewReply  # noqa: Y015
 
 @_typing.final
 class NewPostEdit(_message.Message):
-    """By the post's author; staff also correct one another's replies.
+    """By the post's author; outside class threads, staff also correct the text of a colleague's reply.
     If a student edits the question or the endorsed reply, the endorsement ends.
     """
 

@@ -86,8 +86,7 @@ def edit_post(story: Story) -> None:
     author = post.author if story.chance(0.8) else _writer(story)
     text = _text(story, post, post.edits + 1)
     story.send("edit_post", author, thread_id=thread.id, post=thread.posts.index(post), text=text)
-    is_staff_reply = is_staff(post.author) and post is not thread.posts[0]
-    assert author is post.author or (is_staff(author) and is_staff_reply)
+    assert author is post.author
     post.edits += 1
     if post in (thread.posts[0], thread.endorsed) and not is_staff(author):
         thread.endorsed = None

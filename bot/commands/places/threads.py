@@ -13,7 +13,7 @@ from bot.commands.chat import distress
 from bot.commands.places import router
 from bot.commands.places.views import PlaceFile, details
 from bot.commands.questions import suggestions, thread_lists, threads
-from bot.commands.questions.answers import answer_text, earlier_turns, passages
+from bot.commands.questions.answers import answer_text, earlier_turns, editors_note, passages
 from bot.commands.questions.attachments import upload_post_files
 from bot.commands.questions.class_threads import merge_targets
 from bot.commands.questions.personal_threads import message_lines
@@ -169,7 +169,9 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     query, is_staff = thread.query, chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
     may_reply = thread.may_reply and (is_staff or query is None or query.with_instructors)
-    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes", f"edit:{thread.id}"}
+    replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes"}
+    if thread.started_for_class or all(each.may_edit for each in thread.posts if each.by_staff):
+        replaced.add(f"edit:{thread.id}")
     replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
     rows = await threads.command_buttons(chat, thread)
     buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
@@ -210,6 +212,8 @@ def _post_view(chat: Chat, thread: Thread, post: ThreadPost) -> PostView:
         shown = details(_("Forwarded to the instructors."))
     elif not post.text:
         shown = details(str(threads.NO_QUESTION))
+    elif query and post in thread.answers:
+        shown = details(*editors_note(query.answers[thread.answers.index(post)]))
     return PostView(
         post.number,
         threads.author_of(post),

@@ -347,7 +347,14 @@ def answer_notes(answer: Answer, calendar: Calendar) -> list[Text]:
     notes = [_("Endorsed by {author}.", author=answer.endorsed_by)] if answer.endorsed_by else []
     notes += doubtful_notes("".join(citation.quote for citation in answer.citations))
     notes += [_outdated(answer)] if answer.outdated else []
+    notes += editors_note(answer)
     return [*map(italic, notes), *describe_edits(answer.edits, calendar)]
+
+
+def editors_note(answer: Answer) -> list[str]:
+    """Names the colleagues whose words stand under the author's name."""
+    editors = sorted({each.author for each in answer.edits} - {answer.author, ""})
+    return [_("With changes by {names}.", names=", ".join(editors))] if editors else []
 
 
 def latest_answer(query: Query, calendar: Calendar) -> Text:

@@ -276,6 +276,10 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     answers = [(place, answer) for place, answer in enumerate(thread.answers) if not answer.by_tutor]
     if not answers:
         raise BadValue(_("No instructor has answered {query} yet.", query=label))
+    if thread.query is None:
+        answers = [(place, answer) for place, answer in answers if answer.may_edit]
+    if not answers:
+        raise BadValue(_("Only its author can edit a reply to the class. You can hide it, or add your own."))
     if number is None and len(answers) > 1:
         raise BadValue(_which_answer(thread.id, [answer for _place, answer in answers]))
     if number is not None and number > len(answers):

@@ -301,7 +301,7 @@ def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
     else:
         rows = [answer.primary if thread.unanswered else answer] if thread.may_reply else []
         rows += _review_buttons(query) if query else []
-    if thread.answered_by_staff:
+    if thread.answered_by_staff if query else any(each.may_edit for each in thread.answers):
         rows.append(button(_("Edit the answer"), "edit", thread.id))
     if not thread.closed and (not request.waits if request else thread.answers or thread.started_for_class):
         rows.append(button(_("Resolve"), "resolve", thread.id))

@@ -65,8 +65,7 @@ def is_reported(thread: Thread, posts: list[int]) -> bool:
 def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:
     """An edit must not bring a text past the staff, nor change what they or the tutor have acted on."""
     row = thread.row
-    is_own = post.author == reader.username or (reader.is_staff and post.is_staff_reply)
-    if not is_own or not post.text or (row.past_term and not reader.is_staff):
+    if post.author != reader.username or not post.text or (row.past_term and not reader.is_staff):
         return False
     if reader.is_staff:
         return post.shows_name

@@ -212,7 +212,10 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     thread = readable_thread(data.thread_id, context)
     post, number = readable_post(thread, data.post, context.author), thread.row.number
     is_with_staff = not context.author.is_staff and is_reported(thread, [post.number])
-    if is_with_staff or not may_edit(thread, post, context.author, forum_mode()):
+    # Only the text of a private answer has a history that names who changed it.
+    has_history = post.is_staff_reply and not (thread.row.for_class or data.remove_files)
+    is_correction = has_history and context.author.is_staff and bool(post.text)
+    if is_with_staff or not (is_correction or may_edit(thread, post, context.author, forum_mode())):
         raise lms_error("POST_NOT_EDITABLE")
     require_text("text", data.text, TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX)
     mark = own_mark(number, context)

@@ -46,6 +46,32 @@ async def test_a_thread_is_edited_closed_and_reopened_in_one_way(room, audience)
     assert "Resolved" not in json.dumps(await result(grace, "threads", view="all"))
 
 
+async def test_only_its_author_edits_a_reply_to_the_class(room) -> None:
+    (ada, _grace), alan = await answered(room, "class"), await room.open("alan")
+    assert "Edit the answer" not in str(buttons_of(await alan.say("/questions Q1")))
+    assert "Only its author" in text_of(await alan.say("/edit Q1 version -> system"))
+    assert "cannot edit" in str(await alan.act("edit_post", {"thread": "Q1", "post": 1, "text": "No."}))
+    await result(alan, "reply_in_thread", thread="Q1", text="And which version?")
+    await alan.say("/edit Q1 version -> system")
+    await alan.press("Confirm")
+    assert (await posts(ada))[1:] == ["Which version?", "And which system?"]
+
+
+async def test_the_readers_of_an_answer_see_that_a_colleague_has_changed_it(room) -> None:
+    ada, grace, alan, linus = [await room.open(name) for name in ("ada", "grace", "alan", "linus")]
+    await ada.say("/ask instructor Which room?")
+    for page in (grace, alan):
+        await page.shows("Which room?")
+    await grace.say("/answer Q1 faq=yes Room 4.")
+    await ada.shows("Room 4.")
+    assert "Edit the answer" in str(await result(alan, "thread", thread="Q1"))
+    await alan.say("/edit Q1 notify=no 4 -> 5")
+    await alan.press("Confirm")
+    for page in (ada, linus):
+        assert "With changes by Alan." in text_of(await page.say("/questions Q1"))
+    assert "With changes by Alan." in str(await result(ada, "thread", thread="Q1"))
+
+
 async def test_only_staff_stop_the_replies_of_classmates(room) -> None:
     (ada, grace), linus = await answered(room, "class"), await room.open("linus")
     assert "Only the asker and the staff" in text_of(await linus.say("/resolve Q1"))
