@@ -375,6 +375,20 @@ async def test_a_person_sees_a_reply_grow(
     assert terminal.output.getvalue() == shown
 
 
+async def test_a_person_is_told_once_how_to_press_a_button_of_a_notice(terminal: Terminal) -> None:
+    adapter = terminal.adapter(Person())
+    poll = Reply(plain("🔔 Poll"), ((Button("a", "vote:1"),),))
+    await adapter.send("bo", poll)
+    await adapter.send("me", Reply(plain("🔔 News")))
+    await adapter.send("me", Reply(plain("Sure?"), poll.buttons))
+    assert ":press" not in terminal.output.getvalue()
+    await adapter.send("me", poll)
+    await adapter.send("me", poll)
+    assert terminal.output.getvalue().endswith(
+        "🔔 Poll\n  [a]\nPress a button without a number like this: :press a\n🔔 Poll\n  [a]\n"
+    )
+
+
 async def test_a_pipe_gets_only_the_final_reply(terminal: Terminal) -> None:
     adapter = terminal.adapter(PipedLines(io.BytesIO()))
     await adapter.stream("me", StreamedReply(growing("Raft", "Raft is"), Reply(plain("Something else."))))

@@ -26,7 +26,7 @@ from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
 from bot.core.context import using
 from bot.core.errors import LmsError
-from bot.core.i18n import _, set_language
+from bot.core.i18n import _, set_language, using_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text
 
@@ -74,6 +74,7 @@ class ConsoleAdapter(local.LocalAdapter):
         self._asked_for_files: dict[str, bool] = {}
         """Whether the last reply in each chat asks for files."""
         self._waiting: list[Action] = []
+        self._has_explained_press = False
         self.refused = False
         """Whether there was an error."""
 
@@ -304,7 +305,17 @@ class ConsoleAdapter(local.LocalAdapter):
         files = tuple([await self._save(chat, file) for file in reply.files])
         printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self.chat)
         self.printer.reply(printed)
+        labels = [button.label for row in reply.buttons for button in row]
+        if chat == self.chat and labels and local.is_notification(reply):
+            self._explain_press(labels[0])
         return (message,)
+
+    def _explain_press(self, label: str) -> None:
+        """The buttons of a notification have no numbers. A person is told once how to press them."""
+        if self.lines.interactive and not self._has_explained_press:
+            self._has_explained_press = True
+            with using_language(*self.languages(self.chat), self.language):
+                self._remark(_("Press a button without a number like this: {line}", line=f":press {label}"))
 
     async def _save(self, chat: str, file: OutgoingFile) -> SavedFile:
         try:
