@@ -13,6 +13,7 @@ from bot.client import (
     PostState,
     Query,
     QueryState,
+    Recipient,
     Thread,
     ThreadAudience,
     TimeRequestState,
@@ -151,14 +152,22 @@ def me_too_count(thread: Thread) -> str:
     return _("Me too: {count}", count=thread.me_too) if thread.me_too else ""
 
 
+def _readers(thread: Thread) -> str:
+    """A question that staff may still publish is not called private."""
+    if (query := thread.query) is None:
+        return "" if thread.audience is ThreadAudience.CLASS else _("Private")
+    if query.private:
+        return _("Private")
+    return "" if query.published or query.recipient is Recipient.TUTOR else _("Only the staff")
+
+
 def thread_row(chat: Chat, thread: Thread) -> Row:
     query = thread.query
-    is_private = query.private if query else thread.audience is not ThreadAudience.CLASS
     details = (
         _tutor_doubt(query) if query else "",
         _("Unread") if thread.unread else "",
         _("Pinned") if thread.pinned else "",
-        _("Private") if is_private else "",
+        _readers(thread),
         "" if query and query.own else thread.posts[0].author,
         ngettext("{count} reply", "{count} replies", thread.reply_count) if thread.reply_count else "",
         me_too_count(thread),

@@ -101,3 +101,13 @@ async def test_a_question_to_the_staff_is_endorsed_after_a_look_and_never_a_priv
     assert await listed(linus) == []
     await grace.press("Add to the FAQ")
     assert await listed(linus) == ["Q2"]
+
+
+async def test_a_row_says_when_the_class_does_not_read_its_thread(room) -> None:
+    ada = await room.open("ada")
+    await ada.say("/ask instructor Which room?")
+    for audience in ("class", "staff", "instructors"):
+        await result(ada, "start_thread", text="Which day?", audience=audience, named=False)
+    rows = (await result(ada, "threads", view="all"))["threads"]
+    marks = {row["id"]: [each for each in ("Private", "Only the staff") if each in str(row)] for row in rows}
+    assert marks == {"Q1": ["Only the staff"], "Q2": [], "Q3": ["Private"], "Q4": ["Private"]}
