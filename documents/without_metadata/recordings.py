@@ -51,7 +51,7 @@ def _clear_boxes(data: bytearray, at: int, end: int) -> int:
             size, body = int.from_bytes(data[body : body + 8]), body + 8
         if not body <= at + size <= end:
             raise ValueError("damaged box")
-        if kind == b"hdlr" and data[body + 8 : body + 12] not in (b"soun", b"vide", b"alis", b"url "):
+        if kind == b"hdlr" and bytes(data[body + 8 : body + 12]) not in (b"soun", b"vide", b"alis", b"url "):
             raise ValueError("a track can have text or locations")
         if kind in _MP4_CONTAINERS:
             tracks += (kind == b"trak") + _clear_boxes(data, body, at + size)
