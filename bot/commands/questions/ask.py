@@ -307,8 +307,9 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    found = await suggestions(chat, read.text, only_answers=True)
-    if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
+    needs_card = values["files"] or chat.began_plainly or await _sounds_personal(chat, values)
+    found = await suggestions(chat, read.text, only_answers=chat.incoming.may_be_program or not needs_card)
+    if not (found or needs_card):
         return NoCard(prepared)
     buttons = []
     if chat.role is Role.STUDENT:

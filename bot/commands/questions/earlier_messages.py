@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import LmsError, Query, Rating
+from bot.commands.questions.suggestions import before_handover
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, plain, quote
@@ -39,12 +40,13 @@ def alone_button(chat: Chat) -> Button:
     return chat.again(_("Send without the earlier messages"), ALONE)
 
 
-def conversation_card(chat: Chat, query: Query, added: str = "") -> Reply:
+async def conversation_card(chat: Chat, query: Query, added: str = "") -> Reply:
     alone = alone_button(chat)
     shown = card(
         _("Send this to the instructors without your name?"),
         *map(quote, filter(None, (query.text, added))),
         *earlier_lines(query),
+        *await before_handover(chat, query),
         buttons=[alone],
     )
     # Scripts for 0.6.0 expect no card, so nobody has seen the earlier messages.

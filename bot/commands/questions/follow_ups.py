@@ -31,6 +31,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
     read_latest,
 )
+from bot.commands.questions.suggestions import before_handover
 from bot.commands.questions.thread_lists import as_choices
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
@@ -106,7 +107,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     is_waiting = not (query.answers or query.with_instructors)
     if not (values["files"] or earlier_files):
         if earlier:
-            return Card(conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
+            return Card(await conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
         return None
     words = quote(values["text"] or query.text)
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")
@@ -118,6 +119,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
         words,
         *anonymous_file_lines([*earlier_files, *values["files"]]),
         *earlier,
+        *await before_handover(chat, query),
         buttons=[
             *([chat.again(without, without_files)] if earlier_files else []),
             *([alone_button(chat)] if earlier else []),

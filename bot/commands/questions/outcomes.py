@@ -68,7 +68,7 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
     query = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
     if query is None or not earlier_lines(query):
         return None
-    return Card(conversation_card(chat, query), WITH_CONVERSATION)
+    return Card(await conversation_card(chat, query), WITH_CONVERSATION)
 
 
 @router.command(

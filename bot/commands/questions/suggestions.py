@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Citation, PostState, Thread, TutorPassage
+from bot.client import PAGE_SIZE, Citation, PostState, Query, Thread, TutorPassage
 from bot.client.threads import TUTOR_SECONDS
 from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
@@ -54,10 +54,26 @@ async def _similar_ids(chat: Chat, question: str) -> list[str]:
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
 
 
-async def _similar_rows(chat: Chat, question: str) -> list[Row]:
+async def _rows(chat: Chat, thread_ids: Sequence[str]) -> list[Row]:
     """The body of a row is the beginning of the thread's best answer, if it has one."""
-    reads = (unless_failed(chat.lms.thread(each)) for each in await _similar_ids(chat, question))
+    reads = (unless_failed(chat.lms.thread(each)) for each in thread_ids)
     return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
+
+
+async def _similar_rows(chat: Chat, question: str) -> list[Row]:
+    return await _rows(chat, await _similar_ids(chat, question))
+
+
+async def before_handover(chat: Chat, query: Query) -> list[Content]:
+    """Only the threads of the class, since the student has seen the tutor's passage."""
+    if chat.incoming.may_be_program or query.with_instructors:
+        return []
+    # A later turn, such as "Why?", may not name its subject.
+    question = "\n".join([query.text, *(turn.text for turn in query.earlier[:1])])
+    rows = await _rows(
+        chat, [each.id for each in await similar_threads(chat, question) if each.id != query.id]
+    )
+    return [Listing(rows, _("Similar threads"))] if rows else []
 
 
 def _with_answer(thread: Thread) -> Row:
@@ -73,11 +89,15 @@ def _with_answer(thread: Thread) -> Row:
 
 async def suggestions(chat: Chat, question: str, *, only_answers: bool = False) -> list[Content]:
     """The tutor finds an unsure passage for most questions, so that alone does not stop the student.
-    `only_answers` is for /ask, whose scripts expect no card for a passage."""
+    `only_answers` is for /ask, where a result causes a card: an unanswered thread is listed only beside an
+    answer, and scripts expect no card for a passage."""
     if only_answers and chat.incoming.may_be_program and not chat.began_plainly:
         rows, passage = await _similar_rows(chat, question), None
     else:
         rows, passage = await asyncio.gather(_similar_rows(chat, question), tutor_passage(chat, question))
+    has_answer = any(row.body for row in rows) or (passage and passage.sure and passage.citations)
+    if has_answer and not chat.incoming.may_be_program:
+        only_answers = only_answers and all(row.body for row in rows)
     rows = [row for row in rows if row.body or not only_answers]
     heading = _("Similar questions have been answered:") if only_answers else _("Similar threads")
     found: list[Content] = [Listing(rows, heading)] if rows else []

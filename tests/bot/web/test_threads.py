@@ -260,3 +260,16 @@ async def test_a_script_still_asks_the_instructors_with_any_file(room) -> None:
     ada = await room.open("ada")
     await ada.say("/ask instructor Is this right?", files=[await ada.upload("ada.pdf", b"%PDF-1.4")])
     assert "file-1.pdf" in text_of(await ada.press("Send"))
+
+
+async def test_each_card_before_a_post_shows_a_person_the_similar_threads(room) -> None:
+    ada, question = await room.open("ada"), "Why does the server count a retry twice?"
+    await result(ada, "start_thread", text=f"{question} Any idea?", audience="class")
+    await ada.say(f"/ask tutor {question}")
+    for line in (f"/post {question}", f"/ask instructor {question}", "/followup Q2 Please look."):
+        for is_person in (True, False):
+            shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=is_person)
+            assert ("Any idea?" in json.dumps(shown)) is is_person, line
+            await ada.press("Cancel")
+    sent = await ada.say("/followup Q2 Please look.", blocks=True)
+    assert text_of(sent).startswith("Sent to the instructors")

@@ -87,6 +87,18 @@ async def test_earlier_messages_reach_the_staff_only_after_the_student_has_seen_
         assert [turn.text for turn in passed.earlier] == ([] if is_alone else ["what is sourdough"])
 
 
+async def test_the_card_of_a_conversation_lists_the_threads_on_its_subject(tmp_path: Path) -> None:
+    async with conversations(tmp_path, real_tutor) as everybody:
+        await ask_about_sourdough(everybody)
+        await everybody.say("ada", "/ask tutor why is it sour")
+        await everybody.say("grace", "/post Whose sourdough is too sour?")
+        await everybody.say("grace", "yes")
+        for command in ('/followup Q2 ""', "/rate Q2 wrong"):
+            await everybody.say("ada", command)
+            assert "Whose sourdough is too sour?" in last_reply(everybody, "ada")
+            await everybody.press("ada", "Cancel")
+
+
 async def test_a_question_that_is_passed_on_before_its_answer_goes_alone(tmp_path: Path) -> None:
     async with conversations(tmp_path, real_tutor) as everybody:
         await ask_about_sourdough(everybody)
