@@ -19,7 +19,7 @@ from lms_cluster.config import SignInConfig
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.openid.check import provider_problems
 from protos.lms_pb2 import HoldLeaseRequest
-from tests.bot.web.browser.tabs import PHONE, Tab, chromium, opened, require
+from tests.bot.web.browser.tabs import PHONE, Held, Tab, chromium, opened, require
 from tests.bot.web.client import Page, Refused
 from tests.bot.web.serving import serving
 from tests.openid.scripted import CLIENT_ID, CLIENT_SECRET, parameters_of, sign_in_config
@@ -93,7 +93,7 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         assert tab.page.url == url
 
         # The test follows the redirect itself, so that nothing goes to Telegram.
-        held: asyncio.Queue = asyncio.Queue()
+        held = Held()
         await tab.page.context.route(url + "api/telegram", held.put)
         await tab.button("Link Telegram").click()
         route = await held.get()

@@ -67,6 +67,12 @@ async def opened(browser: Browser, url: str, **options) -> AsyncIterator[Tab]:
             await page.unroute_all(behavior="ignoreErrors")
 
 
+class Held(asyncio.Queue[Route]):
+    async def get(self) -> Route:
+        async with asyncio.timeout(SECONDS_MAX):
+            return await super().get()
+
+
 class Tab:
     def __init__(self, page: Page, url: str) -> None:
         self.page, self.url = page, url
@@ -150,6 +156,16 @@ class Tab:
         picker = self.page.locator("input[type=file][multiple]")
         await picker.set_input_files({"name": name, "mimeType": media_type, "buffer": content})
 
+    async def route(self, path: str, handle: Callable[[Route], Awaitable[None]]) -> None:
+        """Hands all requests for the path to `handle`. Playwright's own `route` returns before a busy page
+        knows of it, so this waits until a probe has been caught."""
+        probe = f"{self.url}static/api.js?probe"
+        await self.page.route(self.url + path, handle)
+        await self.page.route(lambda url: url == probe, lambda route: route.fulfill(status=202))
+        async with asyncio.timeout(SECONDS_MAX):
+            while await self.page.evaluate("async (url) => (await fetch(url)).status", probe) != 202:
+                pass
+
     async def intercept(self, path: str, handle: Callable[[Route], Awaitable[None]], times: int = 1) -> None:
         """Hands the next requests for the path to `handle`. The route stays after that, because Playwright
         lets all requests go when its last route ends, also those that a handler still has."""
@@ -158,11 +174,11 @@ class Tab:
         async def next_ones(route: Route) -> None:
             await (route.fallback() if next(turns, None) is None else handle(route))
 
-        await self.page.route(self.url + path, next_ones)
+        await self.route(path, next_ones)
 
-    async def hold(self, path: str, times: int = 1) -> asyncio.Queue[Route]:
+    async def hold(self, path: str, times: int = 1) -> Held:
         """The next requests for the path, which wait until the test lets them continue."""
-        held: asyncio.Queue[Route] = asyncio.Queue()
+        held = Held()
         await self.intercept(path, held.put, times)
         return held
 

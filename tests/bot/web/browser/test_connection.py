@@ -75,7 +75,7 @@ async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothi
     await expect(ada.box).to_have_value("  Half a\nthought ")
 
     is_cut = True
-    await page.route("**/api/messages", lambda route: route.abort() if is_cut else route.fallback())
+    await ada.route("api/messages", lambda route: route.abort() if is_cut else route.fallback())
     await ada.send("/materials")
     await expect(ada.own("/materials")).to_contain_text("Waiting for the connection")
     await ada.box.fill("Still writing")

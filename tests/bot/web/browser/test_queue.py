@@ -35,7 +35,7 @@ async def instructor(site: Site) -> Tab:
     tab = await site.open("grace", **PHONE)
     tab.failures_allowed = "ERR_|40"
     tab.page.on("dialog", lambda dialog: dialog.accept())
-    await tab.page.route(tab.url + ACTION, lambda route: route.abort())
+    await tab.route(ACTION, lambda route: route.abort())
     return tab
 
 
@@ -49,7 +49,7 @@ async def announce(tab: Tab, text: str, **options: str) -> None:
 
 
 async def connect(tab: Tab) -> None:
-    await tab.page.route(tab.url + ACTION, lambda route: route.continue_())
+    await tab.route(ACTION, lambda route: route.continue_())
     await tab.page.evaluate("dispatchEvent(new Event('online'))")
 
 

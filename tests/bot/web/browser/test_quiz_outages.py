@@ -174,7 +174,7 @@ async def test_texts_are_held_after_a_reload_while_the_nodes_are_down(site) -> N
 
 async def test_texts_are_held_if_another_tab_has_handed_in(site) -> None:
     ada = await begun(site)
-    await ada.page.route(f"{ada.url}api/actions/save_answer", lambda route: route.abort())
+    await ada.route("api/actions/save_answer", lambda route: route.abort())
     await answer_all(ada)
     await ada.box.focus()
     other = await other_tab(ada)
@@ -247,7 +247,7 @@ class Outage:
         await page.context.clock.set_system_time(datetime.now(UTC) - self.SLOW)
         await page.reload()
         await expect(field(self.ada, 0).get_by_role("textbox")).to_be_editable()
-        await page.route(f"{self.ada.url}api/**", lambda route: route.abort())
+        await self.ada.route("api/**", lambda route: route.abort())
         await page.evaluate("dispatchEvent(new Event('online'))")  # ends the open poll
 
     async def type_at(self, minutes: float, word: str, *, is_asked: bool = False) -> None:

@@ -65,7 +65,7 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     # Another tab has a message that it cannot send, and a draft.
     other = Tab(await page.context.new_page(), ada.url)
     await other.page.goto(ada.url)
-    await other.page.route("**/api/messages", lambda route: route.abort())
+    await other.route("api/messages", lambda route: route.abort())
     await other.send("/ask instructor A private question")
     await other.box.fill("Another private thought")
     await other.page.wait_for_function("() => JSON.stringify({...localStorage}).includes('encrypted')")
@@ -222,7 +222,7 @@ async def test_a_browser_that_refuses_the_cookie_is_told_so(site) -> None:
         await tab.page.context.clear_cookies()
         await route.fulfill(status=response.status, json=await response.json())
 
-    await tab.page.route("**/api/**", without_cookie)
+    await tab.route("api/**", without_cookie)
     await tab.page.reload()
     await expect(tab.page.get_by_role("status")).to_contain_text("allow its cookie")
     await expect(tab.box).to_have_count(0)

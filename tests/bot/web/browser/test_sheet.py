@@ -79,12 +79,12 @@ async def test_hand_in_does_not_pass_a_removal_that_a_busy_server_has_put_off(si
     await tab.say("/submit Essay", "Send your work")
     await add_photos(tab, 1, 2, 3)
     await tab.shows("3 photos")
-    removal, tab.failures_allowed = "**/api/actions/remove_file", "503"
-    await tab.page.route(removal, lambda route: route.fulfill(status=503, json={"error": "Busy."}))
+    removal, tab.failures_allowed = "api/actions/remove_file", "503"
+    await tab.route(removal, lambda route: route.fulfill(status=503, json={"error": "Busy."}))
     await tab.button("Remove Photo 2").click()
     await tab.shows("Waiting for the connection")
     await tab.button("Hand in").press("Enter")
-    await tab.page.unroute(removal)
+    await tab.page.unroute(tab.url + removal)
     await tab.shows("may differ from what you saw")
     await tab.press("Hand in", "Receipt")
     ((_text, (pdf,)),) = await handed_in(site.client)
