@@ -101,6 +101,15 @@ async def test_the_words_at_the_end_become_the_text(
     assert UNUSED not in shown
 
 
+async def test_a_title_keeps_the_words_of_other_commands(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for title in ("Midterm review", "Recursion basics", "Cash flow overview", "Photosynthesis"):
+        for message in ("new quiz {} closing nov 20", "new quiz {} expiring nov 20", 'new quiz "{}" soon'):
+            await staff.say(message.format(title))
+            assert staff.state.dialog.words["title"] == title, message
+            await staff.say("/cancel")
+
+
 async def test_the_card_shows_unused_words_and_only_these(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for message, unused in (

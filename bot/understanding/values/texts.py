@@ -7,17 +7,20 @@ from dataclasses import replace
 from itertools import pairwise
 
 from bot.understanding.address import end_of_address, latest_start_of_comment, start_of_comment
-from bot.understanding.intents import Template
+from bot.understanding.intents import Template, family
 from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
 from bot.understanding.values.source import Source, likeliest, value
+from bot.understanding.wording import FILLERS, wording
 from protos.shared.names_nouns import NOUNS
 from protos.shared.words import folded
 
 SENT_TEXTS = frozenset({"text", "letter", "comment", "work"})
 """The values that go to a person."""
 _FOUND_BY_MODEL = frozenset({"text", "comment", "title", "work", "subject", "partners", "username"})
+_NEW_CLAUSE = re.compile(r"\w+ing|which|where|when|but|then|because|available|opens|ends|expires|aber|dann")
+_TERMS = frozenset(kind.value for kind in (Kind.TITLE, Kind.TOPIC, Kind.EITHER))
 _QUOTES = "\"“”„«»'"
 
 
@@ -30,7 +33,21 @@ def text_place(model: Model, sentence: Sentence, intent: str, template: Template
     place = range(0) if names.isdisjoint(_FOUND_BY_MODEL) else model.text_place(sentence, intent)
     if "comment" in names and (latest := latest_start_of_comment(sentence, has_points="points" in names)):
         return range(min(latest, place.start) if place else latest, len(sentence.text))
-    return place or (_noun_as_title(sentence) if "title" in names else place)
+    if "title" in names and (place := place or _noun_as_title(sentence)):
+        return range(place.start, _end_of_title(sentence, place.stop, family(intent)))
+    return place
+
+
+def _end_of_title(sentence: Sentence, end: int, name: str) -> int:
+    """The model stops at a word of any command, as in "Midterm review". A title goes on until a mark, a
+    value, a new clause or a word of its own family `name`."""
+    for token in (each for each in sentence.tokens if each.start >= end):
+        word = token.text
+        is_wording = word in FILLERS or word in wording(name) or _NEW_CLAUSE.fullmatch(word)
+        if is_wording or not (word.isalpha() or word in _TERMS) or not sentence.text[end - 1].isalnum():
+            break
+        end = token.end
+    return end
 
 
 def _noun_as_title(sentence: Sentence) -> range:
