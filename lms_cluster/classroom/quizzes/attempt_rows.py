@@ -10,11 +10,11 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.attempts import new_attempt
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
+from lms_cluster.classroom.deadlines.time_limits import end_with
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quiz_content.stored_draws import fresh_draw, stored_draw
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
-from protos.shared.deadlines import FOREVER_MS, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
@@ -72,17 +72,17 @@ class Deadline(NamedTuple):
 
 
 def end_if_started(assignment: Assignment, student: str, start_ms: int, extensions: Extensions) -> int:
-    limit_ms = extensions.limits.limit_ms(assignment, student) or FOREVER_MS
-    return min(start_ms + limit_ms, last_ms(extensions.dates(assignment, student).cutoff_ms or FOREVER_MS))
+    limit_ms = extensions.limits.limit_ms(assignment, student)
+    return end_with(start_ms, limit_ms, extensions.dates(assignment, student).cutoff_ms)
 
 
 def end_of(assignment: Assignment, attempt: Attempt, extensions: Extensions) -> int:
     """An open attempt gains from a longer limit, extra time or a later close, and never loses time."""
     if attempt.ended_ms or not attempt.deadline_ms:
         return attempt.deadline_ms
-    limit_ms = extensions.limits.limit_ms(assignment, attempt.student_id) or FOREVER_MS
-    close_ms = last_ms(extensions.planned_cutoff_ms(assignment, attempt.student_id) or FOREVER_MS)
-    return max(attempt.deadline_ms, min(attempt.started_ms + limit_ms + attempt.added_time_ms, close_ms))
+    limit_ms = extensions.limits.limit_ms(assignment, attempt.student_id)
+    close_ms = extensions.planned_cutoff_ms(assignment, attempt.student_id)
+    return max(attempt.deadline_ms, end_with(attempt.started_ms, limit_ms, close_ms, attempt.added_time_ms))
 
 
 def deadline_of(assignment: Assignment, student: str, attempt: Attempt | None) -> Deadline:

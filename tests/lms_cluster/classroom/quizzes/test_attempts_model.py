@@ -87,7 +87,7 @@ class Story:
             return close_ms
         gain_ms = LIMIT_MINUTES * MINUTE_MS * (self.percent - 100) // 100
         return max(
-            self.granted_ms, gain_ms + min(START_MS + LIMIT_MINUTES * MINUTE_MS + self.added_ms, close_ms)
+            self.granted_ms, gain_ms + min(START_MS + LIMIT_MINUTES * MINUTE_MS, close_ms) + self.added_ms
         )
 
     @property

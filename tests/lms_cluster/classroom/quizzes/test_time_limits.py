@@ -382,6 +382,24 @@ def test_added_minutes_and_extra_time_add_up_in_any_order(course) -> None:
     assert left(course) == 20
 
 
+@pytest.mark.parametrize("adds_first", [True, False])
+@pytest.mark.parametrize("rules", [{}, {"cutoff": at(CLOSES + HOUR)}])
+def test_added_minutes_and_extra_time_add_up_past_the_due_date(course, rules, adds_first) -> None:
+    publish(course, **rules)
+    course.now_ms = END - 10 * MINUTE_MS
+    start(course)
+    if not adds_first:
+        extra(course)
+    add(course, minutes=3)
+    if adds_first:
+        extra(course)
+    assert left(course) == 18
+    wait(course, 17.7)
+    assert not save(course, 0, choices=[0]).details.reason
+    wait(course, 2)
+    assert not course.one("grace", lms.KIND_SUBMISSION, "S1").submission.late
+
+
 def test_extra_time_just_after_the_end_continues_the_attempt_and_is_no_outage(course) -> None:
     publish(course)
     start(course)
