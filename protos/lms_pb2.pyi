@@ -4470,6 +4470,7 @@ class Grade(_message.Message):
     OWN_FEEDBACK_FIELD_NUMBER: _builtins.int
     MISSED_FIELD_NUMBER: _builtins.int
     WAIVED_FIELD_NUMBER: _builtins.int
+    ROUNDING_FIELD_NUMBER: _builtins.int
     PREVIOUS_SCORE_FIELD_NUMBER: _builtins.int
     OTHER_GRADERS_FIELD_NUMBER: _builtins.int
     REGRADE_UNTIL_FIELD_NUMBER: _builtins.int
@@ -4522,6 +4523,8 @@ class Grade(_message.Message):
     """With `marks`: the hundredths of the deductions that do not count, because nothing falls below 0. So the points are always
     the maximum - missed - deductions + bonuses + waived + adjustment.
     """
+    rounding: _builtins.int
+    """The part of `adjustment` that nobody has entered: scaled marks are added up before they are rounded."""
     previous_score: _builtins.int
     """With `marks`: the score of the last version that was released before this one, in hundredths of a point. An excuse has none."""
     regrade_closed: _builtins.bool
@@ -4588,6 +4591,7 @@ class Grade(_message.Message):
         own_feedback: _builtins.str = ...,
         missed: _builtins.int = ...,
         waived: _builtins.int = ...,
+        rounding: _builtins.int = ...,
         previous_score: _builtins.int | None = ...,
         other_graders: _abc.Iterable[_builtins.str] | None = ...,
         regrade_until: _timestamp_pb2.Timestamp | None = ...,
@@ -4595,7 +4599,7 @@ class Grade(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "previous_score", b"previous_score", "regrade_until", b"regrade_until", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "regrade_closed", b"regrade_closed", "regrade_until", b"regrade_until", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "regrade_closed", b"regrade_closed", "regrade_until", b"regrade_until", "released", b"released", "released_at", b"released_at", "rounding", b"rounding", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__previous_score: _TypeAlias = _typing.Literal["previous_score"]  # noqa: Y015
     _WhichOneofArgType__previous_score: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score"]  # noqa: Y015
@@ -8833,19 +8837,26 @@ class Deduction(_message.Message):
 
     CRITERION_FIELD_NUMBER: _builtins.int
     AMOUNT_FIELD_NUMBER: _builtins.int
+    REMAINDER_FIELD_NUMBER: _builtins.int
+    DIVISOR_FIELD_NUMBER: _builtins.int
     criterion: _builtins.str
     """Empty: from the total."""
     amount: _builtins.int
     """In hundredths of a point."""
+    remainder: _builtins.int
+    """Only if RESCORING_SCALE has rounded the amount: exactly, it is amount + remainder / divisor. Requests cannot set these."""
+    divisor: _builtins.int
     def __init__(
         self,
         *,
         criterion: _builtins.str = ...,
         amount: _builtins.int = ...,
+        remainder: _builtins.int = ...,
+        divisor: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["amount", b"amount", "criterion", b"criterion"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["amount", b"amount", "criterion", b"criterion", "divisor", b"divisor", "remainder", b"remainder"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -529,6 +529,8 @@ class CourseTotal:
 class Deduction:
     criterion: str = ""
     amount: int = 0
+    remainder: int = 0
+    divisor: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -767,6 +769,7 @@ class GradeFields:
     own_feedback: str = ""
     missed: int = 0
     waived: int = 0
+    rounding: int = 0
     previous_score: int | None = None
     other_graders: tuple[str, ...] = ()
     regrade_until: datetime | None = None

@@ -110,7 +110,8 @@ def other_points(grade: Grade) -> list[tuple[str, str]]:
     others = (
         (_("Graded automatically"), -grade.missed),
         (_("Deductions stop at 0 points"), grade.waived),
-        (_("Adjustment"), grade.adjustment),
+        (_("Rounding"), grade.rounding),
+        (_("Adjustment"), grade.adjustment - grade.rounding),
     )
     return [(label, signed(amount)) for label, amount in others if amount]
 

@@ -16,7 +16,7 @@ from lms_cluster.classroom.autograding.settings import TestedPart, autograder_of
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
-from lms_cluster.classroom.standing.mark_points import Missed, amounts
+from lms_cluster.classroom.standing.mark_points import Missed, exact_changes, nearest
 from lms_cluster.classroom.standing.markings import markings
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
@@ -195,8 +195,8 @@ def _waived_deductions(grades: Iterable[StoredGrade], criterion: str) -> dict[in
     ).items():
         total = marking.tally()
         if not total.parts.get(criterion, total.earned):
-            points = (each for mark in marking.marks for each in amounts(mark.comment))
-            waived[number] = max(0, -sum(amount for name, amount in points if criterion in ("", name)))
+            points = exact_changes(mark.comment for mark in marking.marks).items()
+            waived[number] = max(0, -nearest(sum(each for name, each in points if criterion in ("", name))))
     return waived
 
 

@@ -34,6 +34,7 @@ def checked_change(
     elif data.HasField("replacement"):
         sent = data.replacement
         new = lms.Comment(id=old.id, text=sent.text, deductions=sent.deductions, bonuses=sent.bonuses)
+        comments.keep_exact_amounts(new, old)
         # Points that no longer fit the rubric do not keep a comment from being reworded.
         changed = lms.Comment(text=new.text) if amounts(new) == amounts(old) else new
         comments.check_comment(changed, row.assignment, context)
@@ -51,6 +52,7 @@ def checked_change(
     action="change comments",
     label="{author} changes a comment",
     since=12,
+    new_fields={"Deduction.remainder": 13, "Deduction.divisor": 13},
 )
 def change_comment(data: lms.NewCommentChange, context: ApplyContext) -> lms.PostResponse:
     """Every grader may do it: it only writes drafts, which they could also write one by one."""

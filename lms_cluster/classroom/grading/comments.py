@@ -62,7 +62,9 @@ def comment_messages(rows: Iterable[Comment]) -> list[lms.Comment]:
     for row in deductions:
         comment = comments[row.comment_id]
         points = comment.bonuses if row.amount < 0 else comment.deductions
-        points.add(criterion=row.criterion, amount=abs(row.amount))
+        points.add(
+            criterion=row.criterion, amount=abs(row.amount), remainder=row.remainder, divisor=row.divisor
+        )
     return list(comments.values())
 
 
@@ -132,8 +134,23 @@ def keep_comment(new: lms.Comment, assignment: Assignment, context: ApplyContext
 
 
 def add_points(comment: Comment, new: lms.Comment) -> None:
-    for place, (criterion, amount) in enumerate(amounts(new)):
-        Deduction.create(comment=comment, place=place, criterion=criterion, amount=-amount)
+    for place, each in enumerate((*new.deductions, *new.bonuses)):
+        Deduction.create(
+            comment=comment,
+            place=place,
+            criterion=each.criterion,
+            amount=-each.amount if new.bonuses else each.amount,
+            remainder=each.remainder,
+            divisor=each.divisor,
+        )
+
+
+def keep_exact_amounts(new: lms.Comment, old: lms.Comment) -> None:
+    """Only scaling gives an amount a remainder. It stays until somebody changes that amount."""
+    known = dict(zip(amounts(old), (*old.deductions, *old.bonuses), strict=True))
+    for shown, each in zip(amounts(new), (*new.deductions, *new.bonuses), strict=True):
+        kept = known.get(shown, lms.Deduction())
+        each.remainder, each.divisor = kept.remainder, kept.divisor
 
 
 def copy_comments(copies: Mapping[int, int]) -> None:

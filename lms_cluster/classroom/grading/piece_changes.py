@@ -76,8 +76,12 @@ def put_mark(new: lms.NewMark, piece: OpenPiece, context: ApplyContext, *, any_p
     if not id_:
         comment = checked_comment(new.comment, piece, context)
         if new.only_here:
+            wanted = "", comment.text, amounts(comment)
             same = (
-                key[1] for key, mark in marks.items() if key[0] in piece.scope and mark.comment == comment
+                key[1]
+                for key, mark in marks.items()
+                if key[0] in piece.scope
+                and (mark.comment.id, mark.comment.text, amounts(mark.comment)) == wanted
             )
             if not (id_ := next(same, "")):
                 id_ = piece.new_mark_id()
@@ -108,6 +112,7 @@ def checked_comment(sent: lms.Comment, piece: OpenPiece, context: ApplyContext) 
     for each in (*comment.deductions, *comment.bonuses):
         each.criterion = each.criterion or piece.part
     comments.check_comment(comment, piece.assignment, context)
+    comments.keep_exact_amounts(comment, lms.Comment())
     return comment
 
 
@@ -126,6 +131,7 @@ def _reword(key: tuple[str, str], comment: lms.Comment, piece: OpenPiece) -> tup
     old = piece.current.marks[key]
     if old.comment.id:
         raise invalid_field("comment", "COMMENT_IS_SHARED", comment=old.id)
+    comments.keep_exact_amounts(comment, old.comment)
     new_key = _choose(lms.Mark(id=old.id, comment=comment, places=old.places), key[0], piece)
     if new_key != key:
         del piece.current.marks[key]

@@ -42,6 +42,8 @@ from storage.state.models.submissions import Submission
         "NewClaim.shown_digest": 12,
         "NewClaim.sections": 13,
         "NewClaim.take_over": 13,
+        "Deduction.remainder": 13,
+        "Deduction.divisor": 13,
     },
 )
 def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:

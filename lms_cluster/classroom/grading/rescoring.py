@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from fractions import Fraction
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, part_for
+from lms_cluster.classroom.grading.sheets import WHOLE, Points, Sheet, part_for
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
-from lms_cluster.classroom.standing.mark_points import Start, tally
+from lms_cluster.classroom.standing.mark_points import Start, amounts, exact_amount, nearest, tally
 from lms_cluster.classroom.standing.markings import Marking, markings, maximums, starts
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -35,6 +36,8 @@ from storage.state.models.working_copies import GradedPart, WorkingCopy
 from storage.state.sets import grouped, records, tuples, update_rows, values
 from storage.state.touched import note_rescored
 
+_DIVISOR_MAX = 10**9
+
 
 class Scale(NamedTuple):
     """The maximum of the whole and of each part, before and after."""
@@ -46,36 +49,52 @@ class Scale(NamedTuple):
     def changes(self) -> bool:
         return any(self.new.get(name, most) != most for name, most in self.old.items())
 
-    def of(self, amount: int, part: str) -> int:
-        """No amount becomes 0, so a deduction remains one."""
+    def _exactly(self, size: int | Fraction, part: str) -> Fraction:
         name = part if part in self.old and part in self.new else WHOLE
         old, new = self.old[name], self.new[name]
-        if not (amount and old and new):
-            return amount
-        size = min(max(1, (2 * abs(amount) * new + old) // (2 * old)), 100 * POINTS_MAX)
+        return Fraction(min(size * Fraction(new, old), 100 * POINTS_MAX) if old and new else size)
+
+    def of(self, amount: int, part: str) -> int:
+        """No amount becomes 0, so a deduction remains one."""
+        size = amount and max(1, nearest(self._exactly(abs(amount), part)))
         return size if amount > 0 else -size
+
+    def reprice(self, points: lms.Deduction) -> None:
+        exact = self._exactly(exact_amount(points), points.criterion).limit_denominator(_DIVISOR_MAX)
+        points.amount = max(1, nearest(exact))
+        rest = exact - points.amount
+        points.remainder, points.divisor = rest.as_integer_ratio() if rest else (0, 0)
 
     def change(self, entries: Iterable[SheetEntry]) -> None:
         for entry in entries:
             if entry.adjustment:
                 entry.adjustment = self.of(entry.adjustment, entry.part)
             for each in (*entry.mark.comment.deductions, *entry.mark.comment.bonuses):
-                each.amount = self.of(each.amount, each.criterion)
+                self.reprice(each)
 
     def applied(self, sheet: Sheet, old: Start, new: Start) -> Sheet:
-        """Scales the points of each part and of the whole. Adjustments make up for the rounded comments."""
-        before, entries = sheet.points(old), sheet.entries()
+        """A comment has one price for all work. Only points that a grader has adjusted get an adjustment,
+        because it stays when the comments change."""
+        entries = sheet.entries()
         self.change(entries)
+        scaled, own = Sheet.of(entries), self
+        if old.automatic is not None:  # A student may have drawn or answered only some of the essays.
+            own = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old, new)))
+        earned, parts = own._points(sheet.points(old), old, new)
+        scaled.fit(new, {name: each for name, each in parts.items() if name in sheet.adjustments})
+        adjusts_whole = WHOLE in sheet.adjustments or not old.parts.keys() <= new.parts.keys()
+        if adjusts_whole and scaled.points(new).earned != earned:
+            scaled.fit(new, {}, earned)
+        return scaled
+
+    def _points(self, before: Points, old: Start, new: Start) -> tuple[int, dict[str, int]]:
+        """Returns the scaled points of the whole and of each part."""
         lost = {name: most - before.parts[name] for name, most in old.parts.items() if name in new.parts}
         parts = {name: max(0, new.parts[name] - self.of(amount, name)) for name, amount in lost.items()}
         least, for_graders = new.automatic or 0, before.earned - (old.automatic or 0)
         elsewhere = self.of(self.old[WHOLE] - for_graders - sum(lost.values()), WHOLE)
         left = self.new[WHOLE] - sum(new.parts[name] - points for name, points in parts.items()) - elsewhere
-        scaled = Sheet.of(entries)
-        scaled.fit(new, parts)
-        if scaled.points(new).earned != (earned := least + (max(0, left) if for_graders else 0)):
-            scaled.fit(new, {}, earned)
-        return scaled
+        return least + (max(0, left) if for_graders else 0), parts
 
 
 def _maximums(assignment: Assignment) -> dict[str, int]:
@@ -145,7 +164,7 @@ class Rescoring:
             start_of = {
                 number: start
                 for number, start in start_of.items()
-                if _has_repriced_essay(self._work[number][-1], start, scale)
+                if _has_repriced_essay(self._work[number][-1], start, scale, self.method)
             }
             parts = (row for rows in self._parts.values() for row in rows if not row.in_grade)
             if not start_of and all(scale.new.get(row.part) == row.maximum for row in parts):
@@ -261,8 +280,6 @@ class Rescoring:
             _void(sheet, voided)
             words = [*(f"{part}: {text}" for part, text in sheet.feedback.items()), grade.feedback]
             grade = grade._replace(feedback="\n\n".join(filter(None, words)))
-            # A student may have drawn or answered only some of the essays.
-            scale = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old.start, start)))
         else:
             start = start._replace(missed=old.start.missed._replace(amount=scale.of(*old.start.missed)))
         follows_tests = grade.by_tests and self.method != lms.RESCORING_SCALE
@@ -326,10 +343,16 @@ class Rescoring:
         return scale.of(row.adjustment, row.part) if self.method == lms.RESCORING_SCALE else row.adjustment
 
     def _scale_comments(self, scale: Scale) -> None:
-        prices = Deduction.select(Deduction.amount, Deduction.criterion, Deduction.comment, Deduction.place)
-        prices = prices.join(Comment).where(Comment.assignment == self._before.number)
-        rows = [(scale.of(amount, part), *key) for amount, part, *key in sorted(tuples(prices))]
-        update_rows([Deduction.amount], [Deduction.comment, Deduction.place], rows)
+        prices = Deduction.select().join(Comment).where(Comment.assignment == self._before.number)
+        rows = []
+        for comment, place, part, amount, remainder, divisor in sorted(tuples(prices)):
+            new = lms.Deduction(criterion=part, amount=abs(amount), remainder=remainder, divisor=divisor)
+            scale.reprice(new)
+            rows.append(
+                (new.amount if amount > 0 else -new.amount, new.remainder, new.divisor, comment, place)
+            )
+        columns = [Deduction.amount, Deduction.remainder, Deduction.divisor]
+        update_rows(columns, [Deduction.comment, Deduction.place], rows)
 
     def _scale_unsaved_changes(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
         copies = {key: copy for key, copy in self._copies().items() if copy.HasField("grade_adjustment")}
@@ -366,11 +389,12 @@ def _voided(old: Start, scale: Scale) -> dict[str, int]:
     return {name: 0 for name, most in old.parts.items() if most and scale.new.get(name) == 0}
 
 
-def _has_repriced_essay(old: Marking, new: Start, scale: Scale) -> bool:
+def _has_repriced_essay(old: Marking, new: Start, scale: Scale, method: int) -> bool:
     """Any other attempt at a quiz is left to `regrade_quiz`, and so is a grade below the automatic points."""
     before, after = old.start.parts, {**_voided(old.start, scale), **new.parts}
     if before.keys() == after.keys():
-        is_repriced = before != after
+        on_whole = any(name == WHOLE for mark in old.marks for name, _ in amounts(mark.comment))
+        is_repriced = before != after or (on_whole and method == lms.RESCORING_SCALE)
     else:  # The essays have other numbers, so nothing on the work names them.
         is_repriced = len(before) == len(new.parts) and sum(before.values()) != sum(after.values())
     return is_repriced and bool(new.parts) and old.grade.earned >= (old.start.automatic or 0)

@@ -25,7 +25,12 @@ def feedback_line(comment: lms.Comment) -> str:
 
 
 def _lines(grade: lms.Grade) -> list[str]:
-    others = (_MISSED, -grade.missed), (_WAIVED, grade.waived), (_ADJUSTMENT, grade.adjustment)
+    others = (
+        (_MISSED, -grade.missed),
+        (_WAIVED, grade.waived),
+        ("Rounding", grade.rounding),
+        (_ADJUSTMENT, grade.adjustment - grade.rounding),
+    )
     lines = [feedback_line(mark.comment) for mark in grade.marks]
     return lines + [_line(text, [("", amount)]) for text, amount in others if amount]
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Mapping
+from fractions import Fraction
 from typing import NamedTuple
 
 from protos import lms_pb2 as lms
@@ -36,6 +36,8 @@ class Tally(NamedTuple):
     """The scores of the rubric. There are none unless they add up to `earned`."""
     waived: int
     """How much of the deductions does not count, because no part and no total falls below 0."""
+    rounding: int
+    """What `earned` gains because scaled comments count with their exact amounts, not the shown ones."""
 
 
 def amounts(comment: lms.Comment) -> list[tuple[str, int]]:
@@ -44,15 +46,42 @@ def amounts(comment: lms.Comment) -> list[tuple[str, int]]:
     return deducted + [(each.criterion, each.amount) for each in comment.bonuses]
 
 
-def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
-    """Adds up the comments. Points for a criterion that the work does not have count for the total."""
-    changes = Counter({start.missed.criterion: -start.missed.amount})
+def exact_amount(points: lms.Deduction) -> int | Fraction:
+    return points.amount + Fraction(points.remainder, points.divisor) if points.divisor else points.amount
+
+
+def nearest(amount: int | Fraction) -> int:
+    """Rounds halves away from 0, so a deduction and an equal bonus cancel each other."""
+    size = (2 * abs(amount.numerator) + amount.denominator) // (2 * amount.denominator)
+    return size if amount > 0 else -size
+
+
+def exact_changes(comments: Iterable[lms.Comment]) -> dict[str, int | Fraction]:
+    """Returns what the comments add to each criterion that they name."""
+    changes: dict[str, int | Fraction] = {}
     for comment in comments:
-        for criterion, amount in amounts(comment):
-            changes[criterion] += amount
-    plain_sum = start.maximum + changes.total()
-    parts = {name: max(0, most + changes[name]) for name, most in start.parts.items()}
-    below_zero = sum(parts[name] - most - changes[name] for name, most in start.parts.items())
-    earned = max(start.automatic or 0, plain_sum + below_zero)
+        for sign, points in ((-1, comment.deductions), (1, comment.bonuses)):
+            for each in points:
+                changes[each.criterion] = changes.get(each.criterion, 0) + sign * exact_amount(each)
+    return changes
+
+
+def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
+    """Adds up the comments, and rounds only the sums. Points for a criterion that the work does not have
+    count for the total."""
+    comments, missed = list(comments), start.missed
+    changes = exact_changes(comments)
+    full = {name: most - missed.amount * (name == missed.criterion) for name, most in start.parts.items()}
+    sums = {name: most + nearest(changes.get(name, 0)) for name, most in full.items()}
+    parts = {name: max(0, points) for name, points in sums.items()}
+    if changes.keys() <= parts.keys():
+        change = sum(parts.values()) - sum(full.values())
+    else:
+        in_parts = {name: max(changes.get(name, 0), -most) for name, most in full.items()}
+        change = nearest(sum((changes | in_parts).values()))
+    total = start.maximum - missed.amount + change
+    earned = max(start.automatic or 0, total)
+    waived = earned - total + sum(parts.values()) - sum(sums.values())
+    shown = start.maximum - missed.amount + sum(each for comment in comments for _, each in amounts(comment))
     has_scores = start.automatic is None and sum(parts.values()) == earned
-    return Tally(earned, parts, parts if has_scores else {}, earned - plain_sum)
+    return Tally(earned, parts, parts if has_scores else {}, waived, earned - waived - shown)

@@ -41,7 +41,8 @@ class Marking(NamedTuple):
         else:
             total = self.tally()
             shown.missed, shown.waived = self.start.missed.amount, total.waived
-            shown.adjustment = self.grade.earned - total.earned
+            shown.rounding = total.rounding
+            shown.adjustment = self.grade.earned - total.earned + total.rounding
             if self.released_before and not self.released_before.excused:
                 shown.previous_score = self.released_before.score
         shown.feedback = whole_feedback(shown)

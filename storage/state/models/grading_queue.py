@@ -92,6 +92,9 @@ class Deduction(BaseModel):
     """Empty for a deduction from the total."""
     amount = IntegerField()
     """In hundredths of a point. Negative for a bonus."""
+    remainder = since(12, IntegerField(default=0))
+    divisor = since(12, IntegerField(default=0))
+    """If scaling has rounded the amount, its exact size is abs(amount) + remainder / divisor."""
 
     class Meta:
         since = 8

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fractions import Fraction
 from typing import Any
 
 import pytest
@@ -280,3 +281,82 @@ def test_a_typed_zero_for_one_question_stays(handed_in: Course, is_graded: bool)
     if is_graded:
         change(handed_in, KEEP, 8, 17)
     assert summary(seen(handed_in))[:2] == (8, [8, 0])
+
+
+def scale_to(course: Course, new: lms.NewAssignment, version: int = 0) -> None:
+    scaled = {"assignment_id": "A1", "assignment": new, "rescoring": SCALE, "version": version}
+    course.accepted("grace", change_assignment=scaled)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["regrade", "only here", "delete", "graded later"])
+@pytest.mark.parametrize("part", ["", "proof"])
+@pytest.mark.parametrize(
+    ("amounts", "maximums"),
+    [((-400, -400, -400), [10]), ((-200, -200, 100), [10]), ((-100, -100, -700), [7, 17, 100])],
+)
+def test_scaled_work_has_the_exact_share_of_the_comments_that_remain(
+    course: Course, way: str, part: str, amounts: tuple[int, ...], maximums: list[int]
+) -> None:
+    first, *later = (task({part: most} if part else {}, points=most) for most in (12, *maximums))
+    course.accepted("grace", create_assignment=first)
+    for student in ("ann", "bob"):
+        course.submission(student, "A1")
+    given = [comment(f"Step {at}.", each, part) for at, each in enumerate(amounts)]
+    mark(course, "S1", *({"mark": {"comment": each, "only_here": way == "only here"}} for each in given))
+    for version, each in enumerate(later):
+        scale_to(course, each, version)
+    marks, work = seen(course).marks, "S2" if way == "graded later" else "S1"
+    shown = [-each.amount for one in marks for each in one.comment.deductions]
+    shown += [each.amount for one in marks for each in one.comment.bonuses]
+    for each, amount in zip(marks, shown, strict=True):
+        reworded = comment(f"See {each.id}.", amount, part)
+        if way == "only here":
+            mark(course, work, {"mark": {"id": each.id, "comment": reworded}})
+        else:
+            course.accepted("grace", change_comment={"comment_id": each.id, "replacement": reworded})
+            mark(course, work, {"add": each.id})
+    for at, each in enumerate(marks):
+        grade = seen(course, id_=work)
+        earned = 100 * grade.points + grade.hundredths
+        assert earned == round(Fraction(1200 + sum(amounts[at:]), 12) * maximums[-1])
+        assert earned == 100 * maximums[-1] + sum(shown[at:]) + grade.waived + grade.adjustment
+        assert "Adjustment" not in grade.feedback
+        if way == "delete":
+            course.accepted("grace", change_comment={"comment_id": each.id, "delete": True})
+        else:
+            mark(course, work, {"remove": each.id})
+    assert summary(seen(course, id_=work))[::2] == (maximums[-1], "")
+
+
+@pytest.mark.parametrize(("rubric", "points"), [((10, 10), 0), ((24, 12), 4)])
+def test_comments_on_the_whole_and_on_parts_leave_nothing_behind(
+    course: Course, rubric: tuple[int, int], points: int
+) -> None:
+    course.accepted("grace", create_assignment=task({"clarity": 12, "proof": 12}))
+    course.submission("ann", "A1")
+    mark(course, "S1", comment("a", -100, "clarity"), comment("b", -900, "proof"), comment("c", -1400))
+    change(course, SCALE, *rubric)
+    assert summary(seen(course))[0] == points
+    assert summary(mark(course, "S1", *({"remove": f"C{each}"} for each in "123")))[0] == sum(rubric)
+
+
+@pytest.mark.parametrize("maximums", [(10, 5), (5, 10)])
+def test_a_comment_on_a_whole_quiz_has_one_price_whichever_answers_staff_grade(
+    course: Course, maximums: tuple[int, int]
+) -> None:
+    other = lms.QuizQuestion(text="Who?", points=5, short_text=True, texts=["leader"])
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, other))
+    take(course, [0], "Overlap.", "leader")
+    mark(course, "S1", comment("Untidy.", -200))
+    scale_to(course, quiz(LEADER, like(ESSAY, points=maximums[0]), like(other, points=maximums[1])))
+    assert summary(seen(course))[0] == 13
+    assert summary(mark(course, "S1", {"remove": "C1"}))[0] == 16
+
+
+def test_a_request_cannot_hide_points_in_a_remainder(handed_in: Course) -> None:
+    sent = lms.Comment(text="Gap.", deductions=[{"amount": 100, "remainder": 500, "divisor": 1}])
+    assert mark(handed_in, "S1", sent).points == 19
+    sent.text = "A gap."
+    handed_in.accepted("grace", change_comment={"comment_id": "C1", "replacement": sent})
+    assert seen(handed_in).points == 19
