@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from types import MappingProxyType
 
-from bot.arguments import EXCUSED, number_of, yes_or_no
+from bot.arguments import EXCUSED, number_of
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -24,16 +24,15 @@ from bot.client import (
 )
 from bot.commands.gradebook import new_columns, router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
+from bot.commands.gradebook.import_penalties import (
+    PenaltyQuestion,
+    deduct_option,
+    not_deducted,
+    question_about,
+)
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
-from bot.content.tables.grade_changes import (
-    Change,
-    before_penalty,
-    find_changes,
-    includes_penalty,
-    new_late_scores,
-    parse_selected,
-)
+from bot.content.tables.grade_changes import Change, find_changes, parse_selected
 from bot.content.tables.grade_columns import (
     NEW,
     NO_NEW_COLUMN,
@@ -47,9 +46,10 @@ from bot.content.tables.grade_columns import (
 )
 from bot.content.tables.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
 from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
+from bot.content.tables.late_scores import Deduct, late_scores, to_deduct
 from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
-from bot.core.blocks import BULLET, Badge, Listing, Row, Tone
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import MAY_ASSIGN, PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
@@ -62,7 +62,6 @@ _REPLACED_SHOWN = 200
 _THEY_BECOME_DRAFTS = N_("Imported grades are drafts: students see them after you release them.")
 
 CHANGES_SHOWN = 10
-LATE_SCORES_SHOWN = 5
 RELEASES_OFFERED = 4
 
 Sending = Callable[[Sequence[ImportedGrade]], Awaitable[Receipt[GradeImportOutcome]]]
@@ -84,7 +83,7 @@ class CheckedSheet:
 class ImportGradesArgs(Prepared):
     file: tuple[FileRef, ...]
     columns: Mapping[str, str] | None
-    deduct: bool | None
+    deduct: Deduct | None
 
 
 async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> Part | None:
@@ -128,56 +127,22 @@ async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | Non
     )
 
 
-async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> Part | None:
+async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> PenaltyQuestion:
     columns = values["columns"] or {}
     if values["deduct"] is not None or not values["file"] or NEW in columns or chat.incoming.may_be_program:
-        return None
+        return PenaltyQuestion()
     return await penalty_question(chat, await chat.fetch(values["file"][0]), columns)
 
 
-async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str]) -> Part | None:
-    """Returns None unless the answer changes a score."""
-    try:
+async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str]) -> PenaltyQuestion:
+    with suppress(BadValue):  # the card reports it
         sheet = await asyncio.to_thread(csv_files.read, content)
-        if has_row_per_grade(long_columns(sheet.columns)):
-            return None
-        if not any(each.rules.late for each in await chat.lms.assignments(counts=False)):
-            return None
-        book = await _gradebook_for(chat, sheet, columns)
-    except BadValue:  # the card reports it
-        return None
-    if not (late := await new_late_scores(chat.lms, read_grades(sheet, book, columns).grades, book)):
-        return None
-    question = [
-        _("This work was late. Deduct the late penalty from these points?"),
-        *_score_lines(late, book),
-    ]
-    return Part("\n".join(question), lambda answer: "yes" if yes_or_no(answer) else "no", whole=True)
-
-
-def _score_lines(scores: Sequence[FoundGrade], book: Gradebook) -> list[str]:
-    names = {each.username: each.name for each in book.students}
-    titles = {each.id: each.title for each in book.assignments}
-    shown = [
-        f"{BULLET}{names[each.student]}, {titles[each.assignment_id]}: "
-        + phrases.format_points(each.score_hundredths or 0)
-        for each in scores[:LATE_SCORES_SHOWN]
-    ]
-    return [*shown, *phrases.and_more(len(scores) - len(shown))]
-
-
-async def _penalty_choices(chat: Chat, values: object) -> list[Choice]:
-    return [Choice("yes", _("Deduct the penalty")), Choice("no", _("It is already deducted"))]
-
-
-DEDUCT = Option(
-    "deduct",
-    N_("Deduct late penalties from the points in the file: yes or no?"),
-    parse=yes_or_no,
-    after_files=True,
-    parts=_ask_about_penalty,
-    choices=_penalty_choices,
-)
+        is_wide = not has_row_per_grade(long_columns(sheet.columns))
+        if is_wide and any(each.rules.late for each in await chat.lms.assignments(counts=False)):
+            book = await _gradebook_for(chat, sheet, columns)
+            late = await late_scores(chat.lms, read_grades(sheet, book, columns).grades, book)
+            return question_about(late, book)
+    return PenaltyQuestion()
 
 
 async def _assignments_and_users(
@@ -195,7 +160,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         return new_columns.preview(
             chat, await _new_titles(chat, values, columns[NEW]), columns.get(POINTS, "")
         )
-    checked = await check_sheet(chat, await chat.fetch(file), columns, deduct=bool(values["deduct"]))
+    checked = await check_sheet(chat, await chat.fetch(file), columns, deduct=values["deduct"])
     if checked.nothing is not None:
         raise checked.nothing
     headline = ngettext(
@@ -230,7 +195,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         parts=_ask_for_columns,
         choices=_column_choices,
     ),
-    DEDUCT,
+    deduct_option(_ask_about_penalty),
     confirm=preview_import,
     confirm_label=N_("Import"),
     label=N_("Import grades"),
@@ -240,11 +205,7 @@ async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
         return await new_columns.create(chat, values[PREPARED])
     (file,) = values["file"]
     receipt, assignments = await run_import(
-        chat,
-        await chat.fetch(file),
-        values[PREPARED],
-        values["columns"] or {},
-        deduct=bool(values["deduct"]),
+        chat, await chat.fetch(file), values[PREPARED], values["columns"] or {}
     )
     counts = receipt.item.counts
     return saved_card(
@@ -257,10 +218,13 @@ async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
 
 
 async def check_sheet(
-    chat: Chat, content: bytes, columns: Mapping[str, str] = MappingProxyType({}), *, deduct: bool = False
+    chat: Chat,
+    content: bytes,
+    columns: Mapping[str, str] = MappingProxyType({}),
+    *,
+    deduct: Deduct | None = None,
 ) -> CheckedSheet:
-    """What an import would change. `columns`: as in `read_grades`. With `deduct`, new scores lack the late
-    penalty. Raises BadSheet with all errors."""
+    """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
     sheet = await asyncio.to_thread(csv_files.read, content)
     try:
         book = await _gradebook_for(chat, sheet, columns)
@@ -269,14 +233,10 @@ async def check_sheet(
     found = read_grades(sheet, book, columns)
     names = ", ".join(map(phrases.shorten, found.left_out))
     left_out = [_("Skipped: {columns}.", columns=names)] if found.left_out else []
-    if deduct:
-        if reduced := [each for each in found.grades if includes_penalty(each, book)]:
-            left_out += [
-                _("These scores stay, because they already include the late penalty:"),
-                *_score_lines(reduced, book),
-            ]
-        grades = [each if includes_penalty(each, book) else before_penalty(each) for each in found.grades]
-        found = replace(found, grades=grades)
+    late = await late_scores(chat.lms, found.grades, book)
+    kept = not_deducted(late, deduct, book)
+    left_out += kept
+    found = replace(found, grades=to_deduct(found.grades, late, deduct or Deduct.NONE, book))
     changed_rows = await find_changes(chat.lms, found.grades, book)
     reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
     skipped = [reason for reason in reasons if reason is not None]
@@ -294,7 +254,7 @@ async def check_sheet(
             "Nothing to import: all {count} grades are up to date.",
             len(found.grades),
         )
-        return CheckedSheet(nothing=BadValue("\n".join([up_to_date, *left_out])))
+        return CheckedSheet(details=kept, nothing=BadValue("\n".join([up_to_date, *left_out])))
     changed = [differing[each.row] for each in result.changes]
     user = await chat.lms.user(chat.username)
 
@@ -340,8 +300,6 @@ async def run_import(
     prepared: str,
     columns: Mapping[str, str] = MappingProxyType({}),
     send: Sending | None = None,
-    *,
-    deduct: bool = False,
 ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
     """Imports what `check_sheet` has found, and also returns the ids of the assignments. `send` replaces the
     request, to import more with it."""
@@ -349,8 +307,6 @@ async def run_import(
     sheet = await asyncio.to_thread(csv_files.read, content)
     book = await _gradebook_for(chat, sheet, columns)
     found = read_grades(sheet, book, columns).grades
-    if deduct:  # The card has selected no score that includes its penalty.
-        found = [*map(before_penalty, found)]
     if fingerprint != _fingerprint(content, found):
         raise BadValue(_("The file has changed since I checked it. Please start again with /importgrades."))
     # Import what the card has shown, so that a retry sends the same request.

@@ -9,7 +9,6 @@ import mimetypes
 import secrets
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
@@ -17,13 +16,13 @@ from bot.arguments import number_of
 from bot.chat import Chat
 from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
 from bot.commands.gradebook.grade_import import (
-    DEDUCT,
     CheckedSheet,
     check_sheet,
     penalty_question,
     run_import,
 )
 from bot.commands.gradebook.grade_requests import stage
+from bot.commands.gradebook.import_penalties import PenaltyQuestion, deduct_option
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
 from bot.content.files.unfiltered_files import hidden_in
@@ -35,8 +34,9 @@ from bot.content.submission_archives.returned_feedback import (
     match,
 )
 from bot.content.submission_archives.submission_folders import Work
+from bot.content.tables.late_scores import Deduct
 from bot.core.blocks import Row
-from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Part, Prepared
+from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Prepared
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply
 from bot.core.phrases import and_more
@@ -66,16 +66,16 @@ class _Chosen(NamedTuple):
 
 class ImportFeedbackArgs(Prepared):
     files: tuple[FileRef, ...]
-    deduct: bool | None
+    deduct: Deduct | None
 
 
-async def _ask_about_penalty(chat: Chat, values: ImportFeedbackArgs) -> Part | None:
+async def _ask_about_penalty(chat: Chat, values: ImportFeedbackArgs) -> PenaltyQuestion:
     if values["deduct"] is not None or not values["files"] or chat.incoming.may_be_program:
-        return None
+        return PenaltyQuestion()
     for sheet in await ReturnedArchives(chat, values["files"]).sheets():
-        if question := await penalty_question(chat, sheet, {}):
+        if (question := await penalty_question(chat, sheet, {})).part:
             return question
-    return None
+    return PenaltyQuestion()
 
 
 async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
@@ -83,7 +83,7 @@ async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
     feedback, and its assignments."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()
-    place, sheet = await _check_sheets(chat, contents, deduct=bool(values["deduct"]))
+    place, sheet = await _check_sheets(chat, contents, deduct=values["deduct"])
     matched = await match(chat.lms, contents, sheet.graded)
     details = [*_feedback_rows(matched.feedback), *_left_out(matched)]
     details += await _hidden_parts(archives, matched.feedback)
@@ -118,7 +118,7 @@ async def _hidden_parts(archives: ReturnedArchives, feedback: Feedback) -> list[
     return [*found[:LINES_SHOWN], *and_more(len(found) - LINES_SHOWN)]
 
 
-async def _check_sheets(chat: Chat, contents: Contents, *, deduct: bool) -> tuple[int, CheckedSheet]:
+async def _check_sheets(chat: Chat, contents: Contents, *, deduct: Deduct | None) -> tuple[int, CheckedSheet]:
     """The position and the changes of the sheet with new grades. There can be several sheets, because
     somebody may have saved the CSV file as a workbook beside it."""
     sheets = [await check_sheet(chat, sheet, deduct=deduct) for sheet in contents.sheets]
@@ -147,7 +147,7 @@ async def _check_sheets(chat: Chat, contents: Contents, *, deduct: bool) -> tupl
         unpacked=True,
         sent_together=True,
     ),
-    replace(DEDUCT, parts=_ask_about_penalty),
+    deduct_option(_ask_about_penalty),
     confirm=preview_feedback,
     confirm_label=N_("Import"),
     label=N_("Return feedback"),
@@ -168,9 +168,7 @@ async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:
     done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
     assignments = set(rest[0])
     if sheet_prepared:
-        receipt, graded = await run_import(
-            chat, contents.sheets[place], sheet_prepared, send=send, deduct=bool(values["deduct"])
-        )
+        receipt, graded = await run_import(chat, contents.sheets[place], sheet_prepared, send=send)
         counts = receipt.item.counts
         done.append(
             ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)

@@ -13,7 +13,7 @@ from bot.content.tables.gradebook import Gradebook
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 
-_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)", re.ASCII)
+_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)(d?)", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,13 +30,15 @@ class SelectedGrade:
     with_feedback: bool
     for_student: bool = False
     """It replaces the grades of all attempts. `submission` is the newest."""
+    deducts: bool = False
+    """The file has the points before the late penalty."""
 
     def __str__(self) -> str:
-        flags = "f" * self.with_feedback + "s" * self.for_student
+        flags = "f" * self.with_feedback + "s" * self.for_student + "d" * self.deducts
         return f"{self.place}-{self.submission}-{self.version}{flags}"
 
     def row(self, found: Sequence[FoundGrade]) -> ImportedGrade:
-        grade = found[self.place]
+        grade = before_penalty(found[self.place]) if self.deducts else found[self.place]
         return ImportedGrade(
             grade.assignment_id,
             grade.student,
@@ -57,7 +59,7 @@ def parse_selected(words: str) -> SelectedGrade:
     match = _CHOSEN.fullmatch(words)
     if match is None:
         raise ValueError(words)
-    return SelectedGrade(int(match[1]), match[2], int(match[3]), bool(match[4]), bool(match[5]))
+    return SelectedGrade(int(match[1]), match[2], int(match[3]), *map(bool, match.groups()[3:]))
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,35 +128,13 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
         with_feedback = bool(grade.feedback) and (
             before is None or not _is_same_feedback(grade.feedback, before.feedback)
         )
-        chosen = SelectedGrade(place, meant, version, with_feedback, for_student)
+        chosen = SelectedGrade(place, meant, version, with_feedback, for_student, grade.earned is not None)
         zeros = ended.get((grade.assignment_id, grade.student), ())
         # A file without attempts cannot show its age. Its 0 must not become the grade of unread work.
         is_old_zero = bool(zeros) and not grade.submission and current is None and _is_zero(grade)
         is_ended, any_attempt = is_old_zero or grade.submission in zeros, grade.assignment_id in best
         changes.append(Change(grade, chosen, before, submission, known, any_attempt, rival, is_ended))
     return changes
-
-
-async def new_late_scores(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> list[FoundGrade]:
-    """The new scores for work with a late penalty, which the file may or may not have deducted."""
-    with_policy = {each.id for each in book.assignments if each.rules.late}
-    scores = [each for each in found if each.score_hundredths and each.assignment_id in with_policy]
-    changes = [each for each in await find_changes(lms, scores, book) if each.newest]
-    late: set[str] = set()
-    for assignment_id, students in students_by_assignment(each.found for each in changes).items():
-        late.update(
-            each.id for each in await lms.submissions_of(assignment_id, students) if each.late_percent
-        )
-    return [each.found for each in changes if each.chosen.submission in late]
-
-
-def includes_penalty(found: FoundGrade, book: Gradebook) -> bool:
-    """Whether the cell repeats a score that is already reduced. The names of columns cannot show that: an
-    export may have been through another system, or have new points beside the exported scores."""
-    current = book.grade_for(found.student, found.assignment_id)
-    return bool(
-        current and current.deducted_hundredths and found.score_hundredths == current.score_hundredths
-    )
 
 
 def before_penalty(found: FoundGrade) -> FoundGrade:

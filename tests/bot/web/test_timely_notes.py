@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -199,12 +200,62 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     if form in {"xlsx", "long"}:
         return
     for points, answer, score in ((b",70", "Deduct", b",60"), (b",40", "It is already", b",40")):
-        question = await send(content.replace(b",55", points))
+        question, _repeated = (await send(content.replace(b",55", points))).split("These repeat")
         assert ("Linus" in question, "Ada" in question) == (True, False)
         await grace.press(answer)
         await grace.press("Import")
         (again,) = (await grace.say(f"/gradebook {form}"))["files"]
         assert await grace.download(again) == content.replace(b",55", score)
+    await send(content, "deduct=yes")
+    await grace.press("Import")
+    (again,) = (await grace.say(f"/gradebook {form}"))["files"]
+    assert await grace.download(again) == content
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("command", "cells", "answer", "scores"),
+    [
+        ("/importgrades", (6, 4), "It is already", (6, 4)),
+        ("/importgrades", (6, 4), "Deduct from all", (5, 3)),
+        ("/importgrades", (6, 7), "Deduct from new", (6, 6)),
+        ("/importgrades", (8, 7), "Deduct from new", (8, 6)),
+        ("/importgrades", (8, 7), "Deduct from all", (7, 6)),
+        ("/importfeedback", (6, 7), "Deduct from new", (6, 6)),
+        ("/importfeedback", (8, 7), "Deduct from all", (7, 6)),
+    ],
+)
+async def test_staff_decide_about_points_that_repeat_a_reduced_score(room, command, cells, answer, scores):
+    """For the essay, Ada had 6 and has 8 after the penalty, and Linus has 4. The proof's column stays."""
+
+    async def send(essays: tuple[int, int], option: str = "") -> str:
+        content = b"username,Essay,Proof\nada,%d,2\nlinus,%d," % essays
+        if command == "/importfeedback":
+            file = await grace.upload("back.zip", _archive({"grades.csv": content}))
+        else:
+            file = await grace.upload("grades.csv", content)
+        return text_of(await grace.say(f"{command} {option}", files=[file], blocks=True))
+
+    async def imported() -> list[int]:
+        await grace.press("Import")
+        export = await grace.download((await grace.say("/gradebook long"))["files"][0])
+        return [int(row["score"]) for row in csv.DictReader(export.decode().splitlines())]
+
+    grace, ada, linus = [await room.open(each) for each in ("grace", "ada", "linus")]
+    for title in ("Essay", "Proof"):
+        await confirm(grace, f"/newassignment {title} 10 +1h late=10%/day Write.")
+    room.ahead_seconds = 2 * HOUR
+    for student, assignment in ((ada, "A1"), (linus, "A1"), (ada, "A2")):
+        await confirm(student, f"/submit {assignment} Late.", "Hand in")
+    for grade in ("S1 7", "S1 9 replaces=v1", "S2 5", "S3 3"):
+        await grace.say(f"/grade {grade}")
+    assert f"includes the late penalty:\n• Ada, Essay: {cells[0]}" in await send(cells)
+    await grace.press(answer)
+    assert await imported() == [scores[0], 2, scores[1]]
+    assert "deduct=all" in await send(scores)
+    await grace.say("/cancel")
+    await send(scores, "deduct=all")
+    assert await imported() == [scores[0] - 1, 1, scores[1] - 1]
 
 
 @pytest.mark.slow

@@ -1,0 +1,76 @@
+"""An import asks whether the scores of late work include their penalty."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Sequence
+from typing import NamedTuple, TypeVar
+
+from bot.arguments import translated
+from bot.chat import Chat
+from bot.content.tables.grade_files import FoundGrade
+from bot.content.tables.gradebook import Gradebook
+from bot.content.tables.late_scores import Deduct, LateScores
+from bot.core import phrases
+from bot.core.blocks import BULLET
+from bot.core.command import Arg, Choice, Option, Part
+from bot.core.i18n import N_, _
+
+SCORES_SHOWN = 5
+
+Values = TypeVar("Values")
+
+parse_deduct = translated({Deduct.NEW: N_("yes"), Deduct.NONE: N_("no"), Deduct.ALL: N_("all")})
+
+
+class PenaltyQuestion(NamedTuple):
+    part: Part | None = None
+    choices: Sequence[Choice] = ()
+
+
+def deduct_option(ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
+    async def parts(chat: Chat, values: Values) -> Part | None:
+        return (await ask(chat, values)).part
+
+    async def choices(chat: Chat, values: Values) -> list[Choice]:
+        return list((await ask(chat, values)).choices)
+
+    prompt = N_("Deduct late penalties from the points in the file: yes or no?")
+    return Option("deduct", prompt, parse=parse_deduct, after_files=True, parts=parts, choices=choices)
+
+
+def question_about(late: LateScores, book: Gradebook) -> PenaltyQuestion:
+    """There is no question about a table that changes no score of late work."""
+    if not (late.new or late.earlier):
+        return PenaltyQuestion()
+    lines = [_("This work was late. Deduct the late penalty from these points?"), *_lines(late.new, book)]
+    labels = {Deduct.NEW: _("Deduct the penalty"), Deduct.NONE: _("It is already deducted")}
+    if late.repeated:
+        lines += _repeated(late, book)
+        labels |= {Deduct.NEW: _("Deduct from new points"), Deduct.ALL: _("Deduct from all")}
+    if not late.new:
+        del labels[Deduct.NEW]
+    part = Part("\n".join(lines), lambda answer: parse_deduct(answer).value, whole=True)
+    return PenaltyQuestion(part, [Choice(each.value, label) for each, label in labels.items()])
+
+
+def not_deducted(late: LateScores, choice: Deduct | None, book: Gradebook) -> list[str]:
+    """Lists the scores that count as reduced only because of their value."""
+    if not late.repeated or choice in (Deduct.ALL, Deduct.NONE):
+        return []
+    hint = _("Nothing is deducted from them. If they lack the penalty, import again with deduct=all.")
+    return [*_repeated(late, book), hint]
+
+
+def _repeated(late: LateScores, book: Gradebook) -> list[str]:
+    return [_("These repeat a score that already includes the late penalty:"), *_lines(late.repeated, book)]
+
+
+def _lines(scores: Sequence[FoundGrade], book: Gradebook) -> list[str]:
+    names = {each.username: each.name for each in book.students}
+    titles = {each.id: each.title for each in book.assignments}
+    shown = [
+        f"{BULLET}{names[each.student]}, {titles[each.assignment_id]}: "
+        + phrases.format_points(each.score_hundredths or 0)
+        for each in scores[:SCORES_SHOWN]
+    ]
+    return [*shown, *phrases.and_more(len(scores) - len(shown))]
