@@ -52,7 +52,7 @@ class Scale(NamedTuple):
     def _exactly(self, size: int | Fraction, part: str) -> Fraction:
         name = part if part in self.old and part in self.new else WHOLE
         old, new = self.old[name], self.new[name]
-        return Fraction(min(size * Fraction(new, old), 100 * POINTS_MAX) if old and new else size)
+        return min(Fraction(size * new, old), Fraction(100 * POINTS_MAX)) if old and new else Fraction(size)
 
     def of(self, amount: int, part: str) -> int:
         """No amount becomes 0, so a deduction remains one."""
