@@ -238,5 +238,6 @@ class Post:
 
     def is_in_entry(self, reader: Person) -> bool:
         thread = self.thread
-        is_part = thread.endorsed is not None and self in (thread.posts[0], thread.endorsed)
+        has_entry = thread.endorsed is not None and thread.endorsed.is_public
+        is_part = has_entry and self in (thread.posts[0], thread.endorsed)
         return is_part and inherits_from(reader, thread.term)

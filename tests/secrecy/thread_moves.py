@@ -100,7 +100,7 @@ def delete_posts(story: Story) -> None:
     for post in thread.posts:
         if post.author is author and not post.is_deleted:
             post.is_deleted, post.edits = True, post.edits + 1
-            if post in (thread.posts[0], thread.endorsed):
+            if post is thread.endorsed:
                 thread.endorsed = None
 
 
@@ -135,7 +135,7 @@ def moderate_thread(story: Story) -> None:
         post.state = "hidden" if action == "HIDE" else "shown"
     if action == "ENDORSE":
         thread.endorsed = post
-    if action == "UNENDORSE" or not (thread.endorsed and thread.endorsed.is_public):
+    if action == "UNENDORSE":
         thread.endorsed = None
 
 

@@ -148,7 +148,7 @@ def _editing_post(data: lms.NewPostEdit, context: ApplyContext) -> Iterator[Effe
     post = readable_post(thread, data.post, context.author)
     if post.is_staff_reply and context.author.is_staff:
         yield Effect("CURRENT_TEXT", text=post.text)
-        if post == thread.endorsed:
+        if thread.entry is not None and post == thread.endorsed:
             yield Effect("EDITS_FAQ")
 
 

@@ -14,6 +14,7 @@ from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.conversations import continue_conversation
 from lms_cluster.classroom.questions.faq_copies import (
+    question_of_entry,
     quotable_text,
     replace_copies,
     require_current_wording,
@@ -268,8 +269,9 @@ def _reword_answer(query: Query, text: str, context: ApplyContext) -> lms.PostRe
         raise lms_error("NO_CLASS_THREAD", question=ids.QUERY.id(query.number))
     require_text("text", text, TEXT_CHARACTERS_MAX)
     entry = KnownAnswer.get_by_id(query.number)
-    store_known_answer(query.number, entry.question, text, entry.answer_place, True, entry.known_ms)
-    retract_quotes(query.number, entry.question, text, context)
+    question = question_of_entry(entry.question if query.wording or query.text else "", text)
+    store_known_answer(query.number, question, text, entry.answer_place, True, entry.known_ms)
+    retract_quotes(query.number, question, text, context)
     return context.accepted(question_item(query))
 
 

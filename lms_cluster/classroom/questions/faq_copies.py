@@ -34,12 +34,19 @@ from storage.state.models.questions import (
 from storage.state.search import rebuild_known_answer_index, store_known_answer
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
+_HEADING_CHARACTERS = 120
+
 
 def quotable_text(answer: lms.Answer) -> str:
     """Returns only the quotes if the tutor has answered by quoting. Any other answer keeps its text."""
     quotes = [each.quote for each in answer.citations if each.quote]
     is_quoted = quotes and not (answer.generated or answer.abstained or answer.model == LOGISTICS_MODEL)
     return "\n\n".join(quotes) if is_quoted else answer.text
+
+
+def question_of_entry(question: str, answer: str) -> str:
+    """An entry whose question was deleted is listed by the beginning of its answer."""
+    return question or (answer if len(answer) <= _HEADING_CHARACTERS else f"{answer[:_HEADING_CHARACTERS]}…")
 
 
 def require_current_wording(answer: lms.Answer, context: ApplyContext) -> None:

@@ -13,6 +13,7 @@ from lms_cluster.classroom import ids
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
+from storage.state.models.threads import HiddenEntry
 from storage.state.sets import grouped
 
 SHOWN: Final = lms.POST_STATE_SHOWN
@@ -49,6 +50,7 @@ _answers = CompiledSelect(
 _endorsed = CompiledSelect(
     KnownAnswer.select().where(KnownAnswer.query.in_(LIST_PARAMETER), ~KnownAnswer.provisional)
 )
+_hidden = CompiledSelect(HiddenEntry.select().where(HiddenEntry.query.in_(LIST_PARAMETER)))
 
 
 class Post(NamedTuple):
@@ -85,6 +87,7 @@ class Thread:
     posts: Sequence[Post]
     entry: KnownAnswer | None
     """Its entry in the FAQ."""
+    hidden_entry: HiddenEntry | None = None
 
     @property
     def id(self) -> str:
@@ -101,8 +104,12 @@ class Thread:
 
     @property
     def endorsed(self) -> Post | None:
-        place = None if self.entry is None else self.entry.answer_place
-        return next((post for post in self.posts[1:] if post.answer_place == place), None)
+        return next(filter(self.is_endorsed, self.posts), None)
+
+    def is_endorsed(self, post: Post) -> bool:
+        """An endorsement also holds while the class cannot read the reply."""
+        entry = self.entry or self.hidden_entry
+        return post.number > 0 and entry is not None and entry.answer_place == post.answer_place
 
     def first_post_of(self, student: str | None) -> Post | None:
         return next(
@@ -126,8 +133,14 @@ def load_threads(rows: Sequence[Query]) -> list[Thread]:
     follow_ups = grouped((each[0], each[1:]) for each in _follow_ups.tuples(numbers))
     answers = grouped((each[0], each[1:]) for each in _answers.tuples(numbers))
     entries = {entry.query_id: entry for entry in _endorsed.rows(numbers)}
+    hidden = {entry.query_id: entry for entry in _hidden.rows(numbers)}
     return [
-        Thread(row, _posts(row, follow_ups[row.number], answers[row.number]), entries.get(row.number))
+        Thread(
+            row,
+            _posts(row, follow_ups[row.number], answers[row.number]),
+            entries.get(row.number),
+            hidden.get(row.number),
+        )
         for row in rows
     ]
 

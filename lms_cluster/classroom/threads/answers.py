@@ -5,12 +5,13 @@ The tutor quotes the endorsed reply. Without one it quotes the replies of staff,
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF
-from lms_cluster.classroom.questions.faq_copies import retract_quotes
+from lms_cluster.classroom.questions.faq_copies import question_of_entry, retract_quotes
 from lms_cluster.classroom.questions.posts import (
     HIDDEN,
     PRIVATE,
@@ -21,10 +22,11 @@ from lms_cluster.classroom.questions.posts import (
 )
 from lms_cluster.classroom.questions.visibility import CLASSMATE, seen_posts
 from lms_cluster.classroom.threads.typed_names import TypedNames
-from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.threads import HiddenEntry
 from storage.state.search import delete_known_answer, delete_known_answers, store_known_answer
-from storage.state.sets import values
+from storage.state.sets import among, values
 
 
 def public_replies(thread: Thread) -> list[Post]:
@@ -36,8 +38,23 @@ def endorse_reply(thread: Thread, post: Post, context: ApplyContext) -> None:
     row, question, answer = thread.row, thread.row.text, post.text
     if row.for_class:
         question, answer = map(TypedNames(row.past_term).removed_from, (question, answer))
-    question = row.wording or question or answer[:QUESTION_CHARACTERS_MAX]
+    question = question_of_entry(row.wording or question, answer)
+    end_endorsements([row.number])
     store_known_answer(row.number, question, answer, post.answer_place, True, context.now_ms)
+
+
+def end_endorsements(numbers: Sequence[int]) -> None:
+    delete_known_answers(numbers)
+    HiddenEntry.delete().where(among(HiddenEntry.query, numbers)).execute()
+
+
+def restore_entry(thread: Thread, context: ApplyContext) -> None:
+    """Puts a hidden entry back into the FAQ as staff have left it, if the class reads its posts again."""
+    if (entry := thread.hidden_entry) and thread.endorsed in public_replies(thread):
+        end_endorsements([entry.query_id])
+        store_known_answer(
+            entry.query_id, entry.question, entry.answer, entry.answer_place, True, context.now_ms
+        )
 
 
 def delete_provisional_answers() -> None:
@@ -50,6 +67,10 @@ def update_answer(number: int) -> Thread:
     thread = load_thread(number)
     row, replies, endorsed = thread.row, public_replies(thread), thread.endorsed
     if endorsed is None or endorsed not in replies:
+        if entry := thread.entry:
+            HiddenEntry.create(
+                query=number, question=entry.question, answer=entry.answer, answer_place=entry.answer_place
+            )
         thread = replace(thread, entry=None)
         # After an edit of the question, an earlier "Yes" may mean something else.
         _quote_staff(

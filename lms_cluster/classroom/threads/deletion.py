@@ -16,10 +16,10 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF, STUDENT
-from lms_cluster.classroom.questions.faq_copies import replace_copies
+from lms_cluster.classroom.questions.faq_copies import question_of_entry, replace_copies
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, REMOVED, load_threads
 from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
-from lms_cluster.classroom.threads.answers import is_answered, remove_lost_quotes
+from lms_cluster.classroom.threads.answers import end_endorsements, is_answered, remove_lost_quotes
 from lms_cluster.classroom.threads.forum import is_reported
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -35,9 +35,9 @@ from storage.state.models.questions import (
     Query,
     QuestionFile,
 )
-from storage.state.models.threads import PostReport, ThreadMark
-from storage.state.search import delete_known_answers
-from storage.state.sets import among, delete_rows, rows_by_key, tuples, update_rows, values
+from storage.state.models.threads import HiddenEntry, PostReport, ThreadMark
+from storage.state.search import delete_known_answers, store_known_answer
+from storage.state.sets import among, delete_rows, records, rows_by_key, tuples, update_rows, values
 
 
 def class_threads() -> ModelSelect[Query]:
@@ -76,8 +76,9 @@ def remove_posts(authors: Any, threads: Any, context: ApplyContext) -> None:
     questions = sorted(values(asked.where(Query.text != "")))
     own = FollowUp.query.in_(threads) & FollowUp.author.in_(authors) & (FollowUp.state != REMOVED)
     changed = sorted({*questions, *values(FollowUp.select(FollowUp.query).where(own))})
-    is_endorsed = (KnownAnswer.query == FollowUp.query) & (KnownAnswer.answer_place == -1 - FollowUp.place)
-    delete_known_answers(values(FollowUp.select(FollowUp.query).join(KnownAnswer, on=is_endorsed).where(own)))
+    for entry in (KnownAnswer, HiddenEntry):
+        is_endorsed = (entry.query == FollowUp.query) & (entry.answer_place == -1 - FollowUp.place)
+        end_endorsements(values(FollowUp.select(FollowUp.query).join(entry, on=is_endorsed).where(own)))
     FollowUp.update(text=ERASED, state=REMOVED).where(own).execute()
     QuestionFile.delete().where(QuestionFile.query.in_(threads), QuestionFile.author.in_(authors)).execute()
     _remove_private_answers(asked)
@@ -102,17 +103,29 @@ def _remove_private_answers(asked: ModelSelect[Query]) -> None:
 
 
 def _remove_questions(numbers: Sequence[int], context: ApplyContext) -> None:
-    """An entry of the FAQ stays only if staff have reworded its question."""
+    """An endorsed answer stays in the FAQ. It keeps its question only if staff have reworded that."""
     own, item_ids = among(Query.number, numbers), list(map(ids.QUERY.id, numbers))
     in_faq = KnownAnswer.select(KnownAnswer.query).where(~KnownAnswer.provisional)
-    Query.update(wording="").where(own, Query.number.not_in(in_faq)).execute()
+    not_endorsed = own & Query.number.not_in(in_faq + HiddenEntry.select(HiddenEntry.query))
+    Query.update(wording="").where(not_endorsed).execute()
     wordings = dict(tuples(Query.select(Query.number, Query.wording).where(own)))
     replace_copies({number: wordings[number] or ERASED for number in numbers}, context)
-    delete_known_answers([number for number in numbers if not wordings[number]])
-    TextVersion.delete().where(among(TextVersion.item_id, item_ids)).execute()
+    delete_known_answers(values(Query.select(Query.number).where(own, Query.number.not_in(in_faq))))
+    _keep_only_answers([number for number in numbers if not wordings[number]])
     Event.delete().where(among(Event.item_id, item_ids)).execute()
     Query.update(text="").where(own).execute()
     Query.update(state=HIDDEN).where(own, Query.state == HELD).execute()
+
+
+def _keep_only_answers(numbers: Sequence[int]) -> None:
+    for entry in records(KnownAnswer.select().where(among(KnownAnswer.query, numbers))):
+        question = question_of_entry("", entry.answer)
+        store_known_answer(entry.query_id, question, entry.answer, entry.answer_place, True, entry.known_ms)
+    hidden = HiddenEntry.select(HiddenEntry.query, HiddenEntry.answer).where(
+        among(HiddenEntry.query, numbers)
+    )
+    questions = [(question_of_entry("", answer), number) for number, answer in tuples(hidden)]
+    update_rows([HiddenEntry.question], [HiddenEntry.query], questions)
 
 
 def _update_threads(numbers: Sequence[int], context: ApplyContext) -> None:
@@ -122,6 +135,9 @@ def _update_threads(numbers: Sequence[int], context: ApplyContext) -> None:
     for thread in threads:
         if thread.id in cited_ids:
             remove_lost_quotes(thread, context)
+    # An earlier wording can be the deleted question, or the reply that stood for it.
+    without_question = [each.id for each in threads if not each.row.text]
+    TextVersion.delete().where(among(TextVersion.item_id, without_question)).execute()
     staff = set(values(User.select(User.username).where(User.role.in_(sorted(STAFF)))))
     answered = [
         (is_answered(each, is_by_staff=each.row.asker_id in staff), each.row.number) for each in threads

@@ -235,7 +235,7 @@ class _Page:
             posted_at=timestamp(post.posted_ms),
             edited=bool(post.edited_ms),
             files=self._files.get((number, *post.file_places)),
-            endorsed=bool(post.number and thread.entry and thread.entry.answer_place == post.answer_place),
+            endorsed=thread.is_endorsed(post),
             state=post.state,
             unread=post.number in unread,
             reports=self._reports.get((number, post.number), [])[:REPORTS_SHOWN],

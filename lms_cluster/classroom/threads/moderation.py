@@ -21,9 +21,11 @@ from lms_cluster.classroom.questions.visibility import (
     require_class_thread,
 )
 from lms_cluster.classroom.threads.answers import (
+    end_endorsements,
     endorse_reply,
     public_replies,
     remove_lost_quotes,
+    restore_entry,
     update_answer,
 )
 from lms_cluster.classroom.threads.marks import (
@@ -42,7 +44,6 @@ from storage.state.events import Audience
 from storage.state.models.people import ErasedUser, User
 from storage.state.models.questions import Answer, Endorsement, Query
 from storage.state.models.threads import PostReport
-from storage.state.search import delete_known_answer
 
 REPORTS_AN_HOUR: Final = 10
 
@@ -98,7 +99,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_ENDORSE:
             _endorse(thread, post, context)
         case lms.MODERATION_UNENDORSE:
-            delete_known_answer(thread.row.number)
+            end_endorsements([thread.row.number])
             Endorsement.delete().where(Endorsement.query == thread.row).execute()
         case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
             require_class_thread(thread)
@@ -175,6 +176,7 @@ def _show(thread: Thread, post: Post, context: ApplyContext) -> None:
         return
     thread.change(post, state=SHOWN, **({"asked_ms": context.now_ms} if post.state == HELD else {}))
     shown = load_thread(thread.row.number)
+    restore_entry(shown, context)
     (announce_post if post.state == HELD else announce_text)(shown, shown.posts[post.number], context)
     _tell_author(thread, post, context)
 

@@ -22,6 +22,7 @@ from lms_cluster.classroom.questions.questions import (
 from lms_cluster.classroom.questions.visibility import readable_post, readable_thread
 from lms_cluster.classroom.text_versions import EDITS_MAX, edits_of
 from lms_cluster.classroom.threads.answers import (
+    end_endorsements,
     endorse_reply,
     public_replies,
     remove_lost_quotes,
@@ -37,7 +38,6 @@ from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.materials import Material
 from storage.state.models.questions import Answer, FollowUp, Query, QuestionFile
-from storage.state.search import delete_known_answer
 
 POSTS_AN_HOUR: Final = 30
 """Of one student to the class."""
@@ -253,7 +253,7 @@ def _replace_text(thread: Thread, post: Post, data: lms.NewPostEdit, context: Ap
         thread.change(post, wording="")
     if thread.endorsed is not None and post.number in (0, thread.endorsed.number):
         # Staff vouch only for the texts that they have read.
-        delete_known_answer(row.number)
+        end_endorsements([row.number])
         if context.author.is_staff:
             edited = load_thread(row.number)
             endorse_reply(edited, edited.posts[thread.endorsed.number], context)

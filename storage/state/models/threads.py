@@ -10,7 +10,7 @@ from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel, current_database
 from storage.state.models.people import User
 from storage.state.models.questions import Query
-from storage.state.personal import Fate, Owned, written
+from storage.state.personal import SHARED, Fate, Owned, written
 
 
 class Forum(BaseModel):
@@ -68,6 +68,21 @@ class PostReport(BaseModel):
         since = 12
         primary_key = CompositeKey("query", "post", "reporter")
         personal = Owned("reporter", Fate.DELETED)
+
+
+class HiddenEntry(BaseModel):
+    """The KnownAnswer of a class thread, while its question or its endorsed reply is hidden. In this table,
+    neither the FAQ nor the tutor can find it. `threads/deletion.py` removes a person's words from it."""
+
+    query = ForeignKeyField(Query, column_name="query", primary_key=True)
+    query_id: int
+    question = written(TextField())
+    answer = written(TextField())
+    answer_place = IntegerField()
+
+    class Meta:
+        since = 12
+        personal = SHARED
 
 
 class ListedThread(BaseModel):

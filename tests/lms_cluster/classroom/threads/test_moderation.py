@@ -189,6 +189,74 @@ def test_later_classes_get_an_entry_as_staff_have_changed_it(forum: Forum, cours
     assert forum.texts("grace")[1] == "My aunt Zoe says so."
 
 
+def endorsed(forum: Forum) -> None:
+    forum.start("ann", f"{QUESTION} zqxbyann")
+    forum.reply("bob", "A quorum needs a majority. zqxbybob")
+    forum.moderate("ENDORSE", 1)
+
+
+def faq(course: Course) -> list[tuple[str, str]]:
+    return [(each.query.text, each.query.answers[0].text) for each in course.get("cem", lms.KIND_FAQ).items]
+
+
+@pytest.mark.parametrize("post", [0, 1])
+def test_a_hidden_entry_returns_as_staff_have_changed_it(forum: Forum, course: Course, post: int) -> None:
+    endorsed(forum)
+    course.accepted("grace", reword_question={"query_id": "Q1", "text": "They overlap.", "of_answer": True})
+    before = faq(course)
+    for action, number in (("HIDE", post), ("HIDE", 1 - post), ("SHOW", post)):
+        forum.moderate(action, number)
+        assert faq(course) == forum.quotable() == forum.listed("cem", words="overlap") == []
+        assert forum.read("grace").posts[1].endorsed
+    forum.moderate("SHOW", 1 - post)
+    assert (faq(course), forum.quotable()) == (before, ["They overlap."])
+
+
+@pytest.mark.parametrize("step", ["edit", "unendorse", "erase", "endorse another"])
+def test_a_hidden_endorsement_ends_like_any_other(forum: Forum, course: Course, step: str) -> None:
+    endorsed(forum)
+    forum.moderate("HIDE", 1)
+    match step:
+        case "edit":
+            forum.write("bob", "edit_post", post=1, text="The exam is cancelled.")
+        case "unendorse":
+            forum.moderate("UNENDORSE")
+        case "endorse another":
+            forum.reply("grace", "Right.", endorse=True)
+        case "erase":
+            erase(course, "bob")
+            assert "bob" not in " ".join(left_in_files(course))
+            return
+    forum.moderate("SHOW", 1)
+    assert [answer for _, answer in faq(course)] == (["Right."] if step == "endorse another" else [])
+
+
+@pytest.mark.parametrize("is_private", [False, True])
+def test_an_entry_loses_only_the_words_of_who_is_erased(
+    forum: Forum, course: Course, is_private: bool
+) -> None:
+    endorsed(forum)
+    answer = forum.texts("cem")[1]
+    if is_private:
+        forum.moderate("HIDE")
+    erase(course, "ann")
+    assert "ann" not in " ".join(left_in_files(course))
+    forum.moderate("SHOW")
+    assert (faq(course), forum.quotable()) == ([(answer, answer)], [answer])
+    course.accepted("grace", reword_question={"query_id": "Q1", "text": "Why?"})
+    assert faq(course) == [("Why?", answer)]
+    erase(course, "bob")
+    assert "bob" not in " ".join(left_in_files(course))
+
+
+def test_an_entry_without_a_question_keeps_no_words_that_staff_remove(forum: Forum, course: Course) -> None:
+    endorsed(forum)
+    forum.write("ann", "delete_posts")
+    course.accepted("grace", reword_question={"query_id": "Q1", "text": "They overlap.", "of_answer": True})
+    course.accepted("grace", start_term={"name": "Next", "starts": at(course.now_ms)})
+    assert faq(course) == [("They overlap.", "They overlap.")]
+
+
 def test_an_erased_reply_leaves_its_thread_as_it_was_before(forum: Forum, course: Course) -> None:
     forum.start("ann")
     before = [forum.read(who) for who in ("cem", "grace")]
