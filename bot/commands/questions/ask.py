@@ -299,17 +299,16 @@ def _typed(values: AskArgs) -> str:
 
 async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
-    the course seems to have the answer, or if the matter sounds personal. A question to the tutor gets none,
-    because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
+    the course has a similar thread or the answer, or if the matter sounds personal. A question to the tutor
+    gets none, because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
     if values["deduction"] or values["step"]:
         return NoCard(_AS_TYPED)
     read = await spelling.corrected(chat.lms, _typed(values))
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    needs_card = values["files"] or chat.began_plainly or await _sounds_personal(chat, values)
-    found = await suggestions(chat, read.text, only_answers=chat.incoming.may_be_program or not needs_card)
-    if not (found or needs_card):
+    found = await suggestions(chat, read.text, only_answers=chat.incoming.may_be_program)
+    if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
     buttons = []
     if chat.role is Role.STUDENT:
@@ -396,8 +395,8 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     STEP,
     confirm=preview_question,
     confirms=N_(
-        "Asks for confirmation before an instructor is asked, if there are files, similar questions have "
-        "been answered, or the matter sounds personal."
+        "Asks for confirmation before an instructor is asked, if there are files or similar threads, "
+        "or the matter sounds personal."
     ),
     confirm_label=N_("Send"),
     begun_by_question=True,

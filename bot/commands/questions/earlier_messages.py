@@ -8,8 +8,9 @@ from dataclasses import replace
 from bot.chat import Chat
 from bot.client import LmsError, Query, Rating
 from bot.commands.questions.suggestions import before_handover
+from bot.core.command import Card
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button
 from bot.core.richtext import Text, plain, quote
 from bot.replies import card
 
@@ -40,14 +41,14 @@ def alone_button(chat: Chat) -> Button:
     return chat.again(_("Send without the earlier messages"), ALONE)
 
 
-async def conversation_card(chat: Chat, query: Query, added: str = "") -> Reply:
+async def handover_card(chat: Chat, query: Query, added: str = "") -> Card | None:
+    """Returns None if there are neither earlier messages nor similar threads."""
+    earlier, similar = earlier_lines(query), await before_handover(chat, query)
+    headline = _("Send this to the instructors without your name?")
+    details = [*map(quote, filter(None, (query.text, added))), *earlier, *similar]
+    if not earlier:
+        return Card(card(headline, *details), ALONE) if similar else None
     alone = alone_button(chat)
-    shown = card(
-        _("Send this to the instructors without your name?"),
-        *map(quote, filter(None, (query.text, added))),
-        *earlier_lines(query),
-        *await before_handover(chat, query),
-        buttons=[alone],
-    )
+    shown = card(headline, *details, buttons=[alone])
     # Scripts for 0.6.0 expect no card, so nobody has seen the earlier messages.
-    return replace(shown, if_unanswered=alone.data, is_answer_clear=True)
+    return Card(replace(shown, if_unanswered=alone.data, is_answer_clear=True), WITH_CONVERSATION)

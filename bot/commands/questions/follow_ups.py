@@ -21,8 +21,8 @@ from bot.commands.questions.earlier_messages import (
     ALONE,
     WITH_CONVERSATION,
     alone_button,
-    conversation_card,
     earlier_lines,
+    handover_card,
     own_question,
 )
 from bot.commands.questions.questions import (
@@ -106,9 +106,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     # The tutor may yet take it for a later turn, whose earlier messages no card has shown.
     is_waiting = not (query.answers or query.with_instructors)
     if not (values["files"] or earlier_files):
-        if earlier:
-            return Card(await conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
-        return None
+        return await handover_card(chat, query, values["text"])
     words = quote(values["text"] or query.text)
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")
     with_files, without_files = (
@@ -137,7 +135,9 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True, choices=without_text),
     FILES,
     confirm=preview_follow_up,
-    confirms=N_("Asks for confirmation before it sends files or earlier messages."),
+    confirms=N_(
+        "Asks for confirmation before it sends files or earlier messages, or if there are similar threads."
+    ),
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
     recipient=with_item(lambda item: _("Reply to {item}", item=item)),

@@ -16,8 +16,8 @@ from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
 from bot.commands.questions.earlier_messages import (
     WITH_CONVERSATION,
-    conversation_card,
     earlier_lines,
+    handover_card,
     own_question,
 )
 from bot.commands.questions.questions import (
@@ -68,7 +68,7 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
     query = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
     if query is None or not earlier_lines(query):
         return None
-    return Card(await conversation_card(chat, query), WITH_CONVERSATION)
+    return await handover_card(chat, query)
 
 
 @router.command(

@@ -65,13 +65,17 @@ async def _similar_rows(chat: Chat, question: str) -> list[Row]:
 
 
 async def before_handover(chat: Chat, query: Query) -> list[Content]:
-    """Only the threads of the class, since the student has seen the tutor's passage."""
-    if chat.incoming.may_be_program or query.with_instructors:
+    """The similar threads of the class, without those that the tutor has quoted to the student."""
+    if chat.incoming.may_be_program or query.with_instructors or query.is_about_feedback:
         return []
     # A later turn, such as "Why?", may not name its subject.
     question = "\n".join([query.text, *(turn.text for turn in query.earlier[:1])])
+    seen = {
+        query.id,
+        *(each.material_id for answer in query.answers for each in answer.citations if each.quote),
+    }
     rows = await _rows(
-        chat, [each.id for each in await similar_threads(chat, question) if each.id != query.id]
+        chat, [each.id for each in await similar_threads(chat, question) if each.id not in seen]
     )
     return [Listing(rows, _("Similar threads"))] if rows else []
 
@@ -89,17 +93,14 @@ def _with_answer(thread: Thread) -> Row:
 
 async def suggestions(chat: Chat, question: str, *, only_answers: bool = False) -> list[Content]:
     """The tutor finds an unsure passage for most questions, so that alone does not stop the student.
-    `only_answers` is for /ask, where a result causes a card: an unanswered thread is listed only beside an
-    answer, and scripts expect no card for a passage."""
-    if only_answers and chat.incoming.may_be_program and not chat.began_plainly:
+    `only_answers` is for scripts, which expect no card of /ask for a passage or an unanswered thread."""
+    if only_answers and not chat.began_plainly:
         rows, passage = await _similar_rows(chat, question), None
     else:
         rows, passage = await asyncio.gather(_similar_rows(chat, question), tutor_passage(chat, question))
-    has_answer = any(row.body for row in rows) or (passage and passage.sure and passage.citations)
-    if has_answer and not chat.incoming.may_be_program:
-        only_answers = only_answers and all(row.body for row in rows)
     rows = [row for row in rows if row.body or not only_answers]
-    heading = _("Similar questions have been answered:") if only_answers else _("Similar threads")
+    is_answered = all(row.body for row in rows)
+    heading = _("Similar questions have been answered:") if is_answered else _("Similar threads")
     found: list[Content] = [Listing(rows, heading)] if rows else []
     listed = {row.button.data.partition(":")[2] for row in rows if row.button and row.body}
     cited = [each for each in passage.citations if each.material_id not in listed] if passage else []

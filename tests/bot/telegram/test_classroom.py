@@ -305,3 +305,21 @@ async def test_a_reply_to_a_notice_answers_the_question(
     told = await grace.hears("Is a term a period?")
     grace.say("It is, and it has at most one leader.", reply_to=told)
     await ada.hears("It is, and it has at most one leader.")
+
+
+async def test_a_similar_thread_is_shown_before_a_question_reaches_the_staff(
+    classroom: SoloClassroom, ada: Person, grace: Person
+) -> None:
+    classroom.set_tutor(quoting_tutor)
+    await enter(grace, "linus")
+    grace.say("/post Why does a retry count twice? Any idea?")
+    grace.tap(await grace.hears("Post this to the class?"), "Send")
+    await grace.hears("Posted as")
+    await enter(ada, "ada")
+    ada.say("/ask tutor Why does a retry count twice?")
+    ada.tap(await ada.hears("You can ask an instructor"), "Ask the instructor")
+    ada.tap(await ada.hears("Any idea?"), "Send")
+    await ada.hears("Sent to the instructors")
+    ada.say("/ask instructor Does a retry count twice?")
+    ada.tap(await ada.hears("Any idea?"), "Send")
+    await ada.hears("Asked the instructors")

@@ -271,5 +271,21 @@ async def test_each_card_before_a_post_shows_a_person_the_similar_threads(room) 
             shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=is_person)
             assert ("Any idea?" in json.dumps(shown)) is is_person, line
             await ada.press("Cancel")
-    sent = await ada.say("/followup Q2 Please look.", blocks=True)
-    assert text_of(sent).startswith("Sent to the instructors")
+
+
+@pytest.mark.parametrize("is_handover", [True, False])
+async def test_a_similar_thread_stops_a_person_and_no_script(room, is_handover) -> None:
+    ada, linus, similar = await room.open("ada"), await room.open("linus"), "Why does a retry count twice?"
+    await result(linus, "start_thread", text=f"{similar} Any idea?", audience="class")
+    cases = (similar, True, True), (similar, False, False), ("Are calculators allowed?", True, False)
+    for number, (question, is_person, is_stopped) in enumerate(cases, start=2):
+        if is_handover:
+            await ada.say(f"/ask tutor {question}")
+        line = f'/followup Q{number} ""' if is_handover else f"/ask instructor {question}"
+        shown = await ada.say(line, blocks=is_person)
+        assert ("Any idea?" in json.dumps(shown)) is is_stopped
+        if is_stopped:
+            assert len((await result(ada, "threads", view="unanswered"))["threads"]) == 1
+            await ada.say("/questions Q1", blocks=True)
+            shown = await ada.press("Send")
+        assert text_of(shown).startswith("Sent to the instructors" if is_handover else "Asked the")
