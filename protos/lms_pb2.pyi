@@ -5516,11 +5516,14 @@ class Forum(_message.Message):
     UNREAD_FIELD_NUMBER: _builtins.int
     UNANSWERED_FIELD_NUMBER: _builtins.int
     NEEDS_REVIEW_FIELD_NUMBER: _builtins.int
+    WAITING_FIELD_NUMBER: _builtins.int
     mode: Global___ForumMode.ValueType
     unread: _builtins.int
     """Numbers of threads. Counting stops at 100."""
     unanswered: _builtins.int
     needs_review: _builtins.int
+    waiting: _builtins.int
+    """Those that are unanswered, need a review, or both."""
     def __init__(
         self,
         *,
@@ -5528,10 +5531,11 @@ class Forum(_message.Message):
         unread: _builtins.int = ...,
         unanswered: _builtins.int = ...,
         needs_review: _builtins.int = ...,
+        waiting: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "needs_review", b"needs_review", "unanswered", b"unanswered", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "needs_review", b"needs_review", "unanswered", b"unanswered", "unread", b"unread", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -711,6 +711,7 @@ class Forum:
     unread: int = 0
     unanswered: int = 0
     needs_review: int = 0
+    waiting: int = 0
 
 
 class ForumMode(Enum):

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.arguments.sections import chosen_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Part, Window
+from bot.client import Assignment, Forum, LmsError, Part, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import list_button, waiting_requests
 from bot.commands.routing import menu_button
@@ -38,7 +38,10 @@ def task_list(tasks: Sequence[Task], heading: str = "") -> Listing:
 
 
 async def staff_tasks(
-    chat: Chat, assignments: Sequence[Assignment], sections: Sequence[str] | None = None
+    chat: Chat,
+    assignments: Sequence[Assignment],
+    sections: Sequence[str] | None = None,
+    forum: Forum | None = None,
 ) -> list[Task]:
     """Returns the tasks that the user may see and do. `assignments` must have been read with their counts.
     `sections` are by default those of an assistant."""
@@ -49,7 +52,7 @@ async def staff_tasks(
         regrades = await _count(lms.regrades_part(_FIRST, pending=True))
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
-    forum = await lms.forum()
+    forum = forum or await lms.forum()
     questions = forum.unanswered
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [

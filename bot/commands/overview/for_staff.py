@@ -9,7 +9,7 @@ from bot.arguments.sections import chosen_sections, describe_sections, only_sect
 from bot.chat import Chat
 from bot.client import Assignment, Event, Part
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import Task, join_tasks, message_buttons, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import join_tasks, message_buttons, staff_tasks, task_list
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
@@ -27,8 +27,6 @@ SOON = timedelta(days=3)
 """Earlier than this, hardly anybody has handed in."""
 COMING_SHOWN = 2
 NAMES_SHOWN = 3
-_COUNTED = {"pending": {"pending"}, "questions": {"inbox", "questions:show=review"}}
-"""The buttons of the tasks that an entry of the bar counts."""
 
 
 class StaffOverview:
@@ -47,7 +45,8 @@ class StaffOverview:
 async def _teaching(chat: Chat) -> Screen:
     assignments = await chat.lms.assignments()
     sections = await chosen_sections(chat, None)
-    tasks = await staff_tasks(chat, assignments, sections)
+    forum = await chat.lms.forum()
+    tasks = await staff_tasks(chat, assignments, sections, forum)
     students = (await chat.lms.progress_part(Part(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
@@ -61,8 +60,8 @@ async def _teaching(chat: Chat) -> Screen:
         _course(chat),
     )
     places = (
-        _place("pending", tasks),
-        _place("questions", tasks),
+        Place(menu_button("pending"), sum(each.count for each in tasks if each.button.data == "pending")),
+        Place(menu_button("questions"), forum.waiting),
         Place(button(_("Gradebook"), "gradebook")),
     )
     others = (
@@ -71,11 +70,6 @@ async def _teaching(chat: Chat) -> Screen:
     )
     users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
     return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users))
-
-
-def _place(command: str, tasks: Sequence[Task]) -> Place:
-    own = (each for each in tasks if each.button.data in _COUNTED[command])
-    return Place(menu_button(command), sum(each.count for each in own))
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:

@@ -106,6 +106,11 @@ def find_forum(search: Search) -> list[lms.Item]:
         unanswered=count(awaits_instructors()),
         needs_review=count(_needs_review(search.principal)),
     )
+    forum.waiting = (
+        count(awaits_instructors() | _needs_review(search.principal))
+        if forum.needs_review
+        else forum.unanswered
+    )
     return [lms.Item(id=FORUM_ID, forum=forum)] if search.includes(FORUM_ID) else []
 
 
