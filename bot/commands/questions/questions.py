@@ -21,7 +21,7 @@ from bot.commands.questions.thread_lists import (
 )
 from bot.commands.questions.threads import thread_card
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, Option
+from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, NotThisArgument, Option
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -39,6 +39,13 @@ WHICH_QUESTION = N_("Which question?")
 QUESTION_ID = arguments.item_id("Q")
 
 
+def _id_before_words(word: str) -> str:
+    """A word such as "x86" begins a search. A number alone is refused as a mistyped id."""
+    if not arguments.plain_id(word).removeprefix("Q").isdecimal():
+        raise NotThisArgument(phrases.not_an_id(word, "Q1"))
+    return QUESTION_ID(word)
+
+
 class QuestionsArgs(TypedDict):
     question: str | None
     file: int | None
@@ -54,17 +61,17 @@ class QuestionsArgs(TypedDict):
     N_("list questions and answers"),
     "/questions Q1",
     STUDENTS | STAFF,
-    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
+    Arg("question", WHICH_QUESTION, parse=_id_before_words, required=False),
     Arg("file", N_("Which file? Its number."), parse=arguments.whole_number(1, 99), required=False),
     PAGE,
     ButtonOption("asker", arguments.yes_or_no),
     ButtonOption("about", arguments.one_of("answered")),
-    WORD_SEARCH,
     Option(
         "show",
         N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, or an id such as A1?"),
         parse_view,
     ),
+    Arg(WORD_SEARCH.name, WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),

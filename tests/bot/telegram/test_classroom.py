@@ -13,6 +13,7 @@ from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.pictures import png
 from tests.bot.telegram.server import BotApiServer
+from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 

@@ -111,3 +111,48 @@ async def test_a_row_says_when_the_class_does_not_read_its_thread(room) -> None:
     rows = (await result(ada, "threads", view="all"))["threads"]
     marks = {row["id"]: [each for each in ("Private", "Only the staff") if each in str(row)] for row in rows}
     assert marks == {"Q1": ["Only the staff"], "Q2": [], "Q3": ["Private"], "Q4": ["Private"]}
+
+
+async def test_the_faq_keeps_the_answer_to_a_deleted_question(room) -> None:
+    (ada, grace), linus = await answered(room, "class"), await room.open("linus")
+    await grace.say("/thread Q1 endorse post=1")
+    await ada.say("/thread Q1 delete")
+    await ada.press("Delete")
+    for line in ("/faq", "/faq version", "/faq Q1"):
+        shown = text_of(await linus.say(line))
+        assert ("Which version?" in shown, "not start" in shown) == (True, False), line
+
+
+async def test_an_endorsement_outlasts_the_time_in_which_its_thread_is_private(room) -> None:
+    (_ada, grace), linus = await answered(room, "class"), await room.open("linus")
+    await grace.say("/thread Q1 endorse post=1")
+    await grace.say("/thread Q1 hide")
+    shown = text_of(await grace.say("/questions Q1"))
+    assert ("Endorsed" in shown, "In the FAQ" in shown) == (True, False)
+    assert text_of(await linus.say("/faq")) == "The FAQ is empty."
+    await grace.press("Show to the class")
+    assert "It does not start." in text_of(await linus.say("/faq"))
+
+
+async def test_words_after_the_command_are_a_search(room) -> None:
+    ada = await room.open("ada")
+    for text in ("Is 2PC on x86 a quorum protocol?", "Which room?"):
+        await result(ada, "start_thread", text=text, audience="class")
+    for words in ("quorum", "protocol quorum", "2PC", "x86", "quorum show=unanswered", "search=x86 page=1"):
+        shown = text_of(await ada.say(f"/questions {words}"))
+        assert ("1 question" in shown, "Is 2PC" in shown) == (True, True), words
+    assert "Not answered yet." in text_of(await ada.say("/questions q2"))
+    assert "Q1" in text_of(await ada.say("/questions 2")), "a number is probably a mistyped id"
+
+
+async def test_the_badge_of_the_staff_counts_each_thread_once(room) -> None:
+    (ada, grace), linus = await answered(room, "class"), await room.open("linus")
+    await result(ada, "start_thread", text="Which room?", audience="class")
+    for thread in ("Q1", "Q2"):
+        await linus.say(f"/thread {thread} report")
+    await grace.say("/forum held")
+    for audience in ("class", "staff"):
+        await result(ada, "start_thread", text="Which day?", audience=audience)
+    assert [len(await listed(grace, view=view)) for view in ("unanswered", "review")] == [3, 3]
+    places = (await grace.request("GET", "api/overview?fresh=1"))["places"]
+    assert [each["count"] for each in places if each["label"] == "Questions"] == [4]
