@@ -144,7 +144,9 @@ class _Page:
         self._me_too = dict(_me_too.tuples(numbers))
         self._waiting = {number for (number,) in _waiting.tuples(numbers)}
         self._listed = {number for (number,) in _listed.tuples(numbers)}
-        self._reports = grouped((each[:2], each[2]) for each in _reports.tuples(numbers) if reader.is_staff)
+        reports = grouped((each[:2], each[2]) for each in _reports.tuples(numbers))
+        self._reports = reports if reader.is_staff else {}
+        self._with_staff = set() if reader.is_staff else set(reports)
         shown = (post for thread in threads for post in thread.posts)
         named = [reader.username, *(post.author for post in shown if post.shows_name and post.author)]
         self._names = shown_names(named)
@@ -239,7 +241,8 @@ class _Page:
             state=post.state,
             unread=post.number in unread,
             reports=self._reports.get((number, post.number), [])[:REPORTS_SHOWN],
-            may_edit=may_edit(thread, post, self._reader, self._mode),
+            may_edit=may_edit(thread, post, self._reader, self._mode)
+            and (number, post.number) not in self._with_staff,
         )
         question = self._questions.get(thread.id)
         if question is not None and post.table is Query:

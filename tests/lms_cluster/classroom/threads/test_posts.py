@@ -227,9 +227,11 @@ def test_a_reported_post_stays_as_it_is_until_the_staff_decide(forum: Forum, dec
     forum.write("bob", "report_post", post=1)
     for edit in ({"text": "Thanks."}, {"text": "You fools.", "remove_files": True}):
         assert forum.refusal("ann", "edit_post", post=1, **edit) == "POST_NOT_EDITABLE"
+    assert [(post.may_edit, post.reports) for post in forum.read("ann").posts] == [(True, []), (False, [])]
     forum.write("ann", "edit_post", text="How?")
     assert forum.texts("grace") == ["How?", "You fools."]
     forum.moderate(decision, 1)
+    assert forum.read("ann").posts[1].may_edit
     forum.write("ann", "edit_post", post=1, text="Thanks.")
 
 
