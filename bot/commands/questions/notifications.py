@@ -182,7 +182,7 @@ def moderated(event: Event, thread: Thread, calendar: Calendar) -> Notice:
         return Notice(_("{thread} was merged into another thread", thread=label), buttons=links(thread)[0])
     states = (
         (any(each.state is PostState.HIDDEN for each in own), _("A post of yours is hidden from the class.")),
-        (any(each.endorsed for each in own), _("Your answer is endorsed.")),
+        (thread.endorsed and any(each.endorsed for each in own), _("Your answer is endorsed.")),
     )
     return Notice(
         _("The staff have reviewed your post in {thread}", thread=label),

@@ -134,6 +134,15 @@ async def test_an_endorsement_outlasts_the_time_in_which_its_thread_is_private(r
     assert "It does not start." in text_of(await linus.say("/faq"))
 
 
+async def test_the_notice_of_a_hidden_reply_does_not_call_it_endorsed(room) -> None:
+    ada, grace = await answered(room, "class")
+    await ada.say("/followup Q1 It needs version 3.")
+    await grace.say("/thread Q1 endorse post=2")
+    await ada.shows("Your answer is endorsed.")
+    await grace.say("/thread Q1 hide post=2")
+    assert "endorsed" not in text_of(await ada.shows("A post of yours is hidden"))
+
+
 async def test_words_after_the_command_are_a_search(room) -> None:
     ada = await room.open("ada")
     for text in ("Is 2PC on x86 a quorum protocol?", "Which room?"):
