@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
+from statistics import mode
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
@@ -44,23 +45,26 @@ class Scale(NamedTuple):
 
     old: Mapping[str, int]
     new: Mapping[str, int]
+    whole_comments: Fraction | None = None
+    """The factor for comments on a whole quiz, whose graders may see only some of its parts."""
 
     @property
     def changes(self) -> bool:
         return any(self.new.get(name, most) != most for name, most in self.old.items())
 
-    def _exactly(self, size: int | Fraction, part: str) -> Fraction:
+    def _factor(self, part: str) -> Fraction:
         name = part if part in self.old and part in self.new else WHOLE
         old, new = self.old[name], self.new[name]
-        return min(Fraction(size * new, old), Fraction(100 * POINTS_MAX)) if old and new else Fraction(size)
+        return Fraction(new, old) if old and new else Fraction(1)
 
     def of(self, amount: int, part: str) -> int:
         """No amount becomes 0, so a deduction remains one."""
-        size = amount and max(1, nearest(self._exactly(abs(amount), part)))
+        size = amount and max(1, nearest(_times(abs(amount), self._factor(part))))
         return size if amount > 0 else -size
 
     def reprice(self, points: lms.Deduction) -> None:
-        exact = self._exactly(exact_amount(points), points.criterion).limit_denominator(_DIVISOR_MAX)
+        factor = (points.criterion == WHOLE and self.whole_comments) or self._factor(points.criterion)
+        exact = _times(exact_amount(points), factor).limit_denominator(_DIVISOR_MAX)
         points.amount = max(1, nearest(exact))
         rest = exact - points.amount
         points.remainder, points.divisor = rest.as_integer_ratio() if rest else (0, 0)
@@ -73,16 +77,17 @@ class Scale(NamedTuple):
                 self.reprice(each)
 
     def applied(self, sheet: Sheet, old: Start, new: Start) -> Sheet:
-        """A comment has one price for all work. Only points that a grader has adjusted get an adjustment,
-        because it stays when the comments change."""
+        """A comment has one price for all work. An adjustment stays when the comments change, so only
+        points that have one get one, and an attempt whose essays that price does not fit."""
         entries = sheet.entries()
         self.change(entries)
         scaled, own = Sheet.of(entries), self
         if old.automatic is not None:  # A student may have drawn or answered only some of the essays.
-            own = Scale(*({WHOLE: sum(each.parts.values()), **each.parts} for each in (old, new)))
+            own = Scale(_with_sum(old.parts), _with_sum(new.parts))
         earned, parts = own._points(sheet.points(old), old, new)
         scaled.fit(new, {name: each for name, each in parts.items() if name in sheet.adjustments})
         adjusts_whole = WHOLE in sheet.adjustments or not old.parts.keys() <= new.parts.keys()
+        adjusts_whole |= _own_factor(sheet.marks.values(), old, new) not in (None, self.whole_comments)
         if adjusts_whole and scaled.points(new).earned != earned:
             scaled.fit(new, {}, earned)
         return scaled
@@ -97,10 +102,25 @@ class Scale(NamedTuple):
         return least + (max(0, left) if for_graders else 0), parts
 
 
+def _times(size: int | Fraction, factor: Fraction) -> Fraction:
+    return min(size * factor, Fraction(100 * POINTS_MAX))
+
+
+def _with_sum(parts: Mapping[str, int]) -> dict[str, int]:
+    return {WHOLE: sum(parts.values()), **parts}
+
+
+def _own_factor(marks: Iterable[lms.Mark], old: Start, new: Start) -> Fraction | None:
+    """Returns by how much the essays of an attempt grow, if it has a comment with points on the whole."""
+    before, after = sum(old.parts.values()), sum(new.parts.values())
+    on_whole = any(name == WHOLE for mark in marks for name, _ in amounts(mark.comment))
+    return Fraction(after, before) if on_whole and old.automatic is not None and before and after else None
+
+
 def _maximums(assignment: Assignment) -> dict[str, int]:
     """In a quiz, graders decide only about the essays."""
     if essays := essay_maximums(assignment):
-        return {WHOLE: sum(essays.values()), **essays}
+        return _with_sum(essays)
     return {WHOLE: assignment.maximum, **maximums(assignment)}
 
 
@@ -154,12 +174,13 @@ class Rescoring:
         scale = Scale(self._maximums, _maximums(assignment))
         if not scale.changes:
             return lms.AssignmentEffects()
+        start_of = starts(dict.fromkeys(self._work, assignment.number))
+        scale = scale._replace(whole_comments=self._usual_factor(start_of))
         self._follow_in_ungraded_work(scale)
         if self.method == lms.RESCORING_SCALE:
             self._scale_comments(scale)
         if not self._has_work:
             return lms.AssignmentEffects()
-        start_of = starts(dict.fromkeys(self._work, assignment.number))
         if self._is_quiz:
             start_of = {
                 number: start
@@ -180,9 +201,19 @@ class Rescoring:
             rescoring=self.method, other_rescorings=[each for each in others if each != self.method]
         )
 
+    def _usual_factor(self, start_of: Mapping[int, Start]) -> Fraction | None:
+        factors = [
+            factor
+            for number, versions in self._work.items()
+            for each in versions
+            if (factor := _own_factor(each.marks, each.start, start_of[number]))
+        ]
+        return mode(sorted(factors)) if factors else None
+
     def _follow_in_ungraded_work(self, scale: Scale) -> None:
         old, new = (
-            Start(each[WHOLE], {name: most for name, most in each.items() if name != WHOLE}) for each in scale
+            Start(each[WHOLE], {name: most for name, most in each.items() if name != WHOLE})
+            for each in (scale.old, scale.new)
         )
         voided = _voided(old, scale) if self._is_quiz else {}
         copies = {key: copy for key, copy in self._copies().items() if not copy.HasField("grade_adjustment")}
@@ -393,7 +424,7 @@ def _has_repriced_essay(old: Marking, new: Start, scale: Scale, method: int) -> 
     """Any other attempt at a quiz is left to `regrade_quiz`, and so is a grade below the automatic points."""
     before, after = old.start.parts, {**_voided(old.start, scale), **new.parts}
     if before.keys() == after.keys():
-        on_whole = any(name == WHOLE for mark in old.marks for name, _ in amounts(mark.comment))
+        on_whole = _own_factor(old.marks, old.start, new) is not None
         is_repriced = before != after or (on_whole and method == lms.RESCORING_SCALE)
     else:  # The essays have other numbers, so nothing on the work names them.
         is_repriced = len(before) == len(new.parts) and sum(before.values()) != sum(after.values())

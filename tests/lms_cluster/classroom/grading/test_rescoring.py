@@ -11,8 +11,11 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.autograding.lab import RUBRIC, Lab
 from tests.lms_cluster.classroom.grading.graders import edit, save
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, comment, mark, seen, summary, task
+from tests.lms_cluster.classroom.quizzes.test_draws import paper
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
 from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.quizzes.test_quizzes import new as new_quiz
+from tests.lms_cluster.classroom.quizzes.test_time_limits import start
 from tests.lms_cluster.course import Course
 
 KEEP, SCALE, STAY = lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE, lms.RESCORING_KEEP_POINTS
@@ -341,17 +344,41 @@ def test_comments_on_the_whole_and_on_parts_leave_nothing_behind(
     assert summary(mark(course, "S1", *({"remove": f"C{each}"} for each in "123")))[0] == sum(rubric)
 
 
-@pytest.mark.parametrize("maximums", [(10, 5), (5, 10)])
-def test_a_comment_on_a_whole_quiz_has_one_price_whichever_answers_staff_grade(
-    course: Course, maximums: tuple[int, int]
+@pytest.mark.parametrize(
+    ("maximums", "lost", "points"), [((10, 5), 2, 12), ((10, 5), 5, 6), ((5, 10), 2, 14)]
+)
+def test_a_comment_on_a_whole_quiz_is_scaled_with_the_answers_that_staff_have_graded(
+    course: Course, maximums: tuple[int, int], lost: int, points: int
 ) -> None:
     other = lms.QuizQuestion(text="Who?", points=5, short_text=True, texts=["leader"])
     course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, other))
-    take(course, [0], "Overlap.", "leader")
-    mark(course, "S1", comment("Untidy.", -200))
+    for student in ("ann", "bob"):
+        take(course, [0], "Overlap.", "leader", student=student)
+    mark(course, "S1", comment("Untidy.", -100 * lost))
     scale_to(course, quiz(LEADER, like(ESSAY, points=maximums[0]), like(other, points=maximums[1])))
-    assert summary(seen(course))[0] == 13
+    assert summary(seen(course))[0] == summary(mark(course, "S2", {"add": "C1"}))[0] == points
     assert summary(mark(course, "S1", {"remove": "C1"}))[0] == 16
+
+
+def test_attempts_with_different_drawn_essays_each_keep_their_share(course: Course) -> None:
+    def drawn(most: int) -> lms.NewAssignment:
+        pool = [like(each, text=f"And: {each.text}", points=most, group="g") for each in (ESSAY, LEADER)]
+        content = lms.NewQuiz(
+            questions=[ESSAY, *pool], groups=[{"name": "g", "draw": 1}], settings={"limit_minutes": 10}
+        )
+        return new_quiz(quiz=content, points=5 + most, attempts_max=6, best_attempt=True)
+
+    course.accepted("grace", create_assignment=drawn(5))
+    expected = {}
+    for attempt in range(1, 7):
+        start(course, attempt=attempt)
+        _, choices = paper(course)[1]
+        take(course, "Overlap.", [0] if choices else "Order.", attempt=attempt)
+        mark(course, f"S{attempt}", comment("Untidy.", -200))
+        expected[f"S{attempt}"] = 3 + 15 if choices else 16
+    scale_to(course, drawn(15))
+    assert set(expected.values()) == {16, 18}
+    assert {work: summary(seen(course, id_=work))[0] for work in expected} == expected
 
 
 def test_a_request_cannot_hide_points_in_a_remainder(handed_in: Course) -> None:
