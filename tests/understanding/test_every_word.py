@@ -110,6 +110,18 @@ async def test_a_title_keeps_the_words_of_other_commands(course: Course) -> None
             await staff.say("/cancel")
 
 
+async def test_a_title_ends_before_the_word_that_introduces_a_date(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for message, title in (
+        ("new assignment Heaps closes nov 20", "Heaps"),
+        ("new quiz Heaps starts monday", "Heaps"),
+        ("neues Quiz Graphen fällig Freitag", "Graphen"),
+    ):
+        await staff.say(message)
+        assert staff.state.dialog.words["title"] == title, message
+        await staff.say("/cancel")
+
+
 async def test_the_card_shows_unused_words_and_only_these(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for message, unused in (

@@ -19,7 +19,10 @@ from protos.shared.words import folded
 SENT_TEXTS = frozenset({"text", "letter", "comment", "work"})
 """The values that go to a person."""
 _FOUND_BY_MODEL = frozenset({"text", "comment", "title", "work", "subject", "partners", "username"})
-_NEW_CLAUSE = re.compile(r"\w+ing|which|where|when|but|then|because|available|opens|ends|expires|aber|dann")
+_NEW_CLAUSE = re.compile(
+    r"\w+ing|which|where|when|but|then|because|available|opens|starts|begins|closes|ends|expires|deadline"
+    r"|aber|dann|f(ä|ae?)llig|startet|beginnt|endet|schlie(ß|ss)t|abgabe|frist"
+)
 _TERMS = frozenset(kind.value for kind in (Kind.TITLE, Kind.TOPIC, Kind.EITHER))
 _QUOTES = "\"“”„«»'"
 
