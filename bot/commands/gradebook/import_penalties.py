@@ -57,7 +57,7 @@ def not_deducted(late: LateScores, choice: Deduct | None, book: Gradebook) -> li
     """Lists the scores that count as reduced only because of their value."""
     if not late.repeated or choice in (Deduct.ALL, Deduct.NONE):
         return []
-    hint = _("Nothing is deducted from them. If they lack the penalty, import again with deduct=all.")
+    hint = _("Nothing is deducted from them. If they lack the penalty, import only them with deduct=all.")
     return [*_repeated(late, book), hint]
 
 

@@ -252,7 +252,7 @@ async def test_staff_decide_about_points_that_repeat_a_reduced_score(room, comma
     assert f"includes the late penalty:\n• Ada, Essay: {cells[0]}" in await send(cells)
     await grace.press(answer)
     assert await imported() == [scores[0], 2, scores[1]]
-    assert "deduct=all" in await send(scores)
+    assert "only them with deduct=all" in await send(scores)
     await grace.say("/cancel")
     await send(scores, "deduct=all")
     assert await imported() == [scores[0] - 1, 1, scores[1] - 1]
