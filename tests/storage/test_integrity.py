@@ -42,6 +42,11 @@ def edit(path: Path, statement: str) -> None:
         database.execute(statement)
 
 
+def has_no_rows(page: bytes) -> bool:
+    """Whether it is a leaf of an index or a table, with no cells."""
+    return page[0] in (0x0A, 0x0D) and page[3:5] == bytes(2)
+
+
 def zeroed(pages: list[bytes], at: int) -> bytes:
     return bytes(PAGE)
 
@@ -60,25 +65,29 @@ def swapped_with_one_far_away(pages: list[bytes], at: int) -> bytes:
 def test_a_zeroed_or_misplaced_page_is_detected_and_not_served(
     tmp_path: Path, path: Path, first: int, damage: Callable[[list[bytes], int], bytes]
 ) -> None:
-    """Each page has one of the damages."""
+    """Each page has one of the damages. The pages of tables without rows are like each other, and
+    nothing contradicts the emptied directory of a full-text index."""
     whole = path.read_bytes()
     pages = [whole[at : at + PAGE] for at in range(0, len(whole), PAGE)]
     with closing(opened(path)) as classroom:
         before = classroom.state_hash()
+    with closing(sqlite3.connect(path)) as database:
+        roots = database.execute("SELECT rootpage FROM sqlite_master WHERE name GLOB '*_index_idx'")
+        for_search = {page - 1 for (page,) in roots}
     copy = tmp_path / "damaged.db"
-    harmless = 0
     for at in range(first, len(pages), 3):
         copy.write_bytes(b"".join([*pages[:at], damage(pages, at), *pages[at + 1 :]]))
         try:
             with closing(opened(copy)) as classroom:
                 list(classroom.verification())
                 assert classroom.state_hash() == before, f"page {at} was served"
-                harmless += 1
+                old, new = pages[at], damage(pages, at)
+                is_harmless = old == new or (has_no_rows(old) and has_no_rows(new))
+                assert is_harmless or (at in for_search and has_no_rows(new)), f"page {at} was not detected"
         except StorageFailed:
             pass
         for file in tmp_path.glob("damaged.db*"):
             file.unlink()
-    assert harmless <= len(pages) // 10, "only pages of tables without rows are like each other"
 
 
 def test_damage_met_while_reading_ends_all_reading_and_applying(path: Path) -> None:
