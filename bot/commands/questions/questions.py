@@ -54,6 +54,7 @@ class QuestionsArgs(TypedDict):
     about: str | None
     search: str | None
     show: str | None
+    words: str | None
 
 
 @router.command(
@@ -66,12 +67,13 @@ class QuestionsArgs(TypedDict):
     PAGE,
     ButtonOption("asker", arguments.yes_or_no),
     ButtonOption("about", arguments.one_of("answered")),
+    WORD_SEARCH,
     Option(
         "show",
         N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, or an id such as A1?"),
         parse_view,
     ),
-    Arg(WORD_SEARCH.name, WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),
+    Arg("words", WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),
@@ -86,7 +88,7 @@ async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
         )
     if values["question"]:
         return await open_thread(chat, values["question"], values["file"], values["page"])
-    view, words = values["show"] or WITH_TUTOR, values["search"] or ""
+    view, words = values["show"] or WITH_TUTOR, " ".join(filter(None, (values["search"], values["words"])))
     headline = await _is_answered(chat) if values["about"] else ""
     listed = await view_card(chat, view, values["page"], words, headline)
     # The place has neither pages nor this headline, and searches the questions to the tutor separately.

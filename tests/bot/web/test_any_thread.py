@@ -150,7 +150,8 @@ async def test_words_after_the_command_are_a_search(room) -> None:
     for words in ("quorum", "protocol quorum", "2PC", "x86", "quorum show=unanswered", "search=x86 page=1"):
         shown = text_of(await ada.say(f"/questions {words}"))
         assert ("1 question" in shown, "Is 2PC" in shown) == (True, True), words
-    assert "Not answered yet." in text_of(await ada.say("/questions q2"))
+    for line in ("/questions q2", "/questions search=x86 Q2"):
+        assert "Not answered yet." in text_of(await ada.say(line)), line
     assert "Q1" in text_of(await ada.say("/questions 2")), "a number is probably a mistyped id"
 
 
