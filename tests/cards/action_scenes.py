@@ -30,6 +30,7 @@ _SAVED = f"{_MARKED} | [Save]"
 _UNGRADED, _GRADED = PieceKey("S4"), PieceKey("S4", version=1)
 _MILDER = requests.Wording("Hard.", -100, "clarity")
 _OTHER_MARKS = SCENES["gradenext, button"].rival
+_OTHER_TEAM = "alan: /setteams A2 edsger dora | [Confirm]"
 _OTHER_PRICE = "alan: /deductions A2 comment=Hard points=-3 | [Confirm]"
 
 
@@ -47,7 +48,7 @@ async def _save(course):
 
 
 async def _save_ahead(course):
-    seen = requests.SeenMarks(2000, 0, "", (replace(_MILDER, points=-200),))
+    seen = requests.SeenMarks(2000, 0, "", (replace(_MILDER, points=-200),), ("S4",))
     return _call("save_piece", requests.SavePiece(_UNGRADED, 0, None, seen))
 
 
@@ -96,6 +97,7 @@ _delete = _after_question("delete_comment", requests.DeleteComment(_GRADED, "C1"
 ACTION_SCENES = {
     "save_piece": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save),
     "save_piece, ahead of its steps": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save_ahead),
+    "save_piece, ahead of a new team": Scene(_MARKED, _OTHER_TEAM, "changed", action=_save_ahead),
     "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
     "enter_scores": Scene("grace: /gradebook", "alan: /grade S4 1", "changed", action=_type_score),
     "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "1 score", action=_correct_quiz),

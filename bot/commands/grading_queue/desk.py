@@ -68,6 +68,7 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
     marks = {each.id: Mark(id=each.id, comment=each) for each in known} | chosen
     shown = DeskWork(
         submission=submission.id,
+        members=piece.submission_ids,
         piece=work.key,
         has_content=bool(submission.text or submission.files),
         earned=piece.earned,

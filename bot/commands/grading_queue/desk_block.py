@@ -85,6 +85,8 @@ class DeskRegrade:
 @dataclass(frozen=True, slots=True)
 class DeskWork:
     submission: str
+    members: Sequence[str]
+    """The submissions that saving grades. A team has several."""
     piece: PieceKey
     has_content: bool
     earned: int

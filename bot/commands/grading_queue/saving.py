@@ -59,6 +59,8 @@ def is_as_expected(piece: Piece, work: Work, expected: SeenMarks) -> bool:
         comments = {replace(each, words=bare(each.words)) for each in marks.comments}
         return marks.maximum, marks.adjustment, bare(marks.feedback), comments
 
+    if expected.members is not None and set(expected.members) != set(piece.submission_ids):
+        return False
     maximum = (open_part(piece) or work.assignment).maximum
     chosen = tuple(Wording.of(each.comment) for each in marks_of(piece))
     return compared(SeenMarks(maximum, piece.adjustment, piece.own_feedback, chosen)) == compared(expected)

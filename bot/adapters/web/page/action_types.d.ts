@@ -284,6 +284,7 @@ export interface DeskResult {
 
 export interface DeskWork {
   submission: string;
+  members: string[];
   piece: PieceKey;
   hasContent: boolean;
   earned: number;
@@ -978,6 +979,7 @@ export interface SeenMarks {
   adjustment: number;
   feedback: string;
   comments: WordingData[];
+  members?: string[] | null;
 }
 
 export interface SetFeedback {

@@ -239,11 +239,11 @@ export function sendFields() {
  * @param {DeskWork} work
  * @returns {SeenMarks}
  */
-function marksOf({ maximum, adjustment, ownFeedback, comments }) {
+function marksOf({ maximum, adjustment, ownFeedback, comments, members }) {
   const chosen = comments
     .filter(({ isChosen }) => isChosen)
     .map(({ words, points, criterion }) => ({ words, points, criterion }));
-  return { maximum, adjustment, feedback: ownFeedback, comments: chosen };
+  return { maximum, adjustment, feedback: ownFeedback, comments: chosen, members };
 }
 
 /** Saves the piece as the card shows it now, and answers its regrade request. */
