@@ -1,12 +1,12 @@
 """Looks for corruption in classroom.db.
 
 on opening         wrong names and types of tables and columns; some lost or misplaced pages
-in the background  all lost or misplaced pages; any change of an inline chunk
+in the background  all lost or misplaced pages with rows; any change of an inline chunk
 
 SQLite's pages have no checksums, and Python's driver cannot load the extension that adds them. So some damage
 is not detected here, only by comparing the nodes' state hashes: changed letters or digits in a row, zeros at
 the end of a long text, and a page that fell back to an older version without contradicting an index.
-The hashes leave out the full-text indexes, so such a page in one of them can make a search miss a text.
+The hashes leave out the full-text indexes, where a misplaced page can go unnoticed and spoil a search.
 """
 
 from __future__ import annotations

@@ -65,14 +65,13 @@ def swapped_with_one_far_away(pages: list[bytes], at: int) -> bytes:
 def test_a_zeroed_or_misplaced_page_is_detected_and_not_served(
     tmp_path: Path, path: Path, first: int, damage: Callable[[list[bytes], int], bytes]
 ) -> None:
-    """Each page has one of the damages. The pages of tables without rows are like each other, and
-    nothing contradicts the emptied directory of a full-text index."""
+    """Each page has one of the damages. In a full-text index, nothing contradicts another valid page."""
     whole = path.read_bytes()
     pages = [whole[at : at + PAGE] for at in range(0, len(whole), PAGE)]
     with closing(opened(path)) as classroom:
         before = classroom.state_hash()
     with closing(sqlite3.connect(path)) as database:
-        roots = database.execute("SELECT rootpage FROM sqlite_master WHERE name GLOB '*_index_idx'")
+        roots = database.execute("SELECT rootpage FROM sqlite_master WHERE name GLOB '*_index_*'")
         for_search = {page - 1 for (page,) in roots}
     copy = tmp_path / "damaged.db"
     for at in range(first, len(pages), 3):
@@ -81,9 +80,9 @@ def test_a_zeroed_or_misplaced_page_is_detected_and_not_served(
             with closing(opened(copy)) as classroom:
                 list(classroom.verification())
                 assert classroom.state_hash() == before, f"page {at} was served"
-                old, new = pages[at], damage(pages, at)
-                is_harmless = old == new or (has_no_rows(old) and has_no_rows(new))
-                assert is_harmless or (at in for_search and has_no_rows(new)), f"page {at} was not detected"
+                loses_nothing = damage(pages, at) == pages[at] or has_no_rows(pages[at])
+                assert damage is not zeroed or not any(pages[at]), f"the zeros of page {at} were not detected"
+                assert loses_nothing or at in for_search, f"the loss of page {at} was not detected"
         except StorageFailed:
             pass
         for file in tmp_path.glob("damaged.db*"):
