@@ -65,6 +65,16 @@ async def test_scripts_keep_their_questions(say, monkeypatch):
     assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
 
 
+async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_scripts(say, monkeypatch):
+    await say("grace: /changeassignment Leap rubric clarity:4,proof:6 | [Confirm] | /grade S1 4 5")
+    change = "/changeassignment Leap rubric clarity:3,proof:7"
+    assert "9 / 10 → 8.83 / 10" in await say(f"grace: {change}")
+    monkeypatch.setattr(Incoming, "may_be_program", True)
+    refusal = await say(f"grace: /cancel | {change}")
+    assert "must have at least 4 points for clarity, because Linus's Leap already has 4 there" in refusal
+    assert "first give Linus's Leap fewer points with /grade" in refusal
+
+
 async def test_the_first_answer_about_a_file_works_with_the_most_roles_and_tests_are_among_them(say):
     assert "title" in await say("root: /teach | test_leap.py | [New assignment]")
     assert "Test all work for Leap with these tests?" in await say("grace: test_leap.py | [Tests]")
