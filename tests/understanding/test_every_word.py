@@ -110,6 +110,30 @@ async def test_a_title_keeps_the_words_of_other_commands(course: Course) -> None
             await staff.say("/cancel")
 
 
+async def test_a_title_may_be_a_kind_of_work(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for title in ("Essay", "Lab report", "Midterm review"):
+        for message in ("Create an assignment called {} worth 30 points", "make a quiz called {} due nov 20"):
+            await staff.say(message.format(title))
+            assert staff.state.dialog.words["title"] == title, message
+            await staff.say("/cancel")
+
+
+async def test_a_new_quiz_is_for_practice_if_it_is_called_so(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for message, practice in (
+        ("Create a practice quiz called Heaps, due tomorrow at 5pm", "yes"),
+        ("make an ungraded quiz", "yes"),
+        ("neues Übungsquiz anlegen", "yes"),
+        ("create a quiz, not a practice quiz", None),
+        ("create a graded practice quiz", None),
+        ('new quiz "Heaps in practice" due friday', None),
+    ):
+        await staff.say(message)
+        assert staff.state.dialog.words.get("practice") == practice, message
+        await staff.say("/cancel")
+
+
 async def test_a_title_ends_before_the_word_that_introduces_a_date(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for message, title in (

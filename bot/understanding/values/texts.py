@@ -24,6 +24,7 @@ _NEW_CLAUSE = re.compile(
     r"|aber|dann|f(ä|ae?)llig|startet|beginnt|endet|schlie(ß|ss)t|abgabe|frist"
 )
 _TERMS = frozenset(kind.value for kind in (Kind.TITLE, Kind.TOPIC, Kind.EITHER))
+_CALLED = frozenset({"called", "named", "titled", "namens"})
 _QUOTES = "\"“”„«»'"
 
 
@@ -57,7 +58,8 @@ def _noun_as_title(sentence: Sentence) -> range:
     """The model reads no capitals, so it takes the title in "new homework Lab report" for a kind of work."""
     title = range(0)
     for before, word in pairwise(sentence.tokens):
-        if before.text in NOUNS and word.text in NOUNS and (title or sentence.text[word.start].isupper()):
+        is_noun = before.text in NOUNS and word.text in NOUNS
+        if (is_noun or before.text in _CALLED) and (title or sentence.text[word.start].isupper()):
             title = range(title.start or word.start, word.end)
         elif title:
             break

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
+from itertools import pairwise
 from pathlib import PurePosixPath
 
 from bot.arguments.sections import sections_called
@@ -21,6 +22,8 @@ _OPENED = re.compile(
     r"\bit\b|\bthis\b(?= (?:one|assignment|homework|due|worth|graded)\b|\W*$)", re.IGNORECASE
 )
 """Words that refer to the opened assignment. "This week" does not."""
+_QUIZ_NOUNS = words_of("quiz test uebungsquiz")
+_NEGATIONS = words_of("not no non graded kein keine nicht benotetes")
 _SHORT_WORDS = words_of("is in on of to by at as so it im am an zu")
 
 
@@ -197,3 +200,14 @@ async def find_question_about(source: Source) -> str:
     waiting = await source.chat.lms.threads(ITEMS_READ, lms.THREAD_SELECTION_UNANSWERED)
     shared = {each.id: terms & {word.text[:6] for word in split(each.posts[0].text)} for each in waiting}
     return likeliest([Mention(Kind.QUESTION, 0, 0, each, len(found)) for each, found in shared.items()])
+
+
+@value
+def find_practice(source: Source) -> str:
+    """Only the first quiz that is named counts: "a quiz like the practice quiz" must not show its answers."""
+    words = [each.text for each in source.sentence.words if each.start not in source.text]
+    for before, word in pairwise(["", *words]):
+        if word in _QUIZ_NOUNS:
+            is_named = before in {"practice", "ungraded"} or word == "uebungsquiz"
+            return "yes" if is_named and _NEGATIONS.isdisjoint(words[: words.index(word)]) else ""
+    return ""
