@@ -41,8 +41,8 @@ IN_EVERY_RUN = {
     "resumed_after_sign_in",
 }
 """What the web chat does in its own way: sessions, passwords, uploads, edited messages, languages."""
-IN_PRIVATE = [each for each in transcripts(IN_EVERY_RUN) if each.id != "groups"]
-"""The web chat has no groups."""
+IN_PRIVATE = [each for each in transcripts(IN_EVERY_RUN) if each.id not in ("groups", "due_dates")]
+"""The web chat has no groups, and always an address for calendars, which test_calendar_feed.py tests."""
 MANUAL_LINK = re.compile(rf"\n.*\({PUBLIC}/manual/.*")
 """The course of the transcripts has no web address."""
 
