@@ -68,10 +68,10 @@ def update_answer(number: int) -> Thread:
     row, replies, endorsed = thread.row, public_replies(thread), thread.endorsed
     if endorsed is None or endorsed not in replies:
         if entry := thread.entry:
-            HiddenEntry.create(
+            hidden = HiddenEntry.create(
                 query=number, question=entry.question, answer=entry.answer, answer_place=entry.answer_place
             )
-        thread = replace(thread, entry=None)
+            thread = replace(thread, entry=None, hidden_entry=hidden)
         # After an edit of the question, an earlier "Yes" may mean something else.
         _quote_staff(
             row, [each for each in replies if each.is_staff_reply and each.posted_ms > row.edited_ms]
@@ -85,8 +85,10 @@ def is_answered(thread: Thread, *, is_by_staff: bool) -> bool:
     if thread.entry is not None or not row.text or (row.shows_name and is_by_staff):
         return True
     if row.state == HIDDEN:
-        last = [post for post in thread.posts if post.state in (SHOWN, PRIVATE)][-1:]
-        return any(post.is_staff_reply for post in last)
+        # The asker still reads an endorsed reply, so only a private post after it can wait for the staff.
+        read = [post for post in thread.posts if post.state in (SHOWN, PRIVATE)]
+        deciding = [post for post in read if post.state == PRIVATE or thread.is_endorsed(post)]
+        return any(post.is_staff_reply for post in read[-1:]) or any(map(thread.is_endorsed, deciding[-1:]))
     # Staff who have replied follow the thread. Otherwise only this tells them that a classmate did not help.
     return any(post.is_staff_reply for post in replies) or any(
         post.author != row.asker_id for post in replies[-1:]

@@ -298,3 +298,19 @@ def test_an_export_has_a_students_own_replies_and_no_classmate(forum: Forum, cou
     for part in (b"overlap", b"file-1", b"bob"):
         assert (part in anns, part in bobs) == (False, True)
     assert b'"ann"' not in bobs
+
+
+def test_an_endorsed_thread_stays_answered_in_private_until_its_asker_writes(forum: Forum) -> None:
+    forum.start("ann")
+    forum.reply("bob", "Any two overlap.")
+    forum.moderate("ENDORSE", 1)
+    forum.reply("ann", "Thanks.")
+    forum.moderate("HIDE")
+    assert forum.read("ann").posts[1].endorsed
+    assert forum.listed("grace", "UNANSWERED") == []
+    forum.moderate("HIDE", 1)
+    assert forum.listed("grace", "UNANSWERED") == ["Q1"]
+    forum.moderate("SHOW", 1)
+    assert forum.listed("grace", "UNANSWERED") == []
+    forum.reply("ann", "Why is this private?")
+    assert forum.listed("grace", "UNANSWERED") == ["Q1"]
