@@ -19,6 +19,8 @@ NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""
 INVITED_REPLY = "invited"
 """Instead of a message's id: ChatStore.on_reply returns that of the last message, if it `invites_reply`."""
+ONLY_ALLOWED = "?"
+"""Precedes the call of INVITED_REPLY if the message only `allows_reply`."""
 OUT_OF_SIGHT = 2
 """The number of the user's messages below a card after which it moves down."""
 WRONG_PASSWORDS_MAX = 5

@@ -374,6 +374,8 @@ class Command:
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
     """Called before a plain message is followed. If it may be for this command, returns the call that gets
     it, in the form of Reply.on_reply."""
+    claims_line: Callable[[Any, str], Awaitable[str]] | None = None
+    """Like `awaits_text`, for a line without a meaning of its own, such as a number."""
     notes_held_text: Callable[[Any, str], Awaitable[None]] | None = None
     """Called with a plain message that the core holds, for whatever reason. It must not store the words."""
     aside: bool = False

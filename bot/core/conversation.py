@@ -19,6 +19,7 @@ from bot.core import dialog as steps
 from bot.core.chat_state import (
     INVITED_REPLY,
     NEXT_MESSAGE,
+    ONLY_ALLOWED,
     Account,
     ChatState,
     Dialog,
@@ -149,7 +150,9 @@ class ChatConversation:
     save: Callable[[ChatState], None] = lambda state: None
     passwords: KnownPasswords = field(default_factory=KnownPasswords)
     invited: str = ""
-    """The Reply.on_reply of the message above this one, if that invites a reply."""
+    """The Reply.on_reply of the message above this one, if that invites or allows a reply."""
+    is_reply_likely: bool = False
+    """That message invites one."""
 
     def __post_init__(self) -> None:
         self.sender: Session | None = None
@@ -202,6 +205,11 @@ class ChatConversation:
         self._has_read_drafts = False
         self.changed_draft: Dialog | None = None
         self._menu: frozenset[Role] | None = None
+
+    def note_invitation(self, stored: str) -> None:
+        """Takes what the message above has stored as INVITED_REPLY."""
+        self.invited = stored.removeprefix(ONLY_ALLOWED)
+        self.is_reply_likely = bool(stored) and stored == self.invited
 
     @property
     def lms(self) -> Any:
@@ -596,6 +604,8 @@ class ChatConversation:
                 self.on_reply.update(dict.fromkeys(messages, reply.on_reply))
             if reply.invites_reply:
                 self.on_reply[INVITED_REPLY] = reply.on_reply
+            elif reply.allows_reply:
+                self.on_reply[INVITED_REPLY] = ONLY_ALLOWED + reply.on_reply
             if reply.on_files and not (self.to_remember or self.incoming.may_be_program):
                 self.to_remember = AwaitedFiles(reply.on_files)
             if reply.next_message is not None:

@@ -209,7 +209,7 @@ class Engine:
         expected = "" if incoming.reply_to else next_message
         conversation.prompts = prompts.prompts_of(self._registry, before, next_message)
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
-        conversation.invited = self._invite(chat, "")
+        conversation.note_invitation(self._invite(chat, ""))
         conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
         await conversation.read_file_limit()

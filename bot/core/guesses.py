@@ -21,7 +21,7 @@ from bot.core.richtext import plain
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.unused_words import not_acted_on
-from bot.core.vocabulary import SHORT_WORDS_MAX
+from bot.core.vocabulary import SHORT_WORDS_MAX, begins_as_question
 
 NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
 LOOKS_LIKE_PASSWORD = N_(
@@ -29,6 +29,7 @@ LOOKS_LIKE_PASSWORD = N_(
     "mark."
 )
 _REPLY_INTENT = "reply"
+_POST = "post"
 _ASK_TUTOR = Reading(Sense.QUESTION, 1.0, "tutor", command="ask", words={"to": "tutor"})
 
 
@@ -71,12 +72,17 @@ class Guesses:
 
     def after_answer(self, reading: Reading | None, line: str) -> Reading | None:
         """Right below a person's answer, a line that asks for no command gets the card of a reply. For other
-        lines, and for a script's question, the reply is a button."""
+        lines, a script's question, and a question below a thread that only allows a reply, it is a button."""
         if reading is None or not (replies := self.as_reply(line)) or self._error_in(replies[0]):
             return reading
         incoming = self._conversation.incoming
-        is_scripted = incoming.may_be_program and incoming.ends_with_question_mark
-        if is_scripted or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
+        if self._conversation.is_reply_likely:
+            is_for_tutor = incoming.may_be_program and incoming.ends_with_question_mark
+        elif reading.sense is Sense.REMARK:
+            return reading
+        else:
+            is_for_tutor = incoming.ends_with_question_mark or begins_as_question(line)
+        if is_for_tutor or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
             return replace(reading, others=[*reading.others, *replies])
         return replace(replies[0], others=[each for each in (reading, *reading.others) if each.command])
 
@@ -143,9 +149,15 @@ class Guesses:
             words = {**question.words, "to": "instructor"}
             label = _("Ask the instructor")
             buttons.append(self.button(replace(question, intent=steps.INSTEAD, label=label, words=words)))
+        meant = []
         if reading is not None and reading.sense is not Sense.QUESTION:
-            meant = [reading] if reading.command else reading.others
-            buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
+            meant = [reading] if reading.command else [*reading.others]
+        may_post = (
+            incoming.files and text and not incoming.may_be_program and _POST in self._registry.commands
+        )
+        if may_post and all(each.command != _POST for each in meant):
+            meant.append(Reading(Sense.COMMAND, 1.0, _POST, _("Post to the class"), _POST, {"text": text}))
+        buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
         lines = (left_out, _("Hand in, or get help?"))
         await self._runner.send("\n".join(filter(None, lines)), *buttons)
 

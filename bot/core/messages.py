@@ -450,6 +450,9 @@ class Reply:
     argument."""
     invites_reply: bool = False
     """It is a person's answer to the user. A line right below it is offered to `on_reply`."""
+    allows_reply: bool = False
+    """Like `invites_reply`, for a thread that the user may only want to read. A question below it is for the
+    tutor."""
     next_message: str | None = None
     """The command that gets the user's next plain message, in the form of `on_reply`. It ends an open dialog.
     "" removes an earlier such command, and None keeps it."""

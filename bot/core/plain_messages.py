@@ -81,6 +81,8 @@ class PlainMessages:
                 call = await self._awaited_elsewhere(reading)
             except LmsError as error:
                 unchecked = error
+        elif reading is None and not refusal:
+            call = await self._claimed(line)
         if call:
             await self.starter.answer(call, line)
         else:
@@ -144,6 +146,12 @@ class PlainMessages:
         """The call for a text that may be work which this chat has not asked for."""
         for command in self._registry.for_roles(self.conversation.roles):
             if command.awaits_text and (call := await command.awaits_text(self.conversation, reading)):
+                return call
+        return ""
+
+    async def _claimed(self, line: str) -> str:
+        for command in self._registry.for_roles(self.conversation.roles):
+            if command.claims_line and (call := await command.claims_line(self.conversation, line)):
                 return call
         return ""
 
@@ -393,7 +401,7 @@ class PlainMessages:
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""
         commands, reading = self._commands_with_files(), await self.read(caption)
-        may_reply = self.conversation.invited and not self._incoming.may_be_program
+        may_reply = self.conversation.is_reply_likely and not self._incoming.may_be_program
         if not caption and len(self._incoming.files) == 1:
             name = self._incoming.files[0].name.lower()
             owners = [each for each in commands if any(name.endswith(arg.own_endings) for arg in each.args)]

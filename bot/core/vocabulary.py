@@ -18,6 +18,14 @@ _CORRECTED_NUMBER = re.compile(
     r"\d+(?:[.,]\d+)?(?:/\d+)?(?: points?| pts?| punkte?)?(?: instead| please| bitte)?(?:$|[,;.!?)](?!\d))",
     re.IGNORECASE,
 )
+_QUESTION_START = re.compile(
+    r"(?:wh(?:ats?|y|ere|ich|o)|how|explain|define|wa(?:s|rum|nn)|wie(?:so)?|wer|wo|welche\w?|erkläre?)\b",
+    re.IGNORECASE,
+)
+
+
+def begins_as_question(line: str) -> bool:
+    return _QUESTION_START.match(line) is not None
 
 
 def is_button_word(line: str) -> bool:

@@ -36,6 +36,7 @@ from bot.client import (
 )
 from bot.commands.assignments import sent_earlier
 from bot.commands.materials.notifications import many_published
+from bot.commands.questions.notifications import new_threads
 from bot.commands.quizzes.writers import with_losses
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
@@ -168,6 +169,8 @@ class _Pending:
     new_material: Material | None
     lecture: str
     """The lecture of a poll."""
+    threads: int
+    """How many new threads the notification counts."""
 
     @property
     def is_silent(self) -> bool:
@@ -276,8 +279,7 @@ class ChatStream:
             if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
                 reply = await with_losses(reply, self._lms, event.item, now)
             if reply and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED:
-                is_listed = any(each.reply == reply and each.due == due for each in self._pending)
-                reply = reply if state.settings.digest_at and not is_listed else None
+                reply = reply if state.settings.digest_at and not self._count_thread() else None
         if isinstance(event.item, LivePoll) and (
             due > now or self._notifier.adapter.capabilities.draws_forms
         ):
@@ -305,11 +307,21 @@ class ChatStream:
             submission=event.item if is_received and isinstance(event.item, Submission) else None,
             new_material=event.item if is_new and isinstance(event.item, Material) else None,
             lecture=event.item.lecture_id if isinstance(event.item, LivePoll) else "",
+            threads=int(event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED),
         )
         if pending.is_silent and self._pending and self._pending[-1].is_silent:
             # Only the last cursor of several silent events is needed.
             self._pending.pop()
         self._pending.append(pending)
+
+    def _count_thread(self) -> bool:
+        """Adds a new thread to the notification that waits for the digest. Returns whether there is one."""
+        for pending in self._pending:
+            if pending.threads and pending.reply:
+                pending.threads += 1
+                pending.reply = as_message(new_threads(pending.threads))
+                return True
+        return False
 
     async def _add_short_answers(self, query: Query) -> None:
         """Adds the tutor's short answer to the messages with its quotes, whether they still wait or were

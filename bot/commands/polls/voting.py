@@ -18,6 +18,7 @@ from bot.content.quiz_formats.pictures import picture_files
 from bot.core.actions import Nothing
 from bot.core.command import SIGNED_IN, STUDENTS, BadValue, ButtonOption, Option
 from bot.core.dates import Calendar
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, lines, plain
@@ -28,6 +29,7 @@ from protos.limits import QUIZ_TEXT_CHARACTERS_MAX
 POLL_ID = arguments.item_id("L")
 CODE_DIGITS = 4
 BUTTONS_IN_ROW = 6
+_TAKES_CODE = "vote:asked=code"
 
 
 def _room_code(word: str) -> str:
@@ -59,6 +61,17 @@ def poll_opened(event: Event, poll: LivePoll, calendar: Calendar) -> Notice | No
     return Notice(_("Poll"), _ballot(poll), (*vote_buttons(poll), (more,)), on_reply=f"vote:poll={poll.id}")
 
 
+async def _claim_room_code(chat: Chat, line: str) -> str:
+    """Students type the code when they see it, also unasked. While a poll takes typed answers, the digits may
+    be one."""
+    if chat.role is not Role.STUDENT or len(line) != CODE_DIGITS or not line.isdecimal():
+        return ""
+    poll = await unless_failed(chat.lms.latest_poll())
+    if poll is None or not poll.has_code or (poll.open and not poll.question.choices):
+        return ""
+    return _TAKES_CODE if chat.calendar.now() < shown_until(poll) else ""
+
+
 class VoteArgs(TypedDict):
     poll: str | None
     code: str | None
@@ -76,6 +89,7 @@ class VoteArgs(TypedDict):
     Option("code", N_("Which code is shown in the room?"), _room_code),
     ButtonOption("asked", arguments.one_of("code")),
     arguments.text_arg("answer", N_("What is your answer?"), QUIZ_TEXT_CHARACTERS_MAX, required=False),
+    claims_line=_claim_room_code,
     for_sender=True,
     aside=True,
 )
@@ -99,7 +113,7 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
     own, said = receipt.item.own or OwnVote(), [_own_answer(receipt.item)] if words else []
     if own.needs_code:
         said += [_("That is not the room code.")] if code else []
-        text, call = lines(*said, _("To be marked present, type the room code.")), "vote:asked=code"
+        text, call = lines(*said, _("To be marked present, type the room code.")), _TAKES_CODE
         return Reply(text, on_reply=call, next_message=call, free_text=True)
     if own.present or not said:
         said.append(_("You are marked present.") if own.present else _("Staff have entered your attendance."))

@@ -13,7 +13,7 @@ from bot.commands.questions.threads import links, reply_call, signed_post
 from bot.commands.routing import Notice
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
-from bot.core.i18n import _
+from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import Text, lines, quote
 from bot.replies.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
@@ -155,7 +155,12 @@ def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
 @router.notification(Thread, lms.EVENT_KIND_THREAD_STARTED)
 def started(event: Event, thread: Thread, calendar: Calendar) -> Notice:
     """Only a digest has it, and only once."""
-    return Notice(_("The class has new threads"), buttons=view_button("unread"))
+    return new_threads(1)
+
+
+def new_threads(count: int) -> Notice:
+    headline = ngettext("The class has a new thread", "The class has {count} new threads", count)
+    return Notice(headline, buttons=view_button("unread"))
 
 
 @router.notification(Thread, lms.EVENT_KIND_THREAD_REPLIED)

@@ -97,7 +97,13 @@ async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
 
 
 async def open_thread(chat: Chat, thread_id: str, file: int | None = None, page: int | None = None) -> Reply:
-    thread = await chat.lms.thread(thread_id)
+    try:
+        thread = await chat.lms.thread(thread_id)
+    except LmsError as error:
+        if error.reason != "NO_SUCH_ITEM" or not chat.incoming.press:
+            raise
+        why = _("You cannot open this thread. It may be private or deleted.")
+        raise LmsError(error.code, error.reason, why) from error
     attached = thread.all_files
     if file:
         back = button(_("Open the conversation"), "questions", thread.id)

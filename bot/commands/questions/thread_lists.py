@@ -199,10 +199,12 @@ async def view_card(chat: Chat, view: str, number: int | None, words: str, headl
         buttons.append(menu_button("post", *([f"about={view}"] if show and view not in VIEWS else [])))
     else:
         buttons = [menu_button("pending" if chat.role is Role.INSTRUCTOR else "ask")]
+    lacks_search_field = page.place and not (words or chat.incoming.draws_blocks)
     return page.card(
         headline or (f"{view_title(view)}: {count}" if show else count),
         *page.option_search(_("Search the questions"), words, *show),
         Listing([thread_row(chat, each) for each in page.items]),
+        *([_("To search, type /questions and a few words.")] if lacks_search_field else []),
         buttons=buttons,
     ).at("questions", view, words)
 

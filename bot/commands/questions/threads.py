@@ -214,11 +214,14 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
         buttons=[*links(thread), *_step_buttons(chat.role, thread, listed.items), *changes],
     )
     is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
+    is_in_chat = not (chat.incoming.may_be_program or chat.incoming.draws_blocks)
+    has_readers = query is None or query.with_instructors
     return replace(
         shown,
         buttons=(*await command_buttons(chat, thread), *shown.buttons),
         on_reply=reply_call(chat.role, thread.id),
         invites_reply=is_answered,
+        allows_reply=chat.role is Role.STUDENT and is_in_chat and has_readers and thread.may_reply,
     )
 
 

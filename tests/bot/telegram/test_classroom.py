@@ -7,6 +7,7 @@ import re
 import pytest
 
 from bot.client import LmsClient
+from bot.replies import PAGE_ITEMS
 from tests.bot.course_folder.test_contents import zipped
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
@@ -324,3 +325,67 @@ async def test_a_similar_thread_is_shown_before_a_question_reaches_the_staff(
     ada.say("/ask instructor Does a retry count twice?")
     ada.tap(await ada.hears("Any idea?"), "Send")
     await ada.hears("Asked the instructors")
+
+
+async def post_thread(person: Person, text: str) -> None:
+    person.say(f"/post {text}")
+    person.tap(await person.hears("Post this to the class?"), "Send")
+    await person.hears("Posted as")
+
+
+async def test_a_line_below_an_opened_thread_is_offered_to_it(
+    classroom: SoloClassroom, ada: Person, grace: Person
+) -> None:
+    classroom.set_tutor(quoting_tutor)
+    await enter(grace, "linus")
+    await post_thread(grace, "Why does a leader need a majority?")
+    await enter(ada, "ada")
+    for line, first in (
+        ("Because any two majorities overlap.", ""),
+        ("Is a term a period?", "You can ask an instructor"),
+        ("what is a quorum", "You can ask an instructor"),
+        ("show my grades", "grade"),
+    ):
+        ada.say("/questions Q1")
+        await ada.hears("to the class, ")
+        ada.say(line)
+        if first:
+            ada.tap(await ada.hears(first), "Send as a reply")
+        ada.tap(await ada.hears("Send this as a reply"), "Send")
+        await ada.hears("Posted as")
+        await grace.hears(line)
+
+
+async def test_the_button_of_a_thread_that_became_private_says_so(ada: Person, grace: Person) -> None:
+    await enter(grace, "grace")
+    await post_thread(grace, "Who leads?")
+    await enter(ada, "ada")
+    ada.say("/questions")
+    listed = await ada.hears("1 question")
+    grace.say("/thread Q1 hide")
+    await grace.hears("The thread is private.")
+    ada.tap(listed, "“Who leads?”")
+    await ada.hears("You cannot open this thread. It may be private or deleted.")
+
+
+@pytest.mark.parametrize("start", ["", "Ask the class anonymously: ", "Ask the class: "])
+async def test_a_photo_with_a_question_can_go_to_the_class(ada: Person, start: str) -> None:
+    await enter(ada, "ada")
+    ada.send_photo(
+        png(8, 8), f"{start}why does the leader need a majority before it commits in this picture?"
+    )
+    ada.tap(await ada.hears("Hand in, or get help?"), "Post to the class")
+    ada.tap(await ada.hears("Classmates and staff see a pseudonym."), "Send")
+    posted = await ada.hears("Posted as")
+    assert re.search(r"in this picture\?\n.*\.(jpg|png)", posted.text)
+
+
+async def test_a_list_of_questions_with_pages_says_how_to_search(
+    classroom: SoloClassroom, ada: Person
+) -> None:
+    linus = classroom.client.as_user(classroom.open_session("linus"))
+    for number in range(PAGE_ITEMS + 1):
+        await linus.start_thread(f"thread-{number}", f"Who leads term {number}?", named=True)
+    await enter(ada, "ada")
+    ada.say("/questions")
+    await ada.hears("To search, type /questions and a few words.")

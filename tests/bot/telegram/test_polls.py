@@ -142,8 +142,9 @@ async def test_a_tap_asks_for_the_room_code(ada: Person, grace: Person) -> None:
     await ada.hears("type the room code")
     ada.say("0000")
     await ada.hears("That is not the room code.")
-    ada.say(code)
-    await ada.hears("You are marked present.")
+    for _again in range(2):
+        ada.say(code)
+        await ada.hears("You are marked present.")
 
 
 async def test_in_a_group_a_practice_quiz_is_asked_anonymously(
