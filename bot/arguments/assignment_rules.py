@@ -302,9 +302,10 @@ def due_question(calendar: Calendar) -> LazyText:
     return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)
 
 
-async def corrections_to_offer(chat: Chat) -> list[tuple[str, str]]:
+async def corrections_to_offer(chat: Chat, only_id: str = "") -> list[tuple[str, str]]:
     """The id and a button's label for the two most current assignments that the student can hand in again."""
     assignments = await unless_failed(chat.lms.assignments()) or []
     handed_in = [each for each in assignments if each.submissions and each.can_hand_in and not each.questions]
+    handed_in = [each for each in handed_in if only_id in ("", each.id)]
     handed_in.sort(key=lambda each: abs(elapsed(each.due, chat.calendar.now())))
     return [(each.id, _("Correct {assignment}", assignment=each.label)) for each in handed_in[:2]]

@@ -42,6 +42,7 @@ from bot.understanding.values import find_values
 from bot.understanding.values.settings import zone_of_city
 from bot.understanding.values.source import Source
 from bot.understanding.values.texts import SENT_TEXTS, text_place
+from bot.understanding.values.things import find_homework
 from protos.shared.languages import GERMAN, language_of
 from protos.shared.typed_text import ends_with_question_mark, has_code
 from protos.shared.words import words_of
@@ -441,9 +442,10 @@ class _Message:
         models = self._chat.registry.understanding
         if models is None or not (await models.study_in(whole.sentence.text)).may_be_on_handing_in:
             return ()
+        named, unused = find_homework(self._source(whole)), (whole.sentence.text,)
         return tuple(
-            Reading(Sense.COMMAND, OFFERED_MIN, "submit", label, "submit", {"assignment": id_})
-            for id_, label in (await corrections_to_offer(self._chat))[:1]
+            Reading(Sense.COMMAND, OFFERED_MIN, "submit", label, "submit", {"assignment": id_}, unused)
+            for id_, label in (await corrections_to_offer(self._chat, named))[:1]
         )
 
     def _opening_for_staff(self, whole: Guess) -> list[Guess]:

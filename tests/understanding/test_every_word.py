@@ -110,6 +110,14 @@ async def test_a_title_keeps_the_words_of_other_commands(course: Course) -> None
             await staff.say("/cancel")
 
 
+async def test_no_other_work_than_the_named_one_is_offered_for_correction(course: Course) -> None:
+    student = await course.sign_in("amara")
+    for name, is_handed_in in (("hw3", False), ("hw1", True)):
+        shown = await student.say(f"i dont think im gonna finnish {name} on tiem - quokka 4711")
+        assert ("[Correct Clocks on paper]" in shown) == is_handed_in, shown
+        await student.say("/whoami")
+
+
 async def test_a_title_may_be_a_kind_of_work(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for title in ("Essay", "Lab report", "Midterm review"):
