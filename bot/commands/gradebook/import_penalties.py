@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
+from functools import wraps
 from typing import NamedTuple, TypeVar
 
 from bot.arguments import translated
@@ -28,9 +29,11 @@ class PenaltyQuestion(NamedTuple):
 
 
 def deduct_option(ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
+    @wraps(ask)
     async def parts(chat: Chat, values: Values) -> Part | None:
         return (await ask(chat, values)).part
 
+    @wraps(ask)
     async def choices(chat: Chat, values: Values) -> list[Choice]:
         return list((await ask(chat, values)).choices)
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple
 from datetime import UTC, datetime
+from operator import attrgetter
 
 import pytest
 
@@ -162,7 +162,9 @@ def test_what_has_another_meaning_is_asked_about(line: str, of: Assignment, mean
     doubt = read_line(line, of)
     assert isinstance(doubt, Doubt)
     assert meanings == [
-        each.earned if isinstance(each, GivenGrade) else sum(map(astuple, each.deductions), ())
+        each.earned
+        if isinstance(each, GivenGrade)
+        else sum(map(attrgetter("criterion", "amount"), each.deductions), ())
         for each in doubt.meanings
     ]
 
