@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
-from statistics import mode
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
@@ -208,7 +207,7 @@ class Rescoring:
             for each in versions
             if (factor := _own_factor(each.marks, each.start, start_of[number]))
         ]
-        return mode(sorted(factors)) if factors else None
+        return max(sorted(set(factors)), key=factors.count, default=None)
 
     def _follow_in_ungraded_work(self, scale: Scale) -> None:
         old, new = (
