@@ -135,6 +135,10 @@ async def test_a_new_quiz_is_for_practice_if_it_is_called_so(course: Course) -> 
         ("neues Übungsquiz anlegen", "yes"),
         ("create a quiz, not a practice quiz", None),
         ("create a graded practice quiz", None),
+        ("create a practice quiz that is graded", None),
+        ("create an exam like the practice quiz", None),
+        ("create a midterm based on the practice quiz due friday", None),
+        ("after the practice quiz create a graded quiz", None),
         ('new quiz "Heaps in practice" due friday', None),
     ):
         await staff.say(message)

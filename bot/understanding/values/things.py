@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from itertools import pairwise
 from pathlib import PurePosixPath
 
 from bot.arguments.sections import sections_called
@@ -22,8 +21,10 @@ _OPENED = re.compile(
     r"\bit\b|\bthis\b(?= (?:one|assignment|homework|due|worth|graded)\b|\W*$)", re.IGNORECASE
 )
 """Words that refer to the opened assignment. "This week" does not."""
-_QUIZ_NOUNS = words_of("quiz test uebungsquiz")
-_NEGATIONS = words_of("not no non graded kein keine nicht benotetes")
+_NEW_PRACTICE_QUIZ = re.compile(
+    r"(?:(?:please|can|could|you|i|want|need|to|create|make|add|post|set up|an?|another|new|short"
+    r"|bitte|erstelle?|mach|lege?|ein|neues) )*(?:(?:practice|ungraded) (?:quiz|test)|uebungsquiz)\b"
+)
 _SHORT_WORDS = words_of("is in on of to by at as so it im am an zu")
 
 
@@ -204,10 +205,7 @@ async def find_question_about(source: Source) -> str:
 
 @value
 def find_practice(source: Source) -> str:
-    """Only the first quiz that is named counts: "a quiz like the practice quiz" must not show its answers."""
+    """The request must begin with it, since "an exam like the practice quiz" must not show its answers."""
     words = [each.text for each in source.sentence.words if each.start not in source.text]
-    for before, word in pairwise(["", *words]):
-        if word in _QUIZ_NOUNS:
-            is_named = before in {"practice", "ungraded"} or word == "uebungsquiz"
-            return "yes" if is_named and _NEGATIONS.isdisjoint(words[: words.index(word)]) else ""
-    return ""
+    is_graded = any(each.text.startswith(("graded", "benotet")) for each in source.sentence.words)
+    return "yes" if _NEW_PRACTICE_QUIZ.match(" ".join(words)) and not is_graded else ""
