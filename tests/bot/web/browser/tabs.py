@@ -182,6 +182,12 @@ class Tab:
         await self.intercept(path, held.put, times)
         return held
 
+    async def resize(self, viewport: dict[str, int]) -> None:
+        """Waits for the next frame, in which the page's scripts learn of the new size."""
+        await self.page.set_viewport_size(viewport)
+        async with asyncio.timeout(SECONDS_MAX):
+            await self.page.evaluate("new Promise(requestAnimationFrame)")
+
     async def limit_uploads(self, bytes_per_second: int) -> None:
         self._devtools = self._devtools or await self.page.context.new_cdp_session(self.page)
         speeds = {"latency": 0, "downloadThroughput": -1, "uploadThroughput": bytes_per_second}

@@ -98,7 +98,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     await expect(page.get_by_label("Submission 1 of 1")).to_be_visible()
     await page.get_by_role("combobox", name="Question").select_option("clarity")
     await expect(tab.button("Save 7 / 8")).to_be_visible()
-    await page.set_viewport_size(PHONE["viewport"])
+    await tab.resize(PHONE["viewport"])
     await tab.check_screen("desk-check-phone")
     assert await points(site.client) == {"ada": 19, "linus": 20, "edsger": 16}
 

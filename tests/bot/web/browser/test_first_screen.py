@@ -145,7 +145,7 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     row = grace.overview.get_by_role("listitem").filter(has_text=TITLES[0])
     await expect(row).to_contain_text(re.compile("2 students.*Ada, Edsger"))
     await grace.check_screen("overview-staff")
-    await grace.page.set_viewport_size(SCREEN)
+    await grace.resize(SCREEN)
     await expect(grace.history).to_be_hidden()
     await grace.screenshot("overview-staff-phone")
 

@@ -118,7 +118,7 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     await expect(box("misc/sheet-solution.md")).not_to_be_checked()
 
     await tab.page.keyboard.press("Escape")
-    await tab.page.set_viewport_size({"width": 390, "height": 844})
+    await tab.resize({"width": 390, "height": 844})
     await card.get_by_role("button", name="Make assignment : misc/sheet.md").click()
     await card.get_by_label("Points").fill("20")
     await card.get_by_label("Due").fill("2090-02-17")
@@ -245,7 +245,7 @@ async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     await expect(tab.panel.locator("li")).to_have_count(3)
     await expect(tab.panel.get_by_text("printed")).to_be_hidden()
     await tab.check_screen("panel-report")
-    await tab.page.set_viewport_size(PHONE["viewport"])
+    await tab.resize(PHONE["viewport"])
     await tab.panel.get_by_text("test_one").click()
     await expect(tab.panel.get_by_text("printed")).to_be_visible()
     await tab.check_screen("panel-report-phone")
@@ -291,7 +291,7 @@ async def test_the_marks_of_quotes_are_highlighted_announced_and_opened(site: Si
     await expect(tab.page.get_by_role("log")).to_contain_text(spoken)
     assert spoken in await reply.aria_snapshot()
     await tab.check_screen("marked-quotes")
-    await tab.page.set_viewport_size({"width": 1280, "height": 800})
+    await tab.resize({"width": 1280, "height": 800})
     await tab.send("/source")
     await expect(tab.panel.locator("mark")).to_contain_text(["one book", "Exam", "40"])
 

@@ -56,7 +56,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
     await ada.check_screen("quiz-phone")
     await pairs.get_by_label("follower").select_option(label="votes")
     # Keys for scrolling change no answer that is out of view.
-    await ada.page.set_viewport_size({**PHONE["viewport"], "height": 500})
+    await ada.resize({**PHONE["viewport"], "height": 500})
     for chosen, key in (
         (one.get_by_role("radio").last, "ArrowDown"),
         (several.get_by_label("a number"), "Space"),
@@ -67,7 +67,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
         await expect(chosen).not_to_be_in_viewport()
         await ada.page.keyboard.press(key)
         assert await chosen.evaluate("(input) => input.checked ?? input.value === 'b'"), key
-    await ada.page.set_viewport_size(PHONE["viewport"])
+    await ada.resize(PHONE["viewport"])
     await number.get_by_role("textbox").fill("fifty")
     await number.get_by_role("textbox").press("Enter")
     await expect(number.get_by_role("status")).to_contain_text("Not saved: “fifty” is not a number")

@@ -255,7 +255,7 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
     assert "16 / 20" in words_in(content)
     assert "zebra" not in words_in(content)
 
-    await tab.page.set_viewport_size({"width": 1280, "height": 800})
+    await tab.resize({"width": 1280, "height": 800})
     await tab.screenshot("comments-desktop")
     directions = "async (texts) => texts.map((await import('./static/viewer/parts.js')).directionOf)"
     assert await tab.page.evaluate(directions, ["ليلى حداد's Clock", "ليلى حداد"]) == ["ltr", "rtl"]
