@@ -51,6 +51,8 @@ FIFTH_STATE_HASH = "3478b11bd0299e3a85fbdcea0fd55d88d1ec6a584dbfdae271358c495ba3
 """The same for the fifth release."""
 SIXTH_STATE_HASH = "6e680b89356bc02d0a99294f12628020f010dded2592c830525c9481731e063e"
 """The same for the sixth release."""
+SEVENTH_STATE_HASH = "87e85145d2801ae451524c81b0dd88fd21fe0c73a8c0a90419a5f500cff5e114"
+"""The same for the seventh release."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -194,17 +196,20 @@ def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_repl
 
 
 @pytest.mark.slow
-def test_the_sixth_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
-    tmp_path: Path,
+@pytest.mark.parametrize(
+    ("release", "state_hash"), [("rules_12", SIXTH_STATE_HASH), ("rules_13", SEVENTH_STATE_HASH)]
+)
+def test_a_later_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
+    tmp_path: Path, release: str, state_hash: str
 ) -> None:
-    _unpack("rules_12", tmp_path)
+    _unpack(release, tmp_path)
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
         closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
-        assert classroom.state_hash() == replayed.state_hash() == SIXTH_STATE_HASH
+        assert classroom.state_hash() == replayed.state_hash() == state_hash
 
 
 @pytest.mark.parametrize("release", ["rules_5", "rules_8"])

@@ -23,6 +23,7 @@ from lms_cluster.classroom.rules_versions import (
     FOURTH_RULES_VERSION,
     RULES_VERSION,
     SECOND_RULES_VERSION,
+    SEVENTH_RULES_VERSION,
     SIXTH_RULES_VERSION,
     THIRD_RULES_VERSION,
 )
@@ -151,6 +152,7 @@ def fields_in(
         (FOURTH_RULES_VERSION, (505, "542d50fdeb0f1366")),
         (FIFTH_RULES_VERSION, (646, "fef27ec904a7d5d7")),
         (SIXTH_RULES_VERSION, (755, "dece126681ac4c61")),
+        (SEVENTH_RULES_VERSION, (1005, "19aeeb74d6056192")),
     ],
 )
 def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
