@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+import re
+from contextvars import Context
+from uuid import uuid4
+
 import pytest
 
-from bot.client import LmsError
+from bot.client import LmsClient, LmsError
 from bot.client.connection import Calls
 from bot.core import effects
 from lms_cluster.classroom.rules_versions import FIFTH_RULES_VERSION
@@ -181,3 +186,36 @@ async def test_save_names_the_member_whom_a_colleague_has_graded():
         assert course.button("alan", "Release it").label == "Release it to Linus"
         (card,) = await course.play("grace: [Save]")
         assert "Already graded: Linus." in card.text.plain.splitlines()[0]
+
+
+@pytest.mark.parametrize("rival", ["ada", "linus"])
+@pytest.mark.parametrize("read", ["effects_of_submission", "assignment", "submissions", "teams"])
+async def test_work_that_arrives_between_the_reads_of_a_card_is_counted_and_never_replaced_unseen(
+    monkeypatch, rival, read
+):
+    async with mid_term() as course:
+        await course.play(
+            "grace: /setteams A7 ada linus | [Confirm]\nada: /submit A7 First. | [Hand in] | /submit A7"
+        )
+        other_device = course.classroom.client.as_user(course.classroom.open_session(rival))
+        original = getattr(LmsClient, read)
+
+        async def after_other_work(*arguments):
+            work = other_device.submit(uuid4().hex, "A7", "Other.", ())
+            await asyncio.create_task(work, context=Context())
+            return await original(*arguments)
+
+        with monkeypatch.context() as patch:
+            patch.setattr(LmsClient, read, after_other_work)
+            (card,) = await course.play("ada: Mine.")
+        offered, replaced = map(int, re.findall(r"attempt (\d+)", card.text.plain))
+        assert offered == replaced + 1
+        newest = max(attempts(course, 7))
+        assert newest > 1
+
+        (reply,) = await course.play("ada: [Hand in]")
+        if reply.refused:
+            card, (reply,) = reply, await course.play("ada: [Hand in]")
+        assert f"This replaces your team's attempt {newest} " in card.text.plain
+        assert reply.saved
+        assert [each.text for each in await other_device.submissions("A7")][newest:] == ["Mine."]

@@ -106,13 +106,12 @@ def _same_name_warnings(files: Sequence[FileRef]) -> list[str]:
     ]
 
 
-def _left_out_warnings(
-    files: Sequence[FileRef], earlier: Sequence[Submission], assignment_id: str
-) -> list[str]:
+def _left_out_warnings(files: Sequence[FileRef], replaced: Submission | None) -> list[str]:
     """A student who corrects or adds one file may expect the others to stay."""
-    previous = [each for each in earlier if each.assignment_id == assignment_id][-1:]
+    if replaced is None:
+        return []
     sent = {file.name for file in files}
-    names = ", ".join(file.name for each in previous for file in each.files if file.name not in sent)
+    names = ", ".join(file.name for file in replaced.files if file.name not in sent)
     warning = _("Not in this attempt: {names}. Send again what should still be graded.", names=names)
     return [warning] if names and not any(map(last_attempt.has_given, files)) else []
 
@@ -131,13 +130,10 @@ def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str
     )
 
 
-async def replaced_attempt(chat: Chat, earlier: Sequence[Submission], assignment: Assignment) -> list[str]:
-    """What new work does to the previous attempt and its grade. `earlier` are all submissions of the student,
-    oldest first."""
-    attempts = [each for each in earlier if each.assignment_id == assignment.id]
-    if not attempts:
+async def replaced_attempt(chat: Chat, replaced: Submission | None, assignment: Assignment) -> list[str]:
+    """What new work does to the previous attempt and its grade."""
+    if replaced is None:
         return []
-    replaced = attempts[-1]
     content = [file.name for file in replaced.files] + ([_("text")] if replaced.text else [])
     named = {"attempt": replaced.attempt, "content": ", ".join(content)}
     replaces = (
@@ -191,13 +187,14 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     calendar = replace(chat.calendar, now=lambda: now)
     assignment = await _open_assignment(chat, values["assignment"], calendar)
     earlier = await _earlier_work(chat, assignment, files)
+    replaced = next((each for each in reversed(earlier) if each.assignment_id == assignment.id), None)
     may_have_team = preview.effect("FOR_TEAM") or assignment.team_max > 1
     teams = await chat.lms.teams(assignment.id) if may_have_team else []
     lateness = _lateness(preview)
     team = next((each for each in teams if not each.invited), None)
     if team is not None and (recipients := preview.effect("FOR_TEAM")):
         team = _only_for(team, recipients.values["students"])
-    headline = _hand_in_question(assignment)
+    headline = _hand_in_question(assignment, replaced)
     first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
     if preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
@@ -207,7 +204,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
         *await hand_in_lines(chat, assignment, files, words or ""),
         *filter(None, [too_many(files)]),
         *_same_name_warnings(files),
-        *_left_out_warnings(files, earlier, assignment.id),
+        *_left_out_warnings(files, replaced),
         *await syntax_warnings(chat, assignment, files),
         *await same_file_warnings(chat, files, earlier, assignment.id),
         *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
@@ -227,7 +224,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
         *await _late_days(chat, assignment.id, lateness.late_days),
         *_late_for_teammates(assignment, members, lateness),
         *([advice] if advice else []),
-        *await replaced_attempt(chat, earlier, assignment),
+        *await replaced_attempt(chat, replaced, assignment),
         *content,
     )
     shown = replace(shown, brief=card(headline, facts(attached), *content).text)
@@ -483,8 +480,10 @@ def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness
     return [_("Each member's own due date and late days apply, so a teammate may lose points.")]
 
 
-def _hand_in_question(assignment: Assignment) -> str:
-    title, attempt = assignment.label, assignment.submissions + 1
+def _hand_in_question(assignment: Assignment, replaced: Submission | None) -> str:
+    """`assignment.submissions` is from an earlier read, and can lack a teammate's newest attempt."""
+    title = assignment.label
+    attempt = replaced.attempt + 1 if replaced else 1
     if attempts_max := assignment.rules.attempts_max:
         return _(
             "Hand in {assignment}, attempt {attempt} of {attempts_max}?",
