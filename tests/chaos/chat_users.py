@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import re
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any
 
 import aiohttp
@@ -17,7 +17,16 @@ from tests.bot.web.client import Page, Refused, buttons_of, text_of
 
 LOOK_SECONDS = 0.1
 RETRY_SECONDS = 0.5
-DELETE_DRAFT = "Delete the draft"
+
+
+@dataclass(frozen=True, slots=True)
+class Shown:
+    """One version of a message of the bot."""
+
+    id: int
+    text: str
+    buttons: tuple[tuple[str, str], ...] = ()
+    """Each has a label and data."""
 
 
 class ChatUser(ABC):
@@ -27,33 +36,18 @@ class ChatUser(ABC):
 
     @property
     @abstractmethod
-    def shown(self) -> list[str]:
-        """The latest text of each message of the bot, the oldest first."""
+    def messages(self) -> list[Shown]:
+        """The latest version of each message of the bot, the oldest first."""
 
     @property
-    def receipts(self) -> set[str]:
-        """The ids of the submissions."""
-        return set(re.findall(r"Receipt: (S\d+)-", "\n".join(self.shown)))
+    def shown(self) -> list[str]:
+        return [message.text for message in self.messages]
 
     @abstractmethod
     async def say(self, text: str) -> None: ...
 
     @abstractmethod
-    async def press(self, label: str) -> None:
-        """Presses the newest button whose label begins so, if there is one."""
-
-    async def cancel(self, seconds: float) -> bool:
-        """Returns whether the bot has said in time that it has no draft, to which a text would be added."""
-        with suppress(TimeoutError):
-            async with asyncio.timeout(seconds):
-                known = len(self.shown)
-                while not any("nothing to cancel" in each for each in self.shown[known:]):
-                    if any("No command is open" in each for each in self.shown[known:]):
-                        await self.press(DELETE_DRAFT)
-                    known = len(self.shown)
-                    await self.ask("/cancel", "nothing to cancel", seconds / 3)
-                return True
-        return False
+    async def press(self, message: Shown, label: str) -> None: ...
 
     async def ask(self, text: str, words: str, seconds: float) -> bool:
         """Returns whether a new message with the words has come in time."""
@@ -73,17 +67,17 @@ class TelegramUser(ChatUser):
         self._person = Person(server, number)
 
     @property
-    def shown(self) -> list[str]:
-        return [message.text for message in self._person.messages()]
+    def messages(self) -> list[Shown]:
+        return [
+            Shown(message.id, message.text, tuple(button for row in message.rows for button in row))
+            for message in self._person.messages()
+        ]
 
     async def say(self, text: str) -> None:
         self._person.say(text)
 
-    async def press(self, label: str) -> None:
-        for message in reversed(self._person.messages()):
-            if found := [text for row in message.rows for text, _data in row if text.startswith(label)]:
-                self._person.tap(message, found[0])
-                return
+    async def press(self, message: Shown, label: str) -> None:
+        self._person.tap(next(each for each in self._person.messages() if each.id == message.id), label)
 
 
 class BalancedPage(Page):
@@ -108,10 +102,10 @@ class BrowserUser(ChatUser):
     def __init__(self, name: str, username: str, page: BalancedPage) -> None:
         super().__init__(name, username)
         self._page = page
-        self._shown: dict[int, str] = {}
+        self._shown: dict[int, Shown] = {}
 
     @property
-    def shown(self) -> list[str]:
+    def messages(self) -> list[Shown]:
         return list(self._shown.values())
 
     async def follow(self) -> None:
@@ -123,16 +117,16 @@ class BrowserUser(ChatUser):
             while more and (oldest := min(known)) not in self._shown:
                 older = await page.request("GET", "api/messages", params={"before": oldest})
                 known, more = {each["id"]: each for each in older["messages"]} | known, older["more"]
-            self._shown |= {key: text_of(each) for key, each in known.items() if not each["own"]}
+            for key, message in known.items():
+                if not message["own"]:
+                    buttons = tuple((each["label"], each.get("data", "")) for each in buttons_of(message))
+                    self._shown[key] = Shown(key, text_of(message), buttons)
             await page.poll()
 
     async def say(self, text: str) -> None:
         with suppress(Refused):
             await self._page.post(text=text)
 
-    async def press(self, label: str) -> None:
-        for message in reversed(self._page.messages.values()):
-            if found := [each["data"] for each in buttons_of(message) if each["label"].startswith(label)]:
-                with suppress(Refused):
-                    await self._page.post(press=found[0], pressedOn=message["id"])
-                return
+    async def press(self, message: Shown, label: str) -> None:
+        with suppress(Refused):
+            await self._page.post(press=dict(message.buttons)[label], pressedOn=message.id)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import re
 import signal
 import time
 from collections import Counter
@@ -18,16 +17,15 @@ from bot.client import LmsClient, LmsError
 from tests.chaos import bot_turns
 from tests.chaos.chat_processes import ORIGIN, WEBS, ChatProcesses, WatchedTelegram
 from tests.chaos.chat_users import BalancedPage, BrowserUser, ChatUser, TelegramUser
-from tests.chaos.classroom import GRADERS, STUDENTS, Classroom
+from tests.chaos.chat_work import NEWS, ChatWork
+from tests.chaos.classroom import GRADERS, STUDENTS, Classroom, add_assignment
 from tests.chaos.record import Record
-from tests.chaos.verdict import all_submissions
+from tests.chaos.verdict import all_submissions, judge_times
 from tests.world import PEOPLE
 
 SECONDS_MAX = 180.0
 """For a process to start or to take over, and for the chats to catch up."""
-REPLY_SECONDS = 15.0
 ANNOUNCE_SECONDS = 3.0
-THINK_SECONDS = (2.0, 5.0)
 CALM_SECONDS = (8.0, 20.0)
 DOWN_SECONDS = (1.0, 8.0)
 WEB_FAULTS = ("disk lost",)
@@ -67,6 +65,7 @@ class Chats:
         self._telegram = WatchedTelegram()
         self._processes = ChatProcesses(folder, nodes, self._telegram)
         self._users: list[ChatUser] = []
+        self._work: list[ChatWork] = []
         self._announced: list[str] = []
         self._pauses: list[bot_turns.Pause] = []
         self._following: list[asyncio.Task[None]] = []
@@ -92,6 +91,9 @@ class Chats:
                     in_browser,
                     TelegramUser(f"phone-{number}", username, self._telegram, 1 + number),
                 ]
+            for user in self._users:
+                assignment = await add_assignment(self._client, classroom.tokens[GRADERS[0]], user.name)
+                self._work.append(ChatWork(user, assignment))
             for user in self._users:
                 await user.ask(f"/login {user.username}", "password", SECONDS_MAX)
                 await user.ask(PEOPLE[user.username].password, "Welcome", SECONDS_MAX)
@@ -134,10 +136,11 @@ class Chats:
                     return
                 faults[name] += 1
                 note("over", name)
-                if not all(await asyncio.gather(*(self._gets_receipt(user, name) for user in self._users))):
+                if not all(await asyncio.gather(*(self._gets_receipt(work, name) for work in self._work))):
                     return
 
-        working = [asyncio.create_task(each) for each in (self._announce(), *map(self._hand_in, self._users))]
+        working = [asyncio.create_task(work.keep_handing_in(self._seed)) for work in self._work]
+        working.append(asyncio.create_task(self._announce()))
         try:
             await asyncio.gather(
                 repeat("web", WEB_FAULTS, self._break_web),
@@ -150,11 +153,12 @@ class Chats:
                 if isinstance(ended, Exception):
                     self._record.accuse(f"a user of the chat has failed: {ended!r}")
 
-    async def _gets_receipt(self, user: ChatUser, after: str) -> bool:
-        known, ends = user.receipts, time.monotonic() + SECONDS_MAX
-        while user.receipts <= known:
+    async def _gets_receipt(self, work: ChatWork, after: str) -> bool:
+        known, ends = len(work.receipts), time.monotonic() + SECONDS_MAX
+        while len(work.receipts) == known:
             if time.monotonic() > ends:
-                self._record.accuse(f"{user.name} has got no receipt after {after}: {user.shown[-6:]}")
+                replies = [reply.text for reply in work.replies[-6:]]
+                self._record.accuse(f"{work.user.name} has got no receipt after {after}: {replies}")
                 return False
             await asyncio.sleep(0.5)
         return True
@@ -192,16 +196,6 @@ class Chats:
                 self._announced.append(f"News {number}.")
             await asyncio.sleep(ANNOUNCE_SECONDS)
 
-    async def _hand_in(self, user: ChatUser) -> None:
-        random = Random(f"{user.name} {self._seed}")
-        for number in itertools.count():
-            text = f"text {user.name}-{number}"
-            self._record.unknown_texts.add(text)
-            line = f"/submit {self._classroom.texts_assignment} {text}"
-            if await user.cancel(REPLY_SECONDS) and await user.ask(line, text, REPLY_SECONDS):
-                await user.press("Hand in")  # a typed word confirms nothing below a notification
-            await asyncio.sleep(random.uniform(*THINK_SECONDS))
-
     async def judge(self) -> None:
         """When all faults are over. Raises LmsError."""
         for name, process in self._processes.all.items():
@@ -210,13 +204,19 @@ class Chats:
         for violation in bot_turns.violations(self._telegram.requests, self._pauses):
             self._record.accuse(violation)
         await asyncio.gather(*map(self._judge_user, self._users))
-        token, assignment = self._classroom.tokens[GRADERS[0]], self._classroom.texts_assignment
-        stored = {each.id: each.text for each in await all_submissions(self._client, token, assignment)}
-        for user in self._users:
-            for submission in user.receipts:
-                self.figures.receipts += 1
-                if not stored.get(submission, "").startswith(f"text {user.name}-"):
-                    self._record.accuse(f"{user.name} has a receipt for {submission}, which is lost")
+        await asyncio.gather(*map(self._judge_work, self._work))
+
+    async def _judge_work(self, work: ChatWork) -> None:
+        work.read_replies()
+        tokens = self._classroom.tokens
+        # Drafts are read first, because a last hand-in can still move their texts into a submission.
+        found = await self._client.as_user(tokens[work.user.username]).drafts()
+        in_drafts = [entry.text for draft in found.own.drafts for entry in draft.entries]
+        submissions = await all_submissions(self._client, tokens[GRADERS[0]], work.assignment)
+        self.figures.receipts += len(work.receipts)
+        for violation in work.violations(submissions, in_drafts):
+            self._record.accuse(f"{work.user.name}: {violation}")
+        self._record.violations += judge_times(submissions, self._classroom.opened_at)
 
     async def _judge_user(self, user: ChatUser) -> None:
         if not await user.ask("/whoami", f"Signed in as {user.username}", SECONDS_MAX):
@@ -225,7 +225,7 @@ class Chats:
             self._record.accuse(f"{user.name} has lost the settings: {user.shown[-3:]}")
         ends = time.monotonic() + SECONDS_MAX
         while True:
-            got = Counter(re.findall(r"News \d+\.", "\n".join(user.shown)))
+            got = Counter(NEWS.findall("\n".join(user.shown)))
             missing = [each for each in self._announced if each not in got]
             if not missing or time.monotonic() > ends:
                 break

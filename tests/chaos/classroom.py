@@ -45,7 +45,7 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
             )
     tokens = {username: await sign_in(client, username) for username in (*STUDENTS, *GRADERS)}
     tokens[root.username] = token
-    assignments = [await _assignment(client, tokens["grace"], number) for number in range(rounds + 2)]
+    assignments = [await add_assignment(client, tokens["grace"], str(number)) for number in range(rounds + 2)]
     submissions = [
         (
             await client.as_user(tokens[student]).submit(
@@ -66,9 +66,9 @@ async def hand_in(client: LmsClient, classroom: Classroom, name: str, content: b
     return receipt.item.id
 
 
-async def _assignment(client: LmsClient, token: str, number: int) -> str:
+async def add_assignment(client: LmsClient, token: str, name: str) -> str:
     due = datetime.now(UTC) + timedelta(days=1)
     receipt = await client.as_user(token).add_assignment(
-        f"chaos-assignment-{number}", f"Assignment {number}", "Do it.", 10, due
+        f"chaos-assignment-{name}", f"Assignment {name}", "Do it.", 10, due
     )
     return receipt.item.id

@@ -23,7 +23,7 @@ async def judge(record: Record, client: LmsClient, classroom: Classroom) -> list
     submissions = await all_submissions(client, instructor, classroom.texts_assignment)
     return [
         *judge_texts(record, Counter(submission.text for submission in submissions)),
-        *_judge_times(submissions, classroom.opened_at),
+        *judge_times(submissions, classroom.opened_at),
         *await _judge_files(record, client, instructor),
         *judge_grades(record.history),
     ]
@@ -60,7 +60,7 @@ async def _judge_files(record: Record, client: LmsClient, instructor: str) -> li
     return violations
 
 
-def _judge_times(submissions: Sequence[Submission], opened_at: datetime) -> list[str]:
+def judge_times(submissions: Sequence[Submission], opened_at: datetime) -> list[str]:
     earliest, latest = opened_at - CLOCK_TOLERANCE, datetime.now(UTC) + CLOCK_TOLERANCE
     return [
         f"the time of {submission.id} is {submission.submitted_at}, late: {submission.late}"
