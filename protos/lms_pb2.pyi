@@ -14187,6 +14187,7 @@ class GetClusterStatusResponse(_message.Message):
     RESTORED_FIELD_NUMBER: _builtins.int
     REPLACED_NUMBERS_FIELD_NUMBER: _builtins.int
     REWRITING_FIELD_NUMBER: _builtins.int
+    DECODES_UNCONFINED_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -14223,6 +14224,8 @@ class GetClusterStatusResponse(_message.Message):
     """The cluster began with a backup or a recovery. Ids and cursors from a cluster with other numbers may mean something else here."""
     rewriting: _builtins.bool
     """The node rewrites a database, or is about to. The others wait for their turn."""
+    decodes_unconfined: _builtins.bool
+    """The node's system cannot confine the processes that decode files."""
     @_builtins.property
     def peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___PeerStatus]:
         """Only set by the leader."""
@@ -14303,10 +14306,11 @@ class GetClusterStatusResponse(_message.Message):
         restored: _builtins.bool = ...,
         replaced_numbers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
         rewriting: _builtins.bool = ...,
+        decodes_unconfined: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "rewriting", b"rewriting", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "decodes_unconfined", b"decodes_unconfined", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "rewriting", b"rewriting", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -12,8 +12,10 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
+from documents.confinement import NEEDS, can_confine
 from documents.errors import CRASHED, TOO_SLOW, ExtractionError
 from documents.libreoffice import confined
+from documents.worker import ROOT
 from documents.worker.limits import Limits
 
 log = logging.getLogger(__name__)
@@ -41,8 +43,8 @@ def _library_of(program: str) -> Path | None:
         reason = "LibreOffice for Linux is not installed"
     elif missing := [part for part, name in _PARTS.items() if not (folder / name).exists()]:
         reason = f"LibreOffice {missing[0]} is not installed"
-    elif not confined.can_confine():
-        reason = "the sandbox for LibreOffice needs libseccomp and a kernel with Landlock"
+    elif not can_confine():
+        reason = f"the sandbox for LibreOffice needs {NEEDS}"
     else:
         return found
     log.info("office files are shown without their pages: %s", reason)
@@ -57,12 +59,12 @@ async def convert(source: Path, limits: Limits = LIMITS) -> Path:
     # Each thread and each arena of malloc would count against the limit of memory.
     variables = {"LANG": "C.UTF-8", "MALLOC_ARENA_MAX": "1", "MAX_CONCURRENCY": "1"}
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-I", "-S", confined.__file__, *arguments),
+        *(sys.executable, "-B", "-P", "-S", confined.__file__, *arguments),
         stdin=nothing,
         stdout=nothing,
         stderr=nothing,
         cwd=folder,
-        env={"HOME": str(folder), "TMPDIR": str(folder), **variables},
+        env={"HOME": str(folder), "TMPDIR": str(folder), "PYTHONPATH": str(ROOT), **variables},
         start_new_session=True,
     )
     try:

@@ -1,4 +1,5 @@
-"""Runs a function in another process with limits, so that no file can block a server or use up its memory.
+"""Runs a function in a confined process with limits, so that no file can block a server, use up its memory or
+reach its secrets.
 
 A worker has an empty environment, and ends after a minute without a job. Callers of `run_async` bound how
 many jobs they run at once.
@@ -8,9 +9,11 @@ from __future__ import annotations
 
 import asyncio
 import io
+import logging
 import os
 import pickle
 import signal
+import socket
 import struct
 import subprocess
 import sys
@@ -18,20 +21,25 @@ import threading
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import is_dataclass
 from enum import Enum
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import IO, TypeVar, cast
 
+from documents.confinement import NEEDS, can_confine
 from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
 from documents.large_files import PART_BYTES_MAX, LargeFile, Output
 from documents.worker.limits import OUT_OF_MEMORY, USUAL_LIMITS, Limits
 from protos.limits import FILE_BYTES_MAX
 
+log = logging.getLogger(__name__)
+
 T = TypeVar("T")
 
+ROOT = Path(__file__).resolve().parents[2]
+"""The folder with our packages: site-packages, or a clone."""
 IDLE_SECONDS = 60.0
 BLOCKING_JOBS_MAX = 4
 RESPONSE_BYTES_MAX = FILE_BYTES_MAX + 4 * 1024 * 1024
@@ -47,15 +55,50 @@ _REASONS = {
     OUT_OF_MEMORY: TOO_BIG,
 }
 _COMMAND = (sys.executable, "-B", "-P", "-X", "utf8", "-m", __name__)
-_ENVIRONMENT = {"PYTHONPATH": str(Path(__file__).resolve().parents[2])}
+_ENVIRONMENT = {"PYTHONPATH": str(ROOT)}
 
 _in_worker = threading.Event()
 _turns = threading.Semaphore(BLOCKING_JOBS_MAX)
 """Without it, each thread of a server could start a worker. The limits of the other jobs end the wait."""
 _threads = ThreadPoolExecutor(16, "documents")
 """They wait for workers. In the default pool they would keep other work waiting."""
-_idle: dict[subprocess.Popen[bytes], threading.Timer] = {}
+_idle: dict[_Worker, threading.Timer] = {}
 """The workers without a job, each with the timer that ends it. Whoever removes one owns it."""
+
+
+class _Worker(subprocess.Popen[bytes]):
+    """It forks for each job. It is not confined, so it reads only `control`, which no job has."""
+
+    def __init__(self) -> None:
+        self.control, theirs = socket.socketpair()
+        nothing = subprocess.DEVNULL
+        with theirs:
+            super().__init__(
+                _COMMAND,
+                stdin=theirs.fileno(),
+                stdout=nothing,
+                stderr=nothing,
+                env=_ENVIRONMENT,
+                process_group=0,
+            )
+
+    @contextmanager
+    def new_job(self, settings: bytes) -> Iterator[tuple[IO[bytes], IO[bytes]]]:
+        """Yields the pipes to and from the job's process. They are its own, so it never sees another job."""
+        with ExitStack() as stack:
+            their_input, jobs = _pipe(stack)
+            responses, their_output = _pipe(stack)
+            with their_input, their_output, _reporting_end(self):
+                message = SIZE.pack(len(settings)) + settings
+                socket.send_fds(self.control, [message], [their_input.fileno(), their_output.fileno()])
+                self.control.recv(1)  # macOS can lose a descriptor that is closed before it has arrived
+            yield jobs, responses
+
+
+def _pipe(stack: ExitStack) -> tuple[IO[bytes], IO[bytes]]:
+    """Returns the ends for reading and writing. The stack closes them without a flush, which could block."""
+    reading, writing = (stack.enter_context(end) for end in map(io.FileIO, os.pipe(), "rw"))
+    return io.BufferedReader(reading), io.BufferedWriter(writing)
 
 
 def run(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
@@ -75,7 +118,7 @@ async def run_async(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Seq
 
 
 @contextmanager
-def _worker() -> Iterator[subprocess.Popen[bytes]]:
+def _worker() -> Iterator[_Worker]:
     process = _take()
     try:
         yield process
@@ -91,7 +134,7 @@ def _worker() -> Iterator[subprocess.Popen[bytes]]:
             timer.start()
 
 
-def _take() -> subprocess.Popen[bytes]:
+def _take() -> _Worker:
     """The one that was used last, so that a second one runs only while jobs overlap."""
     with suppress(KeyError):
         while True:
@@ -100,38 +143,43 @@ def _take() -> subprocess.Popen[bytes]:
             if process.poll() is None:
                 return process
             _end(process)
-    pipe = subprocess.PIPE
-    return subprocess.Popen(  # noqa: S603
-        _COMMAND, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, env=_ENVIRONMENT, process_group=0
-    )
+    _log_once_if_unconfined()
+    return _Worker()
 
 
-def _end_if_idle(process: subprocess.Popen[bytes]) -> None:
+@cache
+def _log_once_if_unconfined() -> None:
+    if not can_confine():
+        log.info("files are decoded without a sandbox, which needs %s", NEEDS)
+
+
+def _end_if_idle(process: _Worker) -> None:
     if _idle.pop(process, None):
         _end(process)
 
 
-def _end(process: subprocess.Popen[bytes]) -> None:
+def _end(process: _Worker) -> None:
     if process.returncode is None:
         with suppress(OSError):
             os.killpg(process.pid, signal.SIGKILL)
-    with suppress(OSError), process:  # closes the pipes, and waits
-        pass
+    process.wait()
+    process.control.close()
 
 
-def _exchange(process: subprocess.Popen[bytes], job: partial[T], limits: Limits, imports: Sequence[str]) -> T:
+def _exchange(process: _Worker, job: partial[T], limits: Limits, imports: Sequence[str]) -> T:
     """The alarms in the worker end the wait."""
-    jobs, responses = cast("IO[bytes]", process.stdin), cast("IO[bytes]", process.stdout)
+    with process.new_job(pickle.dumps((limits, [job.func.__module__, *imports]))) as (jobs, responses):
+        return _result_of(process, job, jobs, responses)
 
+
+def _result_of(process: _Worker, job: partial[T], jobs: IO[bytes], responses: IO[bytes]) -> T:
     def read(size: int) -> bytes:
         if size > RESPONSE_BYTES_MAX or len(content := responses.read(size)) < size:
             raise EOFError
         return content
 
-    settings = pickle.dumps((limits, [job.func.__module__, *imports]))
     pickler = _JobPickler(jobs)
     with _reporting_end(process):
-        jobs.write(SIZE.pack(len(settings)) + settings)
         pickler.dump(job)
     part = b""
     while True:
@@ -159,7 +207,7 @@ def _exchange(process: subprocess.Popen[bytes], job: partial[T], limits: Limits,
 
 
 @contextmanager
-def _reporting_end(process: subprocess.Popen[bytes]) -> Iterator[None]:
+def _reporting_end(process: _Worker) -> Iterator[None]:
     try:
         yield
     except (OSError, EOFError, ValueError, TypeError, IndexError, pickle.UnpicklingError) as error:

@@ -28,7 +28,7 @@ USUAL_LIMITS = Limits()
 
 def limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
     """Limits this process's CPU time and memory, and forbids writing files. A limit that the system refuses
-    is skipped: the job's alarm then bounds the time, and a thread the memory. macOS refuses RLIMIT_AS."""
+    is skipped: the worker's alarm then bounds the time, and a thread the memory. macOS refuses RLIMIT_AS."""
     for limit, value in (
         (resource.RLIMIT_CPU, cpu_seconds),
         (resource.RLIMIT_FSIZE, 0),

@@ -12,6 +12,7 @@ from contextlib import aclosing
 from dataclasses import dataclass
 from pathlib import Path
 
+from documents.confinement import can_confine
 from lms_cluster.api.auth import Passwords, require_permission, session_token_sha256
 from lms_cluster.api.backups import Backups
 from lms_cluster.api.errors import Context, server_streaming, unary
@@ -555,6 +556,7 @@ class ClusterStatus:
             backups=self.backups.times,
             last_erasure_ms=erasure.time_ms,
             rewriting=self.turns.is_claimed,
+            decodes_unconfined=not can_confine(),
         )
         if with_state_hash:
             with self._hash_admission.admitted():

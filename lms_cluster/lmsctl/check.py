@@ -12,6 +12,7 @@ from enum import IntEnum
 from pathlib import Path
 from typing import Final
 
+from documents.confinement import NEEDS
 from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config, should_test_secret
 from lms_cluster.mail.check import check_mail
 from lms_cluster.operator_client import OperatorClient
@@ -79,10 +80,11 @@ def check(config_file: Path) -> tuple[State, str]:
     outside = [each for each in outside if each not in reported]
     up = sum(view is not None for view in views.values())
     data = f"nodes={up};;;0;{len(views)} problems={len(found.problems) + len(outside)};;;0"
+    note = _unconfined(views)
     if not found.problems and not outside:
-        return State.OK, f"{up} of {len(views)} nodes and the tutor answer{_passed(config)} | {data}"
+        return State.OK, f"{up} of {len(views)} nodes and the tutor answer{_passed(config)}{note} | {data}"
     state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
-    return state, f"{'; '.join([*reported, *outside])} | {data}"
+    return state, f"{'; '.join([*reported, *outside])}{note} | {data}"
 
 
 def check_restart(views: Views, node_id: str) -> tuple[State, str]:
@@ -98,6 +100,12 @@ def check_restart(views: Views, node_id: str) -> tuple[State, str]:
         missing = ", ".join(sorted(voters - ready))
         return State.WARNING, f"a restart of {node_id} would pause the classroom while {missing} cannot vote"
     return State.OK, f"a restart of {node_id} need not wait for another node"
+
+
+def _unconfined(views: Views) -> str:
+    """It is no warning: on macOS that would never end, and hide the next one."""
+    nodes = ", ".join(sorted(node_id for node_id, view in views.items() if view and view.decodes_unconfined))
+    return f"; {nodes}: files are decoded without a sandbox, which needs {NEEDS}" if nodes else ""
 
 
 def _passed(config: ClusterConfig) -> str:

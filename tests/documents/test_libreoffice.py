@@ -14,7 +14,7 @@ import pytest
 from PIL import Image
 from pypdf import PdfReader
 
-from documents import libreoffice
+from documents import confinement, libreoffice
 from documents.errors import ExtractionError
 from documents.formats.pdf.page_picture import page_texts
 from documents.formulas.markup import OFFICE_MATH
@@ -160,7 +160,7 @@ def test_the_sandbox_allows_only_its_own_folder(tmp_path: Path) -> None:
     (tmp_path / "other").write_text("Another student's work")
     script = """
 import os, pathlib, runpy, socket, sys
-runpy.run_path(sys.argv[1])["confine"](pathlib.Path.cwd(), 10, 2**31)
+runpy.run_path(sys.argv[1])["confine"]([], [pathlib.Path.cwd()])
 for attempt in sys.argv[2:]:
     try:
         eval(attempt)
@@ -171,5 +171,5 @@ for attempt in sys.argv[2:]:
     allowed = "open('a', 'w')"
     refused = ["open('../other')", "open('../new', 'w')", "os.listdir('..')", "os.link('../other', 'b')"]
     refused += ["os.truncate('../other', 0)", "os.symlink('../other', 'c')", "socket.socket()", "os.fork()"]
-    command = [sys.executable, "-I", "-S", "-c", script, libreoffice.confined.__file__, allowed, *refused]
+    command = [sys.executable, "-I", "-S", "-c", script, confinement.__file__, allowed, *refused]
     assert subprocess.check_output(command, cwd=own, text=True).splitlines() == [allowed]

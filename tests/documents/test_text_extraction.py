@@ -230,7 +230,7 @@ async def test_a_file_that_exceeds_a_limit_is_refused_with_the_reason(limits: Li
 
 
 REFUSING_SYSTEM = """
-import resource, sys, types
+import os, resource, sys, types
 set_limit, get_usage = resource.setrlimit, resource.getrusage
 
 def setrlimit(limit, values):
@@ -240,12 +240,14 @@ def setrlimit(limit, values):
 
 def getrusage(who):
     # The peak of this process alone, which Linux does not give, in the unit of the system.
-    kilobytes = int(open("/proc/self/status").read().split("VmHWM:")[1].split()[0])
+    kilobytes = int(os.pread(status[0], 4096, 0).split(b"VmHWM:")[1].split()[0])
     return types.SimpleNamespace(ru_maxrss=kilobytes * {unit})
 
 resource.setrlimit = setrlimit
 if sys.platform == "linux":
     import documents.worker.limits as limits
+    status = []  # opened before the job is confined
+    os.register_at_fork(after_in_child=lambda: status.append(os.open("/proc/self/status", os.O_RDONLY)))
     resource.getrusage, limits.sys = getrusage, types.SimpleNamespace(platform="{platform}")
 """
 

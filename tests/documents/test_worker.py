@@ -3,13 +3,24 @@
 from __future__ import annotations
 
 import os
+import shutil
+import signal
+import socket
+import stat
+import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from functools import partial
+from pathlib import Path
 
 import pytest
 
 from documents import worker
-from documents.errors import CRASHED, TOO_BIG, ExtractionError
+from documents.confinement import can_confine
+from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
+from documents.worker.limits import Limits
+
+needs_sandbox = pytest.mark.skipif(not can_confine(), reason="needs Linux with Landlock")
 
 
 def test_a_worker_has_no_secrets_and_each_job_a_process_of_its_own(monkeypatch):
@@ -34,6 +45,7 @@ def test_many_threads_share_a_few_workers(monkeypatch):
         (partial(partial, print), CRASHED),  # its result would name a function
         (partial(bytes, worker.RESPONSE_BYTES_MAX), CRASHED),
         (partial(bytearray, 2**31), TOO_BIG),
+        (partial(os.abort), TOO_BIG),
     ],
 )
 def test_a_job_that_fails_names_the_reason_and_harms_no_other(job, reason):
@@ -41,3 +53,83 @@ def test_a_job_that_fails_names_the_reason_and_harms_no_other(job, reason):
         worker.run(job)
     assert failure.value.reason == reason
     assert worker.run(partial(sum, [1, 2])) == 3
+
+
+def succeeding(attempts: list[partial]) -> list[str]:
+    succeeded = []
+    for attempt in attempts:
+        with suppress(OSError):
+            attempt()
+            succeeded.append(repr(attempt))
+    return succeeded
+
+
+@needs_sandbox
+@pytest.mark.slow
+def test_a_job_has_neither_other_files_nor_other_processes_nor_a_network(tmp_path):
+    (secret := tmp_path / "cluster.secret").write_text("herons")
+    allowed = partial(Path.read_bytes, Path(worker.__file__))
+    refused = [
+        partial(Path.read_bytes, secret),
+        partial(os.listdir, tmp_path),
+        partial(Path.touch, tmp_path / "new"),
+        partial(os.chmod, secret, 0o666),
+        partial(os.unlink, secret),
+        partial(os.open, worker.__file__, os.O_WRONLY),
+        *(partial(os.open, f"/proc/{os.getpid()}/{name}", os.O_RDONLY) for name in ("environ", "fd/1")),
+        partial(os.kill, os.getpid(), 0),
+        *(partial(socket.socket, family) for family in (socket.AF_INET, socket.AF_UNIX)),
+        partial(os.posix_spawn, "/bin/true", ["true"], {}),
+    ]
+    (succeeded,) = worker.run(partial(succeeding, [allowed, *refused]))
+    assert worker.__file__ in succeeded
+
+
+@needs_sandbox
+@pytest.mark.slow
+def test_in_a_clone_a_job_reads_the_code_but_not_the_classroom_beside_it(tmp_path, monkeypatch):
+    shutil.copytree(worker.ROOT / "documents", tmp_path / "documents")
+    (secret := tmp_path / ".homeroom/cluster.secret").parent.mkdir()
+    secret.write_text("herons")
+    monkeypatch.setitem(worker._ENVIRONMENT, "PYTHONPATH", f"{tmp_path}{os.pathsep}{worker.ROOT}")
+    monkeypatch.setattr(worker, "_idle", {})
+    assert worker.run(partial(Path.read_text, tmp_path / "documents/errors.py"))
+    with pytest.raises(ExtractionError):
+        worker.run(partial(Path.read_text, secret))
+
+
+def open_channels() -> set[int]:
+    inodes = set()
+    for descriptor in range(100):
+        with suppress(OSError):
+            if not stat.S_ISCHR((facts := os.fstat(descriptor)).st_mode):
+                inodes.add(facts.st_ino)
+    return inodes
+
+
+@needs_sandbox
+@pytest.mark.slow
+def test_a_job_shares_no_pipe_with_the_next_one():
+    first, second = (worker.run(partial(open_channels)) for _ in range(2))
+    assert (len(first), first & second) == (2, set())
+
+
+def sleep_through_alarms() -> None:
+    signal.signal(signal.SIGALRM, signal.SIG_IGN)
+    time.sleep(60)
+
+
+@pytest.mark.slow
+def test_a_job_cannot_extend_its_time():
+    with pytest.raises(ExtractionError) as failure:
+        worker.run(partial(sleep_through_alarms), Limits(wall_seconds=0.5))
+    assert failure.value.reason == TOO_SLOW
+
+
+@pytest.mark.slow
+def test_a_system_without_a_sandbox_still_runs_jobs(tmp_path, monkeypatch):
+    system = tmp_path / "sitecustomize.py"
+    system.write_text("from documents import confinement; confinement._SECCOMP = 'libmissing.so'")
+    monkeypatch.setitem(worker._ENVIRONMENT, "PYTHONPATH", f"{tmp_path}{os.pathsep}{worker.ROOT}")
+    monkeypatch.setattr(worker, "_idle", {})
+    assert worker.run(partial(Path.read_text, system)) == system.read_text()
