@@ -25,8 +25,7 @@ VARIABLE = "HOMEROOM_LIBREOFFICE"
 LIMITS = Limits(wall_seconds=120, cpu_seconds=60, memory_bytes=2 * 1024 * 1024 * 1024)
 
 _LIBRARIES = ("libmergedlo.so", "libsofficeapp.so")
-_PARTS = {"Writer": "libswlo.so", "Math": "libsmlo.so"}
-"""Without Math, the pages would silently lack their formulas."""
+_WRITER, _MATH = "libswlo.so", "libsmlo.so"
 
 
 def library() -> Path | None:
@@ -35,14 +34,20 @@ def library() -> Path | None:
     return None if program == "off" else _library_of(program)
 
 
+def lacks_math() -> bool:
+    """Without this part, LibreOffice silently drops formulas."""
+    found = library()
+    return found is not None and not found.with_name(_MATH).exists()
+
+
 @cache
 def _library_of(program: str) -> Path | None:
     folder = Path(shutil.which(program) or "/").resolve().parent
     found = next((folder / name for name in _LIBRARIES if (folder / name).exists()), None)
     if found is None:
         reason = "LibreOffice for Linux is not installed"
-    elif missing := [part for part, name in _PARTS.items() if not (folder / name).exists()]:
-        reason = f"LibreOffice {missing[0]} is not installed"
+    elif not (folder / _WRITER).exists():
+        reason = "LibreOffice Writer is not installed"
     elif not can_confine():
         reason = f"the sandbox for LibreOffice needs {NEEDS}"
     else:

@@ -94,7 +94,8 @@ def convert_ahead(chat: Chat, work: Submission, reader: str = "") -> None:
 
 
 def _key(sha256: str, name: str, member: str, *, is_work: bool) -> str:
-    return hashlib.sha256(repr((sha256, member, ending_of(name), is_work)).encode()).hexdigest()
+    key = hashlib.sha256(repr((sha256, member, ending_of(name), is_work)).encode()).hexdigest()
+    return f"{key}-without-math" if libreoffice.lacks_math() else key
 
 
 async def member_paths(name: str, content: Content, sha256: str) -> list[str]:
@@ -129,7 +130,8 @@ async def _convert(file: OfficeFile, folder: Path) -> Path:
     source = folder / f"document{ending_of(file.member or file.name)}"
     try:
         with source.open("wb") as output:
-            await worker.run_async(partial(_write_source, file, Output(output.write)))
+            job = partial(_write_source, file, Output(output.write), lacks_math=libreoffice.lacks_math())
+            await worker.run_async(job)
         return await libreoffice.convert(source)
     except (ExtractionError, OSError) as error:
         log.warning("an office file has no pages: %s", getattr(error, "reason", type(error).__name__))
@@ -139,9 +141,9 @@ async def _convert(file: OfficeFile, folder: Path) -> Path:
     return result
 
 
-def _write_source(file: OfficeFile, output: Output) -> None:
+def _write_source(file: OfficeFile, output: Output, *, lacks_math: bool) -> None:
     content = file.content
     if file.member:
         archive, _notes = own_work_in(file.name, content)
         content = archive.read(by_path(archive)[file.member])
-    output.write(source_of(file.member or file.name, content, is_work=file.is_work))
+    output.write(source_of(file.member or file.name, content, is_work=file.is_work, lacks_math=lacks_math))

@@ -134,7 +134,7 @@ def visible_parts(content: bytes) -> dict[str, bytes]:
     }
 
 
-def parts_with_written_formulas(content: bytes) -> dict[str, bytes]:
+def parts_with_written_formulas(content: bytes, *, writes_all: bool) -> dict[str, bytes]:
     """LibreOffice silently drops a formula that is not alone in its shape, so these become text."""
     changed = {}
     for path, part in open_archive(content).xml_parts():
@@ -143,7 +143,12 @@ def parts_with_written_formulas(content: bytes) -> dict[str, bytes]:
         root = parsed_xml(part)
         for body in list(root.iter("{*}txBody")):
             formulas, has_text = body.findall("{*}p/{*}m"), body.find("{*}p/{*}r") is not None
-            if has_text or len(body.findall(".//{*}oMath")) > 1 or name_of(body.getparent()) == "tc":
+            if (
+                writes_all
+                or has_text
+                or len(body.findall(".//{*}oMath")) > 1
+                or name_of(body.getparent()) == "tc"
+            ):
                 for formula in formulas:
                     formula.getparent().replace(formula, _as_run(formula))
         changed[path] = etree.tostring(root)

@@ -33,6 +33,7 @@ from bot.content.reading.reading import read_blocks
 from bot.content.tables.workbooks import write_workbook
 from bot.core.richtext import Span, Style, Text
 from documents import worker
+from documents.formulas.markup import OFFICE_MATH
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.documents import (
     DRAWING,
@@ -49,7 +50,9 @@ from tests.bot.web.documents import (
 )
 from tests.bot.web.serving import Served, serving
 from tests.documents import sample_files
-from tests.libreoffice import use_libreoffice
+from tests.documents.test_libreoffice import parts_of as members_of
+from tests.documents.test_libreoffice import whole_word_file
+from tests.libreoffice import use_copy_without_math, use_libreoffice
 from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
 from tests.transcripts.quoting_tutor import quoting_tutor
@@ -321,6 +324,43 @@ async def test_without_libreoffice_the_view_has_pictures_and_tables_or_says_what
         assert "Seventeen" not in words(view["root"])
     assert texts(deck, "heading") == ["Herons"]
     assert "drawings are left out. The server needs LibreOffice" in deck["notes"][1]
+
+
+@pytest.mark.slow
+async def test_without_libreoffice_math_only_formulas_are_affected(room: Room, monkeypatch, tmp_path) -> None:
+    use_libreoffice(monkeypatch)
+    use_copy_without_math(monkeypatch, tmp_path)
+    math = f'xmlns="{OFFICE_MATH[1:-1]}"'
+    formula = f"<oMath {math}><f><num><r><t>p</t></r></num><den><r><t>q</t></r></den></f></oMath>"
+    deck, slide = members_of(sample_files.slides(["nothing X"])), "ppt/slides/slide1.xml"
+    alone = f'<m xmlns="http://schemas.microsoft.com/office/drawing/2010/main">{formula}</m>'
+    deck[slide] = deck[slide].replace(b"<a:r><a:t>X</a:t></a:r>", alone.encode())
+    lines = [f"<p><r><t>So:</t></r>{formula}</p>", f"<p><oMathPara {math}>{formula * 2}</oMathPara></p>"]
+    files = {
+        "a.docx": report(),
+        "b.docx": whole_word_file(lines),
+        "c.pptx": zipped(deck),
+        "d.rtf": rb"{\rtf1 So:{\mmath{\*\moMath{\mr p}}}}",
+    }
+    work = await room.handed_in({"all.zip": zipped(files)})
+
+    async def shown(member: int) -> tuple[str, str, bool]:
+        view = (await read(room.grace, work, member=member))["view"]
+        text = " ".join(words(view["root"]).split())
+        return view["root"]["kind"], text, "needs LibreOffice Math" in "".join(view["notes"])
+
+    assert await shown(0) == ("page", "Count the herons", False)
+    assert await shown(1) == ("page", "So:p/q p/q p/q", True)
+    assert await shown(2) == ("page", "p/q", True)
+    assert await shown(3) == ("page", "So:", True)
+
+    hidden = f"<p><oMath {math}><r><t>x=</t></r><r><w:rPr><w:vanish/></w:rPr><t>42</t></r></oMath></p>"
+    handout = (await read(room.ada, await room.course.publish("x.docx", whole_word_file([hidden]))))["view"]
+    assert words(handout["root"]) == "x="
+    assert handout["notes"] == ["Formulas may be simplified or missing. Download the file to see them."]
+
+    use_libreoffice(monkeypatch)
+    assert await shown(2) == ("page", "p q", False), "with Math, the stored pages are made again"
 
 
 async def test_a_handout_opens_at_the_page_of_a_quote(room: Room, monkeypatch) -> None:

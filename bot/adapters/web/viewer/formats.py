@@ -33,7 +33,7 @@ from documents.formats.pdf.page_picture import page_texts
 from documents.formats.word import read_word
 from documents.large_files import TEXT_FILE_BYTES_MAX, Content, opened
 from documents.layout import arrange
-from documents.libreoffice.sources import has_unprinted_parts
+from documents.libreoffice.sources import has_formulas, has_unprinted_parts
 from documents.model import Block, Element, element
 from documents.text import clean
 from documents.text_files import decoded
@@ -162,6 +162,11 @@ class _View:
                 self.notes.append(
                     _("The file also has speaker notes, comments or hidden slides. Download it to see them.")
                 )
+        if job.lacks_math and has_formulas(job.content):
+            note = _("Formulas may be simplified or missing. Download the file to see them.")
+            if job.is_work:
+                note += " " + _("The server needs LibreOffice Math to show them.")
+            self.notes.append(note)
         return self._page(job.pages, place)
 
     def _office_text(self) -> Element | None:
@@ -276,5 +281,12 @@ class _View:
             return picture_data(found.name, archive.read(found)) if found else ""
 
         self.prose = Prose(picture)
-        self._job = Job(file.name, archive.read(file), job.place, is_work=job.is_work, pages=job.pages)
+        self._job = Job(
+            file.name,
+            archive.read(file),
+            job.place,
+            is_work=job.is_work,
+            pages=job.pages,
+            lacks_math=job.lacks_math,
+        )
         return self._file()

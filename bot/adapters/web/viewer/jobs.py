@@ -55,6 +55,8 @@ class Job:
     """Identifies the content of a file."""
     pages: Content | NoPages = NoPages.NOT_NEEDED
     """The PDF of an office file, or of the wanted member of an archive."""
+    lacks_math: bool = False
+    """The pages were made without LibreOffice Math."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,4 +26,4 @@ async def with_pages(chat: Chat, job: Job, stack: ExitStack) -> Job:
     file = OfficeFile(job.name, job.content, sha256, job.is_work)
     if number is not None and number < len(paths := await member_paths(job.name, job.content, sha256)):
         file = replace(file, member=paths[number])
-    return replace(job, pages=pages_of(chat, file, stack))
+    return replace(job, pages=pages_of(chat, file, stack), lacks_math=libreoffice.lacks_math())
