@@ -62,7 +62,7 @@ def _libraries() -> list[str]:
     installed = [folder for folder in sys.path if any(Path(folder).glob("*.dist-info"))]
     own = [folder for name in PACKAGES for folder in import_module(name).__path__]
     # openpyxl reads the system's lists of media types, and fails if one exists that it cannot open.
-    return [str(of_python), *installed, *own, *mimetypes.knownfiles]
+    return [str(of_python), *installed, *own, *map(str, mimetypes.knownfiles)]
 
 
 def _exit_status(child: int, wall_seconds: float) -> int:
