@@ -233,6 +233,7 @@ async def check_sheet(
     found = read_grades(sheet, book, columns)
     names = ", ".join(map(phrases.shorten, found.left_out))
     left_out = [_("Skipped: {columns}.", columns=names)] if found.left_out else []
+    left_out += _skipped_summaries(found.summaries)
     late = await late_scores(chat.lms, found.grades, book)
     kept = not_deducted(late, deduct, book)
     left_out += kept
@@ -292,6 +293,16 @@ async def check_sheet(
     ]
     prepared = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
     return CheckedSheet(tuple(each.chosen.submission for each in changed), details, prepared)
+
+
+def _skipped_summaries(labels: Mapping[int, str]) -> list[str]:
+    rows = [
+        _("“{label}” (line {line})", label=phrases.shorten(label), line=line)
+        if label
+        else _("line {line}", line=line)
+        for line, label in sorted(labels.items())
+    ]
+    return [_("Skipped as totals or averages: {rows}.", rows=", ".join(rows))] if rows else []
 
 
 async def run_import(

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from bot.arguments import YES_WORDS
 from bot.arguments.titles import id_of
 from bot.client import Assignment, User
+from bot.content.tables.column_guesses import guesses, guesses_for_script
 from bot.content.tables.columns import (
     NAME_CHARACTERS_READ,
     PERSON_COLUMNS,
@@ -30,7 +31,6 @@ from bot.core.command import BadValue, Part
 from bot.core.i18n import N_, _
 from documents.tables import Row
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.shared.name_search import plain_words
 
 STUDENT = "student"
 """The meaning of the column with the students. The others are ids of assignments."""
@@ -238,17 +238,11 @@ def guess_columns(
     new = [name for name in named if may_create and 0 < len(_title_in(name)) <= TITLE_CHARACTERS_MAX]
     if not named and not known:  # the export of one assignment, where the total is its points
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
-    # If "Lab 1" is known to be A6, the numbers of the other columns say nothing about their ids.
-    by_number = all(_id_by_number(name) in {"", id_} for id_, name in known.items())
-    # Nor do they if "HW 2" would be A2, whose title is "Test 1".
-    titles = {each.id: each.title for each in assignments}
-    by_number &= for_script or all(
-        _numbers_agree(name, titles.get(_id_by_number(name), "")) for name in named
-    )
-    grades = {}
-    for name in named:
-        grades[name] = guess = _most_similar(name, unmatched, by_number=by_number, is_bold=for_script)
-        unmatched = [each for each in unmatched if each is not guess]
+    if for_script:
+        known_titles = {id_: _title_in(name) for id_, name in known.items()}
+        grades = guesses_for_script({name: _title_in(name) for name in named}, unmatched, known_titles)
+    else:
+        grades = guesses({name: _MAXIMUM_IN_NAME.sub("", _title_in(name)) for name in named}, unmatched)
     student = ""
     if not columns.student:
         free = (place for place in columns.others if sheet.columns[place] not in grades)
@@ -311,34 +305,6 @@ def _is_sibling(name: str, title: str) -> bool:
     """Such as "Test 2" and "Test 1"."""
     of_name, of_title = ([*filter(str.isalpha, each.casefold())] for each in (_title_in(name), title))
     return of_name == of_title and not _numbers_agree(name, title)
-
-
-def _most_similar(
-    name: str, assignments: Sequence[Assignment], *, by_number: bool, is_bold: bool
-) -> Assignment | None:
-    """The likeliest assignment for a column, by words of its title or by a number: "HW 2" may be A2."""
-    assignments = [each for each in assignments if is_bold or _numbers_agree(name, each.title)]
-    words = plain_words(_title_in(name))
-    shared = {each.id: _shared_words(words, plain_words(each.title), is_bold=is_bold) for each in assignments}
-    best = max(assignments, key=lambda each: shared[each.id], default=None)
-    if best is not None and 2 * shared[best.id] >= len(plain_words(best.title)):
-        return best
-    id_ = _id_by_number(name) if by_number else ""
-    return next((each for each in assignments if each.id == id_), None)
-
-
-def _shared_words(of_name: Sequence[str], of_title: Sequence[str], *, is_bold: bool) -> int:
-    """A number alone counts only with an abbreviation: "HW 4" may be "Homework 4", but not "Lab 4"."""
-    shared = set(of_name) & set(of_title)
-    short, long = sorted(([*filter(str.isalpha, "".join(each))] for each in (of_name, of_title)), key=len)
-    remaining = iter(long)
-    is_abbreviation = all(letter in remaining for letter in short)
-    return len(shared) if is_bold or is_abbreviation or any(map(str.isalpha, shared)) else 0
-
-
-def _id_by_number(name: str) -> str:
-    number = re.search(r"\d+", _title_in(name))
-    return f"A{int(number[0])}" if number else ""
 
 
 def _has_numbers(rows: Sequence[Row], place: int) -> bool:

@@ -31,6 +31,7 @@ from bot.content.tables.gradebook import Gradebook
 from bot.content.tables.rubric_columns import find_rubric_columns
 from bot.content.tables.spoilt_cells import repaired_id, why_lost
 from bot.content.tables.student_rows import StudentRows
+from bot.content.tables.summary_rows import summary_rows
 from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import AnyText, _, decimal
@@ -93,6 +94,8 @@ class FoundGrades:
     other_maxima: Mapping[str, str]
     """By assignment id: the maximum points that the file states, if the assignment has another maximum."""
     has_rounded: bool
+    summaries: Mapping[int, str]
+    """The labels of the skipped rows with totals or averages, by line."""
 
 
 def students_by_assignment(grades: Iterable[FoundGrade]) -> dict[str, list[str]]:
@@ -117,6 +120,7 @@ class GradeReader:
         self.disabled: list[str] = []
         self.other_maxima: dict[str, str] = {}
         self.has_rounded = False
+        self.summaries: dict[int, str] = {}
         self.assignments: Mapping[str, Assignment] = {each.id: each for each in book.assignments}
         self._students = StudentRows({}, book.students)
         # The file may be older than the user name.
@@ -233,7 +237,23 @@ def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str])
     students = _GradebookRows(
         {**columns.student, **find_columns(sheet.columns, {"role": ["role"]})}, everyone
     )
+    return [*left_out, *_read_rows(sheet, places, students, reader)]
+
+
+def _read_rows(
+    sheet: Sheet, places: Mapping[str, int], students: _GradebookRows, reader: GradeReader
+) -> list[str]:
+    """`places` has the column of each assignment. Returns the names of the skipped people."""
+    left_out = []
+    with_scores = [
+        row
+        for row in sheet.rows
+        if search_words(students.name(row)) not in _MAXIMUM_ROWS and not students.is_staff(row)
+    ]
+    reader.summaries = summary_rows(with_scores, places.values(), students, reader.book)
     for row in sheet.rows:
+        if row.line in reader.summaries:
+            continue
         given = {id_: row.cells[place] for id_, place in places.items()}
         given = {id_: words for id_, words in given.items() if words.casefold() not in _NO_GRADE}
         if not given or students.is_no_person(row, given.values()):
@@ -313,7 +333,10 @@ def read_long_form(sheet: Sheet, columns: Mapping[str, int], reader: GradeReader
     ids = [reader.assignment_id(row.cells[columns["assignment"]]) for row in sheet.rows]
     used = {place for id_ in ids for place in rubrics.get(id_, {}).values()}
     left_out = {name for place, name in others.items() if place not in used}
+    reader.summaries = _summaries_in_long_form(sheet, columns, ids, reader.book)
     for row, id_, stated in zip(sheet.rows, ids, stated_maxima(sheet, columns["points"]), strict=True):
+        if row.line in reader.summaries:
+            continue
         cells = dict.fromkeys(LONG_COLUMNS, "") | {name: row.cells[place] for name, place in columns.items()}
         criteria = {} if _is_excused(cells["points"]) else rubrics.get(id_, {})
         scores = _scores(row, id_, criteria, reader)
@@ -325,6 +348,21 @@ def read_long_form(sheet: Sheet, columns: Mapping[str, int], reader: GradeReader
             edited = {name for name in exported if _normalized(cells[name]) != exported[name]}
             left_out |= {name for name in sheet.columns if name.casefold() in edited}
     return [name for name in sheet.columns if name in left_out]
+
+
+def _summaries_in_long_form(
+    sheet: Sheet, columns: Mapping[str, int], ids: Sequence[str], book: Gradebook
+) -> dict[int, str]:
+    """`ids` has the assignment of each row. A row without one can only sum up the whole file."""
+    people = StudentRows({"username": columns["username"]}, book.students)
+    by_assignment: dict[str, list[Row]] = {}
+    for row, id_ in zip(sheet.rows, ids, strict=True):
+        by_assignment.setdefault(id_, []).append(row)
+    summaries = {}
+    for id_, rows in by_assignment.items():
+        labels = summary_rows(rows if id_ else sheet.rows, [columns["points"]], people, book)
+        summaries.update({row.line: labels[row.line] for row in rows if row.line in labels})
+    return summaries
 
 
 def _grade(
@@ -446,4 +484,4 @@ def read_grades(
             )
         )
     left_out += [_("{student} (disabled)", student=username) for username in dict.fromkeys(reader.disabled)]
-    return FoundGrades(reader.found, left_out, reader.other_maxima, reader.has_rounded)
+    return FoundGrades(reader.found, left_out, reader.other_maxima, reader.has_rounded, reader.summaries)

@@ -103,8 +103,8 @@ class StudentRows:
 
 
 async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[str, int]) -> list[User]:
-    """The users among whom `StudentRows` has to search: all, unless each row has a user name or an e-mail
-    address. A number may have lost its leading zeros. `columns`: as for `StudentRows`."""
+    """The users among whom `StudentRows` has to search: all, unless each row has the user name or the e-mail
+    address of one. A number may have lost its leading zeros. `columns`: as for `StudentRows`."""
     cell = StudentRows(columns, ()).cell
     typed = [(cell(row, "username") or cell(row, "email")).lower() for row in rows]
     if not all(typed) or any(map(str.isdecimal, typed)):
@@ -112,7 +112,11 @@ async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[st
     usernames = [name for each in typed for name in (each, each.partition("@")[0])]
     sourced_ids = [cell(row, "sourced_id") for row in rows]
     people = [each for each in (*usernames, *sourced_ids) if 0 < len(each) <= NAME_CHARACTERS_READ]
-    return await lms.users_among(people)
+    users = await lms.users_among(people)
+    known = {name for user in users for name in (user.username, user.email.lower(), *user.former_usernames)}
+    if all(each in known or each.partition("@")[0] in known for each in typed):
+        return users
+    return await lms.users()
 
 
 def name_key(name: str) -> tuple[str, ...]:

@@ -493,3 +493,15 @@ async def test_a_student_sees_that_a_zero_is_for_work_that_was_not_handed_in(
     for student, is_missing in (("ada", False), ("edsger", True)):
         shown = await (await chat(student)).run("grades", assignment="A1")
         assert ("It was not handed in here." in shown.text.plain) == is_missing
+
+
+async def test_the_card_names_a_row_of_averages_but_a_mistyped_student_is_an_error(
+    grace: Chat, client: LmsClient
+) -> None:
+    with pytest.raises(BadSheet, match="there is no student edsgar"):
+        await card_of(grace, BOTH + b"edsgar,7.5")
+    content = BOTH + b"Moyenne,7.5"
+    card = await card_of(grace, content)
+    assert "Skipped as totals or averages: “Moyenne” (line 4)." in card.reply.text.plain
+    await take(grace, content, card.prepared)
+    assert await points(client, grace) == {"S1": (8, 1), "S2": (7, 1)}

@@ -389,13 +389,13 @@ def test_an_assignment_is_found_by_its_title_as_other_systems_write_it(
 
 
 def test_columns_that_name_no_assignment_are_asked_for_with_a_guess() -> None:
-    sheet = csv_files.read(b"Wer,HW 2 (20),Clocks,Note\nlinus,7,8,x\nada,5,6,\n")
+    sheet = csv_files.read(b"Wer,HW Logs (20),Clocks,Note\nlinus,7,8,x\nada,5,6,\n")
     guessed = guess_columns(sheet, TITLED.assignments, TITLED.students)
     assert guessed is not None
     titles = {name: each.title for name, each in guessed.grades.items()}
-    assert (guessed.student, titles) == ("Wer", {"HW 2 (20)": "Logs", "Clocks": "Two clocks"})
+    assert (guessed.student, titles) == ("Wer", {"HW Logs (20)": "Logs", "Clocks": "Two clocks"})
     chosen = parse_grade_columns(guessed.question().keep("yes"))
-    assert chosen == {"student": "Wer", "A2": "HW 2 (20)", "A1": "Clocks"}
+    assert chosen == {"student": "Wer", "A2": "HW Logs (20)", "A1": "Clocks"}
     found = read_grades(sheet, TITLED, chosen)
     assert [(each.student, each.assignment_id) for each in found.grades[:2]] == [
         ("linus", "A2"),
