@@ -2364,6 +2364,7 @@ class StoredSheets(_message.Message):
     CURRENT_FIELD_NUMBER: _builtins.int
     GRADE_ADJUSTMENT_FIELD_NUMBER: _builtins.int
     LAST_NUMBER_FIELD_NUMBER: _builtins.int
+    SCALED_FIELD_NUMBER: _builtins.int
     grade_adjustment: _builtins.int
     """The adjustment of that grade, if there was one. Another value means that somebody has set the points since."""
     last_number: _builtins.int
@@ -2374,6 +2375,10 @@ class StoredSheets(_message.Message):
 
     @_builtins.property
     def current(self) -> _containers.RepeatedCompositeFieldContainer[Global___SheetEntry]: ...
+    @_builtins.property
+    def scaled(self) -> _containers.RepeatedCompositeFieldContainer[Global___SheetEntry]:
+        """The exact adjustments that scaling has given the versions of the grade. Each applies while it explains a version's points."""
+
     def __init__(
         self,
         *,
@@ -2381,10 +2386,11 @@ class StoredSheets(_message.Message):
         current: _abc.Iterable[Global___SheetEntry] | None = ...,
         grade_adjustment: _builtins.int | None = ...,
         last_number: _builtins.int = ...,
+        scaled: _abc.Iterable[Global___SheetEntry] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "grade_adjustment", b"grade_adjustment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "current", b"current", "grade_adjustment", b"grade_adjustment", "last_number", b"last_number", "saved", b"saved"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "current", b"current", "grade_adjustment", b"grade_adjustment", "last_number", b"last_number", "saved", b"saved", "scaled", b"scaled"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__grade_adjustment: _TypeAlias = _typing.Literal["grade_adjustment"]  # noqa: Y015
     _WhichOneofArgType__grade_adjustment: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment"]  # noqa: Y015
@@ -2400,10 +2406,15 @@ class SheetEntry(_message.Message):
     MARK_FIELD_NUMBER: _builtins.int
     ADJUSTMENT_FIELD_NUMBER: _builtins.int
     FEEDBACK_FIELD_NUMBER: _builtins.int
+    REMAINDER_FIELD_NUMBER: _builtins.int
+    DIVISOR_FIELD_NUMBER: _builtins.int
     part: _builtins.str
     """Empty for the whole work."""
     adjustment: _builtins.int
     feedback: _builtins.str
+    remainder: _builtins.int
+    """Only for a scaled adjustment: exactly, it is adjustment + remainder / divisor."""
+    divisor: _builtins.int
     @_builtins.property
     def mark(self) -> _lms_pb2.Mark: ...
     def __init__(
@@ -2413,10 +2424,12 @@ class SheetEntry(_message.Message):
         mark: _lms_pb2.Mark | None = ...,
         adjustment: _builtins.int = ...,
         feedback: _builtins.str = ...,
+        remainder: _builtins.int = ...,
+        divisor: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "content", b"content", "feedback", b"feedback", "mark", b"mark"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "content", b"content", "feedback", b"feedback", "mark", b"mark", "part", b"part"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "content", b"content", "divisor", b"divisor", "feedback", b"feedback", "mark", b"mark", "part", b"part", "remainder", b"remainder"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["mark", "adjustment", "feedback"]  # noqa: Y015
     _WhichOneofArgType_content: _TypeAlias = _typing.Literal["content", b"content"]  # noqa: Y015

@@ -156,3 +156,6 @@ RETRACTED_QUOTES_VERSION: Final = 13
 STUDY_VERSION: Final = 13
 """A message to the tutor and its reply can have a kind, and the reply next steps. Earlier messages reach
 the staff only on request. The text extraction has version 6."""
+
+EXACT_ADJUSTMENTS_VERSION: Final = 14
+"""A scaled adjustment keeps its exact fraction."""

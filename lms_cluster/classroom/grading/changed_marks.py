@@ -6,6 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
+from lms_cluster.classroom.grading.working_copies import load_copies
 from lms_cluster.classroom.points import Scores
 from lms_cluster.classroom.standing.grade_versions import (
     IS_MARK_OF_GRADE,
@@ -24,6 +26,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     write_versions,
 )
 from protos import lms_pb2 as lms
+from protos.command_pb2 import SheetEntry
 from protos.limits import POINTS_MAX
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import GradeVersion, RubricScore
@@ -89,6 +92,7 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
     )
     rows = rows.where(among(GradedPart.submission, numbers), GradedPart.in_grade, GradedPart.adjustment != 0)
     adjusted = grouped((row[0], row[1:]) for row in sorted(tuples(rows)))
+    scaled = {number: copy.scaled for number, copy in load_copies(numbers).items()}
     changes = []
     for key, old in marked.items():
         grade, marks = old.grade, followed(old.marks, ids.COMMENT.id(comment.number), new)
@@ -101,7 +105,8 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
             for place, (name, points) in enumerate(before.parts.items()):
                 if place in typed:
                     shares[name] = typed[place] - points
-            earned, parts = _points(old, shares, before, after)
+            rounding = _rounding(old, shares, marks, scaled.get(grade.submission, ()))
+            earned, parts = _points(old, shares, before, after, rounding)
             has_scores = old.start.automatic is None and sum(parts.values()) == earned
             has_typed_total = bool(typed) and sum(typed.values()) != grade.earned
             scores = list(enumerate(parts.values())) if has_scores or has_typed_total else []
@@ -125,24 +130,42 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
     return sorted(changes, key=lambda each: (each.old.student, each.old.submission))
 
 
-def _moved(given: int, before: int, after: int, maximum: int) -> int:
+def _rounding(
+    old: Marking, shares: Mapping[str, int], marks: Sequence[lms.Mark], scaled: Sequence[SheetEntry]
+) -> dict[str, int]:
+    """Returns what each scaled adjustment gains when it is rounded together with the new marks."""
+    if not scaled:
+        return {}
+    sheet = Sheet({(WHOLE, mark.id): mark for mark in old.marks}, dict(shares))
+    sheet.fit(old.start, {}, old.grade.earned)
+    sheet.restore_scaled(old.start, scaled)
+    before = sheet.shown_adjustments(old.start)
+    sheet.marks = {(WHOLE, mark.id): mark for mark in marks}
+    after = sheet.shown_adjustments(old.start)
+    return {part: after.get(part, 0) - before.get(part, 0) for part in before | after}
+
+
+def _moved(given: int, before: int, after: int, maximum: int, rounding: int) -> int:
     """Returns the new points of a part or of the whole, whose marks give `after` instead of `before`. The
     adjustment stays, but creates no extra credit: it may have made up for this very deduction."""
     extra_credit = max(0, given - max(maximum, before))
-    return max(0, min(given + after - before, max(maximum, after) + extra_credit, 100 * POINTS_MAX))
+    return max(
+        0, min(given + after - before + rounding, max(maximum, after) + extra_credit, 100 * POINTS_MAX)
+    )
 
 
 def _points(
-    old: Marking, shares: Mapping[str, int], before: Tally, after: Tally
+    old: Marking, shares: Mapping[str, int], before: Tally, after: Tally, rounding: Mapping[str, int]
 ) -> tuple[int, dict[str, int]]:
     """Returns the new points of the whole and of each part. `shares` are the adjustments of the parts."""
     earned, parts = old.grade.earned, {}
     for name, most in old.start.parts.items():
         given = max(0, before.parts[name] + shares.get(name, 0))
-        parts[name] = _moved(given, before.parts[name], after.parts[name], most)
+        parts[name] = _moved(given, before.parts[name], after.parts[name], most, rounding.get(name, 0))
         earned += (parts[name] - after.parts[name]) - (given - before.parts[name])
     least = min(old.start.automatic or 0, old.grade.earned)
-    return max(least, _moved(earned, before.earned, after.earned, old.start.maximum)), parts
+    earned = _moved(earned, before.earned, after.earned, old.start.maximum, rounding.get(WHOLE, 0))
+    return max(least, earned), parts
 
 
 def write_drafts(grades: Sequence[ChangedGrade], now_ms: int) -> None:

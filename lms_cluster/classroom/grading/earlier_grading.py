@@ -19,7 +19,7 @@ def describe_earlier(piece: OpenPiece, submission: Submission) -> lms.EarlierGra
     sheet, current = _offered(earlier, piece), piece.current
     grade = lms.Grade(
         marks=sheet.all_marks(),
-        adjustment=sum(sheet.adjustments.values()),
+        adjustment=sum(sheet.shown_adjustments(piece.start).values()),
         own_feedback=piece.feedback(sheet),
     )
     has_all = (

@@ -13,7 +13,7 @@ from lms_cluster.classroom.grading.working_copies import current_sheets, load_co
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
-from lms_cluster.classroom.standing.mark_points import amounts
+from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.standing.markings import marks_of
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
@@ -97,14 +97,18 @@ class OpenPiece:
         )
         self.saved, self.current, self.is_outdated = before, after, False
         had_grade = stored.HasField("grade_adjustment")
+        self._scaled = list(stored.scaled)
         if self.grade:
             self._add_points_and_feedback(newest, self.grade)
+            newest.restore_scaled(self.start, self._scaled)
         if self.grade or had_grade:
             self.saved, self.current = newest, rebased(before if had_grade else Sheet(), after, newest)
         if self.grade and self.current != newest:
             points = newest.points(self.start)
             is_first_by_hand = not had_grade and (not self.grade.by_tests or bool(self.tested))
-            if is_first_by_hand or stored.grade_adjustment != points.adjustment:
+            # A scaled adjustment can be rounded differently after a comment has changed.
+            is_same_scaled = newest.scaled_entries() and newest.adjustments == before.adjustments
+            if is_first_by_hand or not (is_same_scaled or stored.grade_adjustment == points.adjustment):
                 # Somebody has set the points after these changes were made, so those points stand.
                 self.current.fit(self.start, points.parts, points.earned)
                 self.is_outdated = self.current != newest
@@ -132,7 +136,10 @@ class OpenPiece:
             stored.current.extend(self.current.entries())
         if is_graded:
             stored.grade_adjustment = self.saved.points(self.start).adjustment
-        is_needed = stored.saved or stored.current or self._last_number > _last_number(self.saved)
+            scaled = self.saved.scaled_entries()
+            stored.scaled.extend([*scaled, *(each for each in self._scaled if each not in scaled)])
+        has_entries = stored.saved or stored.current or stored.scaled
+        is_needed = has_entries or self._last_number > _last_number(self.saved)
         store_copies(dict.fromkeys(self.members, stored if is_needed else None))
 
     def new_mark_id(self) -> str:
@@ -180,7 +187,7 @@ class OpenPiece:
         own = self.current.only(self.scope)
         marks = [own.marks[key] for key in sorted(own.marks)]
         details = [self.members, self.part, self.is_excused, marks, sorted(own.feedback.items())]
-        details.append(sorted(own.adjustments.items()))
+        details.append(sorted((part, nearest(amount)) for part, amount in own.adjustments.items()))
         if not self.part:
             details += [own.points(self.start).parts.items(), [each.version for each in self.grades.values()]]
         points, most = points_text(self.earned()), points_text(self.maximum)

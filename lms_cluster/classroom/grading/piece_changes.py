@@ -148,7 +148,7 @@ def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
             "adjustment", "OUT_OF_RANGE", min=least, max=points_text(piece.maximum), sent=sent
         )
     if piece.part:
-        piece.current.adjust(piece.part, adjustment - piece.current.adjustments.get(piece.part, 0))
+        piece.current.show_adjustment(piece.start, piece.part, adjustment)
     else:
         # A grade shows one adjustment. Those of its parts would change the new one when a part reaches 0.
         replaces = piece.grade is not None and adjustment != piece.current.points(piece.start).adjustment

@@ -45,7 +45,7 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
             new.version = piece.grades[number].version if piece.grade else 0
             items.append(grade_with_marks(new, piece.marks_for_grade(sheet), context, scores).item)
     delete_rows([GradedPart.submission], [(number,) for number in piece.members])
-    adjustment = sheet.points(piece.start).adjustment
+    adjustment, shares = sheet.points(piece.start).adjustment, sheet.shown_adjustments(piece.start)
     first = {name: row.first_grader_id for name, row in piece.graded_parts.items()}
     rows = [
         (
@@ -53,7 +53,7 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
             name,
             grader,
             piece.start.parts[name],
-            sheet.adjustments.get(name, 0),
+            shares.get(name, 0),
             adjustment,
             is_whole,
             first.get(name) if piece.grade else grader,

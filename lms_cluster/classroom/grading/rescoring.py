@@ -10,10 +10,19 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
-from lms_cluster.classroom.grading.sheets import WHOLE, Points, Sheet, part_for
+from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, adjustment_entry, adjustment_in, part_for
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
+from lms_cluster.classroom.rules_versions import EXACT_ADJUSTMENTS_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
-from lms_cluster.classroom.standing.mark_points import Start, amounts, exact_amount, nearest, tally
+from lms_cluster.classroom.standing.mark_points import (
+    DIVISOR_MAX,
+    Exact,
+    Start,
+    amounts,
+    exact_amount,
+    nearest,
+    tally,
+)
 from lms_cluster.classroom.standing.markings import Marking, markings, maximums, starts
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -36,8 +45,6 @@ from storage.state.models.working_copies import GradedPart, WorkingCopy
 from storage.state.sets import grouped, records, tuples, update_rows, values
 from storage.state.touched import note_rescored
 
-_DIVISOR_MAX = 10**9
-
 
 class Scale(NamedTuple):
     """The maximum of the whole and of each part, before and after."""
@@ -46,6 +53,8 @@ class Scale(NamedTuple):
     new: Mapping[str, int]
     whole_comments: Fraction | None = None
     """The factor for comments on a whole quiz, whose graders may see only some of its parts."""
+    is_exact: bool = True
+    """Earlier rules rounded the adjustments."""
 
     @property
     def changes(self) -> bool:
@@ -61,17 +70,23 @@ class Scale(NamedTuple):
         size = amount and max(1, nearest(_times(abs(amount), self._factor(part))))
         return size if amount > 0 else -size
 
+    def _exactly(self, amount: Exact, part: str) -> Exact:
+        if not self.is_exact:
+            return self.of(nearest(amount), part)
+        size = _times(abs(amount), self._factor(part))
+        return size if amount > 0 else -size
+
     def reprice(self, points: lms.Deduction) -> None:
         factor = (points.criterion == WHOLE and self.whole_comments) or self._factor(points.criterion)
-        exact = _times(exact_amount(points), factor).limit_denominator(_DIVISOR_MAX)
+        exact = _times(exact_amount(points), factor).limit_denominator(DIVISOR_MAX)
         points.amount = max(1, nearest(exact))
         rest = exact - points.amount
         points.remainder, points.divisor = rest.as_integer_ratio() if rest else (0, 0)
 
     def change(self, entries: Iterable[SheetEntry]) -> None:
         for entry in entries:
-            if entry.adjustment:
-                entry.adjustment = self.of(entry.adjustment, entry.part)
+            if amount := adjustment_in(entry):
+                entry.CopyFrom(adjustment_entry(entry.part, self._exactly(amount, entry.part)))
             for each in (*entry.mark.comment.deductions, *entry.mark.comment.bonuses):
                 self.reprice(each)
 
@@ -82,21 +97,34 @@ class Scale(NamedTuple):
         self.change(entries)
         scaled, own = Sheet.of(entries), self
         if old.automatic is not None:  # A student may have drawn or answered only some of the essays.
-            own = Scale(_with_sum(old.parts), _with_sum(new.parts))
-        earned, parts = own._points(sheet.points(old), old, new)
-        scaled.fit(new, {name: each for name, each in parts.items() if name in sheet.adjustments})
+            own = Scale(_with_sum(old.parts), _with_sum(new.parts), is_exact=self.is_exact)
+        earned, parts = own._points(sheet, old, new)
+        parts = {name: each for name, each in parts.items() if name in sheet.adjustments}
         adjusts_whole = WHOLE in sheet.adjustments or not old.parts.keys() <= new.parts.keys()
         adjusts_whole |= _own_factor(sheet.marks.values(), old, new) not in (None, self.whole_comments)
+        if self.is_exact:
+            scaled.fit_exactly(new, parts, earned if adjusts_whole else None)
+            return scaled
+        scaled.fit(new, {name: nearest(each) for name, each in parts.items()})
         if adjusts_whole and scaled.points(new).earned != earned:
-            scaled.fit(new, {}, earned)
+            scaled.fit(new, {}, nearest(earned))
         return scaled
 
-    def _points(self, before: Points, old: Start, new: Start) -> tuple[int, dict[str, int]]:
+    def _points_before(self, sheet: Sheet, old: Start) -> tuple[Exact, Mapping[str, Exact]]:
+        shown = sheet.points(old)
+        if not self.is_exact:
+            return shown.earned, shown.parts
+        earned, parts = sheet.exact_points(old)
+        is_typed = isinstance(sheet.adjustments.get(WHOLE), int)
+        return shown.earned if is_typed else max(0, earned), parts
+
+    def _points(self, sheet: Sheet, old: Start, new: Start) -> tuple[Exact, dict[str, Exact]]:
         """Returns the scaled points of the whole and of each part."""
-        lost = {name: most - before.parts[name] for name, most in old.parts.items() if name in new.parts}
-        parts = {name: max(0, new.parts[name] - self.of(amount, name)) for name, amount in lost.items()}
-        least, for_graders = new.automatic or 0, before.earned - (old.automatic or 0)
-        elsewhere = self.of(self.old[WHOLE] - for_graders - sum(lost.values()), WHOLE)
+        earned, before = self._points_before(sheet, old)
+        lost = {name: most - before[name] for name, most in old.parts.items() if name in new.parts}
+        parts = {name: max(0, new.parts[name] - self._exactly(amount, name)) for name, amount in lost.items()}
+        least, for_graders = new.automatic or 0, earned - (old.automatic or 0)
+        elsewhere = self._exactly(self.old[WHOLE] - for_graders - sum(lost.values()), WHOLE)
         left = self.new[WHOLE] - sum(new.parts[name] - points for name, points in parts.items()) - elsewhere
         return least + (max(0, left) if for_graders else 0), parts
 
@@ -161,6 +189,9 @@ class Rescoring:
         self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
         self._shares: dict[tuple[int, int], Mapping[str, int]] = {}
         """The new adjustments of a grade's parts, by its submission and its old adjustment."""
+        self._scaled_before = load_copies(self._work) if self.method == lms.RESCORING_SCALE else {}
+        self._scaled: dict[int, list[SheetEntry]] = {}
+        """The exact new adjustments of all versions, by submission."""
         self.submissions: set[int] = set()
         """Those whose grades `follow` has brought up to date."""
 
@@ -170,7 +201,8 @@ class Rescoring:
 
     def follow(self, assignment: Assignment, context: ApplyContext) -> lms.AssignmentEffects:
         """Returns the method and its alternatives, if there was anything to decide."""
-        scale = Scale(self._maximums, _maximums(assignment))
+        is_exact = context.version >= EXACT_ADJUSTMENTS_VERSION
+        scale = Scale(self._maximums, _maximums(assignment), is_exact=is_exact)
         if not scale.changes:
             return lms.AssignmentEffects()
         start_of = starts(dict.fromkeys(self._work, assignment.number))
@@ -194,6 +226,7 @@ class Rescoring:
             self._write_parts(scale, adjustments)
             if self.method == lms.RESCORING_SCALE:
                 self._scale_unsaved_changes(scale, adjustments)
+                self._store_exact_adjustments()
         others = [lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE]
         others += [lms.RESCORING_KEEP_POINTS] if self._points_fit(scale.new) else []
         return lms.AssignmentEffects(
@@ -315,7 +348,7 @@ class Rescoring:
         follows_tests = grade.by_tests and self.method != lms.RESCORING_SCALE
         from_tests = {
             part: scale.of(amount, part)
-            for part, amount in sheet.adjustments.items()
+            for part, amount in sheet.shown_adjustments(old.start).items()
             if follows_tests and part in (tested, WHOLE)
         }
         sheet = self._followed(sheet, old.start, start, scale)
@@ -327,7 +360,8 @@ class Rescoring:
         if not grade.earned and (old.tally().earned or not old.marks):
             return stored._replace(grade=grade._replace(earned=start.automatic or 0)), scores
         sheet.fit(start, voided)
-        self._shares[grade.submission, grade.earned - old.tally().earned] = sheet.adjustments
+        self._shares[grade.submission, grade.earned - old.tally().earned] = sheet.shown_adjustments(start)
+        self._scaled.setdefault(grade.submission, []).extend(sheet.scaled_entries())
         points = sheet.points(start)
         # An adjustment creates no extra credit: it may have made up for the wrong maximum.
         most = (
@@ -348,6 +382,8 @@ class Rescoring:
         scores = dict(self._scores[grade.submission, grade.version])
         by_name = {name: scores[place] for place, name in enumerate(old.start.parts) if place in scores}
         sheet.fit(old.start, by_name, grade.earned)
+        if copy := self._scaled_before.get(grade.submission):
+            sheet.restore_scaled(old.start, copy.scaled)
         return sheet
 
     def _write_parts(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:
@@ -390,6 +426,16 @@ class Rescoring:
             scale.change([*copy.saved, *copy.current])
             copy.grade_adjustment = adjustments.get((number, copy.grade_adjustment), copy.grade_adjustment)
         store_copies(copies)
+
+    def _store_exact_adjustments(self) -> None:
+        copies, changed = load_copies(self._scaled), {}
+        for number, entries in self._scaled.items():
+            copy = copies.get(number, StoredSheets())
+            if entries or copy.scaled:
+                del copy.scaled[:]
+                copy.scaled.extend(reversed(entries))  # If two fit, that of the draft applies.
+                changed[number] = copy
+        store_copies(changed)
 
 
 def _void(sheet: Sheet, essays: Mapping[str, int]) -> None:

@@ -7,9 +7,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
+from fractions import Fraction
+from math import ceil
 from typing import NamedTuple
 
-from lms_cluster.classroom.standing.mark_points import Start, amounts, tally
+from lms_cluster.classroom.standing.mark_points import (
+    DIVISOR_MAX,
+    Exact,
+    Start,
+    amounts,
+    exact_changes,
+    exact_tally,
+    nearest,
+    tally,
+)
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SheetEntry
 
@@ -31,7 +42,8 @@ class Sheet:
     marks: dict[tuple[str, str], lms.Mark] = field(default_factory=dict)
     """By part and id. Several parts can have the same comment without points. Sheets share these messages,
     so a change replaces one."""
-    adjustments: dict[str, int] = field(default_factory=dict)
+    adjustments: dict[str, Exact] = field(default_factory=dict)
+    """A scaled one is a Fraction, and is rounded together with the marks."""
     feedback: dict[str, str] = field(default_factory=dict)
 
     @classmethod
@@ -41,8 +53,8 @@ class Sheet:
             if each.HasField("mark"):
                 key = each.part, each.mark.id
                 sheet.marks[key] = with_places(sheet.marks.get(key, each.mark), each.mark.places)
-            elif each.adjustment:
-                sheet.adjust(each.part, each.adjustment)
+            elif adjustment := adjustment_in(each):
+                sheet.adjust(each.part, adjustment)
             else:
                 sheet.add_feedback(each.part, each.feedback)
         return sheet
@@ -50,9 +62,12 @@ class Sheet:
     def entries(self) -> list[SheetEntry]:
         return [
             *(SheetEntry(part=part, mark=mark) for (part, _), mark in self.marks.items()),
-            *(SheetEntry(part=part, adjustment=each) for part, each in sorted(self.adjustments.items())),
+            *(adjustment_entry(part, each) for part, each in sorted(self.adjustments.items())),
             *(SheetEntry(part=part, feedback=each) for part, each in sorted(self.feedback.items())),
         ]
+
+    def scaled_entries(self) -> list[SheetEntry]:
+        return [each for each in Sheet(adjustments=self.adjustments).entries() if each.divisor]
 
     def only(self, parts: Collection[str]) -> Sheet:
         return Sheet.of(each for each in self.entries() if each.part in parts)
@@ -65,31 +80,110 @@ class Sheet:
         """Returns each mark once, with its places from all parts."""
         return list(Sheet.of(SheetEntry(mark=mark) for mark in self.marks.values()).marks.values())
 
-    def adjust(self, part: str, change: int) -> None:
+    def adjust(self, part: str, change: Exact) -> None:
         if total := self.adjustments.pop(part, 0) + change:
             self.adjustments[part] = total
+
+    def set_adjustment(self, part: str, amount: Exact) -> None:
+        self.adjustments.pop(part, None)
+        self.adjust(part, amount)
 
     def add_feedback(self, part: str, text: str) -> None:
         if text:
             self.feedback[part] = appended(self.feedback.get(part, ""), text)
 
+    def _comments(self) -> list[lms.Comment]:
+        return [mark.comment for mark in self.all_marks()]
+
+    def exact_points(self, start: Start) -> tuple[Exact, dict[str, Exact]]:
+        """Returns the points of the whole, which may be below 0, and of each part. A part whose points were
+        typed has exactly those."""
+        earned, marked = exact_tally(self._comments(), start)
+        parts = dict(marked)
+        for name, rounded in tally(self._comments(), start).parts.items():
+            if amount := self.adjustments.get(name):
+                parts[name] = max(0, amount + (rounded if isinstance(amount, int) else marked[name]))
+        return earned + sum(parts.values()) - sum(marked.values()) + self.adjustments.get(WHOLE, 0), parts
+
+    def shown_adjustments(self, start: Start) -> dict[str, int]:
+        """Returns the hundredths that lead from the rounded points of the marks to the rounded result."""
+        shown = {part: amount for part, amount in self.adjustments.items() if isinstance(amount, int)}
+        if not (scaled := self.adjustments.keys() - shown.keys()):
+            return shown
+        comments = self._comments()
+        marked, (_, exact) = tally(comments, start), exact_tally(comments, start)
+        for name, points in marked.parts.items():
+            if name in scaled:
+                shown[name] = _rounded(exact[name] + self.adjustments[name]) - points
+        # Otherwise, the whole is the sum of its rounded parts.
+        if WHOLE in scaled or not exact_changes(comments).keys() <= start.parts.keys():
+            in_parts = sum(max(-points, shown.get(name, 0)) for name, points in marked.parts.items())
+            earned, _ = self.exact_points(start)
+            shown[WHOLE] = _rounded(earned) - marked.earned - in_parts
+        return shown
+
+    def show_adjustment(self, start: Start, part: str, amount: int, scaled: Iterable[Exact] = ()) -> None:
+        """Sets an adjustment that is shown as `amount`: one of `scaled` or the present one, if it fits."""
+        for candidate in (*scaled, self.adjustments.get(part, 0), 0):
+            self.set_adjustment(part, candidate)
+            if not (difference := amount - self.shown_adjustments(start).get(part, 0)):
+                return
+        self.set_adjustment(part, difference)
+
+    def restore_scaled(self, start: Start, scaled: Collection[SheetEntry]) -> None:
+        """A grade stores rounded points. This brings back the exact adjustments that still explain them."""
+        shown = self.shown_adjustments(start)
+        for part in (*start.parts, WHOLE) if scaled else ():
+            candidates = [adjustment_in(each) for each in scaled if each.part == part]
+            self.show_adjustment(start, part, shown.get(part, 0), candidates)
+
     def points(self, start: Start) -> Points:
-        marked = tally((mark.comment for mark in self.all_marks()), start)
-        parts = {name: max(0, each + self.adjustments.get(name, 0)) for name, each in marked.parts.items()}
-        change = sum(parts.values()) - sum(marked.parts.values()) + self.adjustments.get(WHOLE, 0)
+        marked, adjustments = tally(self._comments(), start), self.shown_adjustments(start)
+        parts = {name: max(0, each + adjustments.get(name, 0)) for name, each in marked.parts.items()}
+        change = sum(parts.values()) - sum(marked.parts.values()) + adjustments.get(WHOLE, 0)
         earned = max(0, marked.earned + change)
         has_scores = start.automatic is None and sum(parts.values()) == earned
         return Points(earned, parts, parts if has_scores else {}, earned - marked.earned)
 
     def fit(self, start: Start, parts: Mapping[str, int], earned: int | None = None) -> None:
         """Sets the adjustments that give these points to these parts, and `earned` to the whole."""
-        marked = tally((mark.comment for mark in self.all_marks()), start)
+        marked = tally(self._comments(), start)
         for name, points in marked.parts.items():
             if name in parts:
-                self.adjust(name, parts[name] - points - self.adjustments.get(name, 0))
+                self.show_adjustment(start, name, parts[name] - points)
         if earned is not None:
             in_parts = sum(self.points(start).parts.values()) - sum(marked.parts.values())
-            self.adjust(WHOLE, earned - marked.earned - in_parts - self.adjustments.get(WHOLE, 0))
+            self.show_adjustment(start, WHOLE, earned - marked.earned - in_parts)
+
+    def fit_exactly(self, start: Start, parts: Mapping[str, Exact], earned: Exact | None) -> None:
+        """Sets the scaled adjustments that give these points before any rounding."""
+        _, marked = exact_tally(self._comments(), start)
+        for name, points in parts.items():
+            self.set_adjustment(name, _storable(points - marked[name]))
+        if earned is not None:
+            self.set_adjustment(WHOLE, 0)
+            unadjusted, _ = self.exact_points(start)
+            self.set_adjustment(WHOLE, _storable(earned - unadjusted))
+
+
+def _rounded(points: Exact) -> int:
+    """Rounds halves down, as the points after a deduction are."""
+    return ceil(points - Fraction(1, 2))
+
+
+def _storable(amount: Exact) -> Fraction:
+    return Fraction(amount).limit_denominator(DIVISOR_MAX)
+
+
+def adjustment_in(entry: SheetEntry) -> Exact:
+    return entry.adjustment + Fraction(entry.remainder, entry.divisor) if entry.divisor else entry.adjustment
+
+
+def adjustment_entry(part: str, amount: Exact) -> SheetEntry:
+    entry = SheetEntry(part=part, adjustment=nearest(amount))
+    if isinstance(amount, Fraction):
+        entry.remainder, entry.divisor = _storable(amount - entry.adjustment).as_integer_ratio()
+    return entry
 
 
 def with_places(mark: lms.Mark, places: Iterable[lms.MarkPlace]) -> lms.Mark:
@@ -137,7 +231,11 @@ def rebased(before: Sheet, after: Sheet, newest: Sheet) -> Sheet:
     sheet.marks = {key: mark for key, mark in sheet.marks.items() if key[1] not in outdated or key in changed}
     sheet.marks |= {key: mark for key, mark in after.marks.items() if key[1] in outdated or key in changed}
     for part in before.adjustments | after.adjustments:
-        sheet.adjust(part, after.adjustments.get(part, 0) - before.adjustments.get(part, 0))
+        was, wanted = before.adjustments.get(part, 0), after.adjustments.get(part, 0)
+        if sheet.adjustments.get(part, 0) == was:
+            sheet.set_adjustment(part, wanted)
+        elif wanted != was:
+            sheet.adjust(part, wanted - was)
     for part in before.feedback | after.feedback:
         old, new = before.feedback.get(part, ""), after.feedback.get(part, "")
         if new != old:

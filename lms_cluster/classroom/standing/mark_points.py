@@ -8,6 +8,10 @@ from typing import NamedTuple
 
 from protos import lms_pb2 as lms
 
+Exact = int | Fraction
+"""Only scaling gives a Fraction."""
+DIVISOR_MAX = 10**9
+
 
 class Missed(NamedTuple):
     """The points that the tests, or the automatic questions of a quiz, have not given."""
@@ -66,12 +70,25 @@ def exact_changes(comments: Iterable[lms.Comment]) -> dict[str, int | Fraction]:
     return changes
 
 
+def _full_points(start: Start) -> dict[str, int]:
+    missed = start.missed
+    return {name: most - missed.amount * (name == missed.criterion) for name, most in start.parts.items()}
+
+
+def exact_tally(comments: Iterable[lms.Comment], start: Start) -> tuple[Exact, dict[str, Exact]]:
+    """Returns the points of the whole and of each part, before `tally` rounds them."""
+    changes, full = exact_changes(comments), _full_points(start)
+    changes |= {name: max(changes.get(name, 0), -most) for name, most in full.items()}
+    total = start.maximum - start.missed.amount + sum(changes.values())
+    return max(start.automatic or 0, total), {name: most + changes[name] for name, most in full.items()}
+
+
 def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
     """Adds up the comments, and rounds only the sums. Points for a criterion that the work does not have
     count for the total."""
     comments, missed = list(comments), start.missed
     changes = exact_changes(comments)
-    full = {name: most - missed.amount * (name == missed.criterion) for name, most in start.parts.items()}
+    full = _full_points(start)
     sums = {name: most + nearest(changes.get(name, 0)) for name, most in full.items()}
     parts = {name: max(0, points) for name, points in sums.items()}
     if changes.keys() <= parts.keys():
