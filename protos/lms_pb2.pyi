@@ -5932,6 +5932,8 @@ class Progress(_message.Message):
     PARTS_FIELD_NUMBER: _builtins.int
     NEEDED_FIELD_NUMBER: _builtins.int
     PROPOSED_TOTAL_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    TOTAL_WITH_MISSING_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     materials: _builtins.int
@@ -5965,6 +5967,14 @@ class Progress(_message.Message):
     def proposed_total(self) -> Global___CourseTotal:
         """What `draft_total` would be with Filter.proposal."""
 
+    @_builtins.property
+    def missing(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalPart]:
+        """Missing work that `total`, or else `points_max`, leaves out because it has no released grade. Only in a request for one student."""
+
+    @_builtins.property
+    def total_with_missing(self) -> Global___CourseTotal:
+        """What `total` would be with 0 points for `missing`. Absent without either of them."""
+
     def __init__(
         self,
         *,
@@ -5984,10 +5994,12 @@ class Progress(_message.Message):
         parts: _abc.Iterable[Global___TotalPart] | None = ...,
         needed: Global___NeededScores | None = ...,
         proposed_total: Global___CourseTotal | None = ...,
+        missing: _abc.Iterable[Global___TotalPart] | None = ...,
+        total_with_missing: Global___CourseTotal | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "proposed_total", b"proposed_total", "total", b"total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "proposed_total", b"proposed_total", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "proposed_total", b"proposed_total", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "missing", b"missing", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "proposed_total", b"proposed_total", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6040,7 +6052,7 @@ class TotalPart(_message.Message):
     EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     group: _builtins.str
-    """The name of its GradeGroup. Empty if only a rule names it."""
+    """The name of its GradeGroup. Empty if only a rule names it, or if there is no course total."""
     maximum: _builtins.int
     earned: _builtins.int
     """Before the late penalty. Absent without a released grade, and if the student is excused."""

@@ -1270,6 +1270,8 @@ class ProgressFields:
     parts: tuple[TotalPart, ...] = ()
     needed: NeededScores | None = None
     proposed_total: CourseTotal | None = None
+    missing: tuple[TotalPart, ...] = ()
+    total_with_missing: CourseTotal | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

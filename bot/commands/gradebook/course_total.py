@@ -21,6 +21,7 @@ from bot.client import (
     LmsError,
     Progress,
     Receipt,
+    TotalPart,
     weights_change,
 )
 from bot.commands.gradebook import router
@@ -30,7 +31,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, facts
 from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
 from bot.core.errors import BadArgument, asking_again, unless_failed
-from bot.core.i18n import N_, _, unless_zero
+from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply
 from bot.core.richtext import Content
@@ -52,16 +53,39 @@ def standing(progress: Progress) -> str:
         "{points} of {points_max} points so far ({percent})",
         points=phrases.format_points(progress.score_hundredths),
         points_max=phrases.format_points(progress.maximum),
-        percent=exact_percent(10 * (1000 * progress.score_hundredths // progress.maximum)),
+        percent=_percent_of(progress.score_hundredths, progress.maximum),
     )
 
 
-def total_details(total: CourseTotal | None) -> list[Content]:
+def _percent_of(score: int, maximum: int) -> str:
+    """Rounds halves up to hundredths of a percent, like a course total."""
+    return exact_percent((2 * 100 * 100 * score + maximum) // (2 * maximum))
+
+
+def missing_work(progress: Progress) -> list[str]:
+    """Names the missing work that `standing` leaves out, and gives the total if it stays missing."""
+    if not progress.missing or (progress.total and progress.total.final_grade):
+        return []
+    if progress.total_with_missing:
+        total = total_and_letter(progress.total_with_missing)
+    else:
+        score = progress.score_hundredths
+        maximum = progress.maximum + sum(part.maximum for part in progress.missing)
+        total = f"{out_of(score, maximum)} ({_percent_of(score, maximum)})"
+    titles = phrases.item_labels([part.assignment_id for part in progress.missing])
+    return [
+        _("Missing work, not counted yet: {assignments}", assignments=titles),
+        _("Total if it stays missing: {total}", total=total),
+    ]
+
+
+def total_details(progress: Progress) -> list[Content]:
     """The groups of a total, and its formula."""
+    total, missing = progress.total, progress.missing
     if total is None or total.percent_hundredths is None:
         return [*set_by_hand(total.final_grade if total else None)]
     head = [_("Group"), _("Weight"), _("Points")]
-    rows = [[group.name, _weight_text(group), _group_points(group)] for group in total.groups]
+    rows = [[group.name, _weight_text(group), _group_points(group, missing)] for group in total.groups]
     if any(group.dropped for group in total.groups):
         head.append(_("Dropped"))
         rows = [
@@ -92,11 +116,16 @@ def _weight_text(group: GradeGroup | GroupTotal) -> str:
     return _("extra credit, up to {percent}", percent=weight) if group.extra_credit else weight
 
 
-def _group_points(group: GroupTotal) -> str:
+def _group_points(group: GroupTotal, missing: Sequence[TotalPart]) -> str:
     if group.fixed_bonus:
         return _("fixed bonus")
-    points = out_of(group.score_hundredths, group.maximum) if group.maximum else _("no grades yet")
-    return points if group.percent_hundredths is None else f"{points} → {_share(group)}"
+    texts = []
+    if group.maximum:
+        points = out_of(group.score_hundredths, group.maximum)
+        texts.append(points if group.percent_hundredths is None else f"{points} → {_share(group)}")
+    if count := sum(part.group == group.name for part in missing):
+        texts.append(ngettext("{count} missing", "{count} missing", count))
+    return ", ".join(texts) or _("no grades yet")
 
 
 def _share(group: GroupTotal) -> str:
@@ -107,8 +136,8 @@ def _share(group: GroupTotal) -> str:
     return f"{phrases.format_points(score)}/{phrases.format_points(group.maximum)}"
 
 
-def group_heading(group: GroupTotal) -> str:
-    return f"{group.name} ({_weight_text(group)}): {_group_points(group)}"
+def group_heading(group: GroupTotal, missing: Sequence[TotalPart]) -> str:
+    return f"{group.name} ({_weight_text(group)}): {_group_points(group, missing)}"
 
 
 def _formula(groups: Sequence[GroupTotal], bonuses: Sequence[GroupTotal]) -> str:

@@ -23,7 +23,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
 )
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import standing, total_details
+from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.gradebook.grader_statistics import (
     clear_differences,
     frequent_deductions,
@@ -229,6 +229,8 @@ async def progress_of(chat: Chat, words: str) -> Progress:
 async def student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
     grade = [await _grade_line(chat, progress.student, assignment_id)] if assignment_id else []
     first, *others = *grade, standing(progress)
+    if progress.missing or progress.draft_total != progress.total:
+        others.append(_("This is what the student sees. The gradebook also counts drafts."))
     by_hand = menu_button("finalgrade", progress.student).in_page
     reply = card(
         f"{progress.student_name}: {first}",
@@ -257,7 +259,7 @@ def _details(progress: Progress) -> list[Content]:
         (_("Handed in"), _count_of(progress.assignments_submitted, progress.assignments)),
         (_("Graded"), str(progress.assignments_graded) if progress.assignments_graded else None),
     )
-    return [*total_details(progress.total), counts]
+    return [*missing_work(progress), *total_details(progress), counts]
 
 
 def student_row(progress: Progress) -> Row:

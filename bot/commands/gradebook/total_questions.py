@@ -11,7 +11,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.gradebook.course_total import from_groups_to_total, group_heading, standing
+from bot.commands.gradebook.course_total import from_groups_to_total, group_heading, missing_work, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
@@ -120,16 +120,17 @@ def _sum_of_points(answer: Progress) -> list[str]:
         "No weights are set, so this is the sum of your released scores, after late penalties. "
         "Work that is excused, withdrawn or not graded does not count."
     )
-    return [standing(answer), *([rule] if answer.maximum else [])]
+    return [standing(answer), *missing_work(answer), *([rule] if answer.maximum else [])]
 
 
 def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> list[Content]:
-    lines: list[Content] = [standing(answer), *set_by_hand(total.final_grade)]
+    lines: list[Content] = [standing(answer), *missing_work(answer), *set_by_hand(total.final_grade)]
     if total.percent_hundredths is None:
         return lines
     for group in total.groups:
         rows = [_part_row(part, group, total) for part in answer.parts if part.group == group.name]
-        lines.append(Listing(rows, group_heading(group)) if rows else group_heading(group))
+        heading = group_heading(group, answer.missing)
+        lines.append(Listing(rows, heading) if rows else heading)
     if rows := [_part_row(part, GroupTotal(), total) for part in answer.parts if not part.group]:
         lines.append(Listing(rows, _("Counts only through a rule")))
     lines += from_groups_to_total(total)
@@ -194,7 +195,7 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Cont
     if total.final_grade:
         return [*set_by_hand(total.final_grade), _("Further points do not change it.")]
     now = _("Your total so far: {total}", total=total_and_letter(total))
-    so_far = [] if total.percent_hundredths is None else [now]
+    so_far = [] if total.percent_hundredths is None else [now, *missing_work(answer)]
     parts = {part.assignment_id: part for part in answer.parts}
     if assignment_id and not needed.scores:
         return [_not_open(assignment_id, parts.get(assignment_id)), *so_far]

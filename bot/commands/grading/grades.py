@@ -13,7 +13,7 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import Grade, LmsError, Part, Regrade, Submission
-from bot.commands.gradebook.course_total import standing, total_details
+from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading import router
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
 from bot.commands.routing import menu_button
@@ -105,8 +105,9 @@ async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
             return await file_card(chat, grade.id, grade.files, values["file"], back)
         return (await grade_card(chat, grade)).at("grades", wanted)
     if not grades:
-        by_hand = [line for own in await chat.lms.progress() for line in total_details(own.total)]
-        return card(_("You have no grades yet."), *by_hand, buttons=[menu_button("submissions")])
+        own = next(iter(await chat.lms.progress()), None)
+        lines = [*missing_work(own), *total_details(own)] if own else []
+        return card(_("You have no grades yet."), *lines, buttons=[menu_button("submissions")])
     return await _grade_list(chat, newest.values(), values["page"], values["search"])
 
 
@@ -131,10 +132,11 @@ async def _grade_list(chat: Chat, grades: Iterable[Grade], page: int | None, wor
     own = next(iter(await chat.lms.progress()), None)
     return shown.card(
         standing(own) if own else _("My grades"),
+        *(missing_work(own) if own else []),
         *shown.option_search(_("Search by title"), words),
         *([nothing_matches(words)] if words and not found else []),
         Listing([grade_row(chat, each) for each in shown.items]),
-        *(total_details(own.total) if own else []),
+        *(total_details(own) if own else []),
         buttons=[menu_button("progress")],
     ).at("grades", words=words)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.commands.gradebook.course_total import standing, total_details
+from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading.grades import counting_grades, grade_card, grade_row, require_grade
 from bot.commands.places import router
 from bot.commands.places.views import (
@@ -32,13 +32,16 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         view = card_view(await grade_card(chat, grade), button(_("Grades"), "grades"))
         return replace(view, notes_look=True)
     own = next(iter(await chat.lms.progress()), None)
+    missing = missing_work(own) if own else []
     if not (found or (own and own.total and own.total.final_grade)):
-        return PlaceView(_("Grades"), details(_("You have no grades yet.")), [menu_button("submissions")])
+        return PlaceView(
+            _("Grades"), details(_("You have no grades yet."), *missing), [menu_button("submissions")]
+        )
     latest = sorted(found.values(), key=lambda each: each.graded_at, reverse=True)
     shown = (each for each in latest if not request.words or fit(request.words, each.assignment_title))
     return PlaceView(
         _("Grades"),
-        details(*([bold(standing(own)), *total_details(own.total)] if own else [])),
+        details(*([bold(standing(own)), *missing, *total_details(own)] if own else [])),
         [menu_button("submissions"), menu_button("progress")],
         search=_("Search by title") if request.words or len(found) > PAGE_ITEMS else "",
         groups=[Listing([grade_row(chat, each) for each in shown])],

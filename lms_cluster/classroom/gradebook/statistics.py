@@ -11,7 +11,7 @@ from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.gradebook.grader_statistics import grader_statistics
-from lms_cluster.classroom.gradebook.total_questions import answer_total_question
+from lms_cluster.classroom.gradebook.total_questions import explain_total
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
@@ -110,14 +110,7 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
 def find_progress(search: Search) -> list[lms.Item]:
     """Progress of each student of the class."""
     students = students_on_page(search)
-    if not students:
-        return []
-    items = _progress(students, search)
-    if search.filter.HasField("total_question") and (search.own or search.filter.student):
-        student = students[0].username
-        released = results_of([student], search.past_term, with_drafts=False)[student]
-        items[0].progress.MergeFrom(answer_total_question(student, released, search))
-    return items
+    return _progress(students, search) if students else []
 
 
 def students_on_page(search: Search) -> list[User]:
@@ -175,6 +168,8 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
             draft_total=totals.of(student.username, drafts[student.username]) if drafts else None,
             proposed_total=proposed.of(student.username, drafts[student.username]) if proposed else None,
         )
+        if search.own or search.filter.student or search.keys == (student.username,):
+            data.MergeFrom(explain_total(totals, student.username, released[student.username], search))
         items.append(lms.Item(id=student.username, progress=data))
     return items
 

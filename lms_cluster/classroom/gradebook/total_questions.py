@@ -1,4 +1,4 @@
-"""What a student's course total consists of, and which scores they need for a goal.
+"""What a student's course total consists of, what it leaves out, and which scores they need for a goal.
 
 The answers use only what the student can read: released grades, and the points and dates of assignments.
 """
@@ -23,21 +23,31 @@ from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 
 
-def answer_total_question(student: str, released: Mapping[int, Result], search: Search) -> lms.Progress:
-    """Fills only `parts` and `needed`. `released` has the student's grades, by assignment number."""
-    totals = Totals(search.past_term)
-    if not totals.groups:
-        return lms.Progress()
+def explain_total(
+    totals: Totals, student: str, released: Mapping[int, Result], search: Search
+) -> lms.Progress:
+    """Fills only the missing work, and the answer to a question about the total. `released` has the student's
+    grades, by assignment number."""
     parts = _parts(totals, student, released, search)
-    return lms.Progress(parts=parts, needed=_needed(totals, parts, released, search.filter.total_question))
+    missing = [part for part in parts if part.missing and part.maximum and not part.HasField("earned")]
+    zeros = {_number(part.assignment_id): Result(0, 0, part.maximum, excused=False) for part in missing}
+    has_question = totals.groups and search.filter.HasField("total_question")
+    return lms.Progress(
+        missing=missing,
+        total_with_missing=totals.of(student, {**released, **zeros}) if zeros else None,
+        parts=parts if has_question else (),
+        needed=_needed(totals, parts, released, search.filter.total_question) if has_question else None,
+    )
 
 
 def _parts(
     totals: Totals, student: str, released: Mapping[int, Result], search: Search
 ) -> list[lms.TotalPart]:
-    """The assignments of the total, except withdrawn ones and practice quizzes without a grade."""
+    """The assignments of the total, except withdrawn ones and practice quizzes without a grade. Without
+    groups, all assignments count."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
-    rows = {ids.ASSIGNMENT.id(row.number): row for row in Assignment.select().where(counts)}
+    assignments = Assignment.select().where(counts).order_by(Assignment.due_ms, Assignment.number)
+    rows = {ids.ASSIGNMENT.id(row.number): row for row in assignments}
     numbers = [row.number for row in rows.values()]
     practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice} - released.keys()
     extensions = Extensions(numbers, student).seen_by(search.principal)
@@ -58,7 +68,8 @@ def _parts(
         )
 
     groups = {id_: group.name for group in totals.groups for id_ in group.assignment_ids}
-    groups |= {id_: "" for id_ in counted_by_rules(totals.rules) if id_ not in groups}
+    others = counted_by_rules(totals.rules) if totals.groups else rows
+    groups |= {id_: "" for id_ in others if id_ not in groups}
     return [
         part(group, rows[id_])
         for id_, group in groups.items()
