@@ -73,7 +73,7 @@ class Scale(NamedTuple):
     def _exactly(self, amount: Exact, part: str) -> Exact:
         if not self.is_exact:
             return self.of(nearest(amount), part)
-        size = _times(abs(amount), self._factor(part))
+        size = _times(abs(Fraction(amount)), self._factor(part))
         return size if amount > 0 else -size
 
     def reprice(self, points: lms.Deduction) -> None:

@@ -93,16 +93,18 @@ class Sheet:
             self.feedback[part] = appended(self.feedback.get(part, ""), text)
 
     def _comments(self) -> list[lms.Comment]:
-        return [mark.comment for mark in self.all_marks()]
+        return list({mark.id: mark.comment for mark in reversed(self.marks.values())}.values())
 
     def exact_points(self, start: Start) -> tuple[Exact, dict[str, Exact]]:
         """Returns the points of the whole, which may be below 0, and of each part. A part whose points were
         typed has exactly those."""
         earned, marked = exact_tally(self._comments(), start)
         parts = dict(marked)
-        for name, rounded in tally(self._comments(), start).parts.items():
+        for name, points in marked.items():
             if amount := self.adjustments.get(name):
-                parts[name] = max(0, amount + (rounded if isinstance(amount, int) else marked[name]))
+                is_typed = isinstance(amount, int) and points.denominator > 1
+                base = tally(self._comments(), start).parts[name] if is_typed else points
+                parts[name] = max(0, base + amount)
         return earned + sum(parts.values()) - sum(marked.values()) + self.adjustments.get(WHOLE, 0), parts
 
     def shown_adjustments(self, start: Start) -> dict[str, int]:
@@ -132,10 +134,16 @@ class Sheet:
 
     def restore_scaled(self, start: Start, scaled: Collection[SheetEntry]) -> None:
         """A grade stores rounded points. This brings back the exact adjustments that still explain them."""
+        if not scaled:
+            return
         shown = self.shown_adjustments(start)
-        for part in (*start.parts, WHOLE) if scaled else ():
-            candidates = [adjustment_in(each) for each in scaled if each.part == part]
-            self.show_adjustment(start, part, shown.get(part, 0), candidates)
+        marked, (_, exact) = tally(self._comments(), start), exact_tally(self._comments(), start)
+        for entry in reversed([each for each in scaled if each.part in exact]):
+            part, amount = entry.part, adjustment_in(entry)
+            if _rounded(exact[part] + amount) == marked.parts[part] + shown.get(part, 0):
+                self.set_adjustment(part, amount)
+        of_whole = [adjustment_in(each) for each in scaled if each.part == WHOLE]
+        self.show_adjustment(start, WHOLE, shown.get(WHOLE, 0), of_whole)
 
     def points(self, start: Start) -> Points:
         marked, adjustments = tally(self._comments(), start), self.shown_adjustments(start)
