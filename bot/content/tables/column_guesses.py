@@ -10,7 +10,7 @@ from itertools import takewhile
 from bot.client import Assignment
 from protos.shared.name_search import plain_words
 
-_ABBREVIATION_LETTERS_MAX = 4
+_ABBREVIATION_LETTERS_MAX = 3
 
 
 def guesses(titles: Mapping[str, str], assignments: Sequence[Assignment]) -> dict[str, Assignment | None]:

@@ -169,11 +169,20 @@ def test_a_person_may_be_called_like_a_column_or_a_total(username: str, name: st
     "rows",
     [
         [["username", "A1"], ["ada", "3"], ["username", "A1"]],
-        [["username", "A1"], ["ada", "3"], ["Total", "3"]],
         [["username", "assignment", "points"], ["ada", "A1", "3"], ["username", "assignment", "points"]],
+    ],
+)
+def test_a_second_header_among_grades_is_named(rows: list[list[str]]) -> None:
+    with pytest.raises(BadSheet, match="line 3: "):
+        read_grades(csv_files.read(csv_files.write(rows)), TITLED)
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [["username", "A1"], ["ada", "3"], ["Total", "3"]],
         [["username", "assignment", "points"], ["ada", "A1", "3"], ["Total", "", "3"]],
     ],
 )
-def test_a_second_header_or_a_total_among_grades_is_named(rows: list[list[str]]) -> None:
-    with pytest.raises(BadSheet, match="line 3: "):
-        read_grades(csv_files.read(csv_files.write(rows)), TITLED)
+def test_a_total_among_grades_is_skipped_and_named(rows: list[list[str]]) -> None:
+    assert read_grades(csv_files.read(csv_files.write(rows)), TITLED).summaries == {3: "Total"}

@@ -39,7 +39,7 @@ def test_all_views_agree_on_the_missing_work(course: Course, has_weights: bool) 
     due = {"title": "Work", "instructions": "Why?", "points": 10, "due": at(course.now_ms + DAY_MS)}
     tasks = [
         course.accepted("grace", create_assignment=due | fields).item.id
-        for fields in ({}, {}, {}, {}, {}, {"team_max": 2}, {"on_paper": True})
+        for fields in ({}, {}, {}, {}, {}, {}, {"on_paper": True})
     ]
     absent, handed_in, extended, excused, recorded, of_team, on_paper = tasks
     course.submission("ann", handed_in)
