@@ -76,13 +76,13 @@ class ChatWork:
         for submission_id, attempt in self.receipts.items():
             if attempts.get(submission_id) != attempt:
                 yield f"has a receipt, and is lost: {submission_id}, attempt {attempt}"
-        for text, times in Counter(each.text for each in submissions).items():
+        handed_in = Counter(text for each in submissions for text in each.text.split("\n\n"))
+        for text, times in handed_in.items():
             if times > 1:
                 yield f"applied twice: {text}"
-        handed_in = {text for each in submissions for text in each.text.split("\n\n")}
-        for text in sorted(handed_in - self._attempts_before.keys()):
-            yield f"never handed in: {text}"
-        stored = handed_in.union(in_drafts)
+            if text not in self._attempts_before:
+                yield f"never handed in: {text}"
+        stored = {*handed_in, *in_drafts}
         for reply in self.replies:
             if offered := _OFFERED.search(reply.text):
                 yield from self._card_violations(reply.text, int(offered[1]), stored)

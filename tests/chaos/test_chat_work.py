@@ -64,7 +64,7 @@ async def test_lost_or_repeated_work_and_wrong_cards_are_reported():
     assert reported() == []
     assert reported(in_drafts=[]) == ["on a card, and lost"]
     assert reported([first]) == ["has a receipt, and is lost", "on a card, and lost"]
-    assert reported([first, second, second]) == ["applied twice"]
+    assert reported([first, replace(second, text=f"{first.text}\n\n{second.text}")]) == ["applied twice"]
     assert reported([first, second, replace(second, text="other")]) == ["never handed in"]
     work.replies[-1] = replace(card, text=card.text.replace("attempt 2", "attempt 6"))
     assert reported() == ["a card contradicts itself"]

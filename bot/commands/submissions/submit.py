@@ -481,7 +481,7 @@ def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness
 
 
 def _hand_in_question(assignment: Assignment, replaced: Submission | None) -> str:
-    """`assignment.submissions` is from an earlier read, and can lack a teammate's newest attempt."""
+    """The number follows the replaced attempt, so both agree even if a teammate has just handed in."""
     title = assignment.label
     attempt = replaced.attempt + 1 if replaced else 1
     if attempts_max := assignment.rules.attempts_max:
