@@ -24,7 +24,7 @@ from bot.content.files.stored_content import stored_content
 from bot.core.command import STAFF, BadValue
 from bot.core.i18n import _, current_language
 from bot.core.messages import OutgoingFile
-from documents import worker
+from documents import libreoffice, worker
 from documents.errors import ExtractionError
 from documents.formats import Format, format_of
 from documents.large_files import Content
@@ -70,9 +70,8 @@ async def _written_in_turn(chat: Chat, submission: Submission, grade: Grade) -> 
                 office = OfficeFile(file.name, content, file.sha256, is_work=True, member=member)
                 if not isinstance(pdf := pages_of(chat, office, stack), NoPages):
                     pages[file.sha256, member] = pdf
-        return await _written(
-            Job(current_language(), grade, submission.text, submission.files, contents, pages)
-        )
+        job = Job(current_language(), grade, submission.text, submission.files, contents, pages)
+        return await _written(replace(job, lacks_math=bool(pages) and libreoffice.lacks_math()))
 
 
 async def _written_members(file: File, content: Content, grade: Grade) -> list[str]:

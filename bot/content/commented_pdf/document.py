@@ -26,6 +26,7 @@ from documents.formats.notebook import notebook_cells
 from documents.formats.notebook.cells import sources_of
 from documents.formats.pdf.page_picture import drawn_pages, page_shapes
 from documents.large_files import TEXT_FILE_BYTES_MAX, Content, whole
+from documents.libreoffice.sources import has_formulas
 from documents.model import Element, element, text_of, within
 from documents.pictures import opened_picture, readable_side, upright
 from documents.text_files import decoded
@@ -74,7 +75,7 @@ class Document:
             if format_of(file.name) is Format.ZIP:
                 write = partial(self._archive, file.sha256)
             elif pages := job.pages.get((file.sha256, "")):
-                write, content = self._pages, pages
+                write = partial(self._office_file, pages)
             own = [pin for pin in pins if pin.place.sha256 == file.sha256]
             self._try(file.name, partial(write, file.name, content, own))
         notes = []
@@ -133,7 +134,7 @@ class Document:
 
         def write(path: str, own: Sequence[Pin]) -> None:
             if pages := self._job.pages.get((sha256, path)):
-                self._pages(path, pages, own)
+                self._office_file(pages, path, archive.read(members[path]), own)
             else:
                 self._file(path, archive.read(members[path]), own)
 
@@ -162,6 +163,11 @@ class Document:
             self._notebook(name, decoded(content), pins)
         else:
             self._lines(name, decoded(content), pins)
+
+    def _office_file(self, pages: Content, name: str, content: Content, pins: Sequence[Pin]) -> None:
+        self._pages(name, pages, pins)
+        if self._job.lacks_math and has_formulas(content):
+            self._incomplete[name] = None
 
     def _pages(self, name: str, content: Content, pins: Sequence[Pin]) -> None:
         for number in range(1, len(page_shapes(content)) + 1):

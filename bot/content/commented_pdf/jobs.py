@@ -23,6 +23,8 @@ class Job:
     """The keys are digests. A file without its content is left out, with a note."""
     pages: Mapping[tuple[str, str], Content] = field(default_factory=dict)
     """The PDFs of office files, by their digest and their path within an archive."""
+    lacks_math: bool = False
+    """The pages were made without LibreOffice Math."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -353,6 +353,9 @@ async def test_without_libreoffice_math_only_formulas_are_affected(room: Room, m
     assert await shown(1) == ("page", "So:p/q p/q p/q", True)
     assert await shown(2) == ("page", "p/q", True)
     assert await shown(3) == ("page", "So:", True)
+    await room.grace.say(f"/grade {work} 1")
+    with_comments = await room.grace.say(f"/submissions {work} comments=yes")
+    assert "The PDF lacks all or parts of b.docx, c.pptx, d.rtf." in text_of(with_comments)
 
     hidden = f"<p><oMath {math}><r><t>x=</t></r><r><w:rPr><w:vanish/></w:rPr><t>42</t></r></oMath></p>"
     handout = (await read(room.ada, await room.course.publish("x.docx", whole_word_file([hidden]))))["view"]
