@@ -11,7 +11,7 @@ import os
 import signal
 import stat
 import struct
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from ctypes import c_long, c_void_p
 from functools import cache
 from pathlib import Path
@@ -23,7 +23,7 @@ SYSTEM_FILES = (
 )
 SYSTEM_CALLS = """
     access brk chdir clock_getres clock_gettime clock_nanosleep close copy_file_range dup dup2 dup3 eventfd2
-    exit exit_group faccessat faccessat2 fadvise64 fallocate fcntl fdatasync flock fstat fstatfs fsync
+    exit exit_group faccessat faccessat2 fadvise64 fallocate fdatasync flock fstat fstatfs fsync
     ftruncate futex getcwd getdents64 getegid geteuid getgid getpid getppid getrandom getresgid getresuid
     getrusage gettid gettimeofday getuid link linkat lseek lstat madvise mkdir mkdirat mmap mprotect mremap
     munmap nanosleep newfstatat open openat pipe pipe2 poll ppoll pread64 pselect6 pwrite64 read readlink
@@ -39,6 +39,8 @@ _READ_FILE, _READ_FOLDER = 0b100, 0b1000
 _RIGHTS_BY_VERSION, _RIGHTS = {1: 13, 2: 14}, 15
 _SET_DEATH_SIGNAL, _SET_NO_NEW_PRIVILEGES = 1, 38
 _ALLOW, _ERROR, _EQUAL, _MASKED_EQUAL, _CLONE_THREAD = 0x7FFF0000, 0x00050000, 4, 7, 0x10000
+_FCNTL_BITS = 0x407
+"""Commands of `fcntl` with only these bits include copies, flags and locks, but not the target of signals."""
 _SECCOMP = "libseccomp.so.2"
 
 
@@ -51,14 +53,14 @@ def can_confine() -> bool:
         return False
 
 
-def confine(readable: Iterable[str | Path], writable: Iterable[Path] = ()) -> None:
+def confine(readable: Iterable[str | Path], writable: Collection[Path] = ()) -> None:
     """Leaves this process these paths, its open files, and the system's libraries and fonts. Call it before
     any other thread starts. Raises OSError."""
     _call("prctl", _SET_DEATH_SIGNAL, signal.SIGKILL, 0, 0, 0)
     _call("prctl", _SET_NO_NEW_PRIVILEGES, 1, 0, 0, 0)
     seccomp = _library(_SECCOMP)
     _limit_files([*readable, *SYSTEM_FILES], writable)
-    _limit_system_calls(seccomp)
+    _limit_system_calls(seccomp, may_write=bool(writable))
 
 
 @cache
@@ -95,7 +97,12 @@ def _limit_files(readable: Iterable[str | Path], writable: Iterable[Path]) -> No
     os.close(rules)
 
 
-def _limit_system_calls(seccomp: ctypes.CDLL) -> None:
+def _without_bits(argument: int, bits: int) -> bytes:
+    """Returns the condition that this argument of a system call has none of the bits."""
+    return struct.pack("=IIQQ", argument, _MASKED_EQUAL, bits, 0)
+
+
+def _limit_system_calls(seccomp: ctypes.CDLL, *, may_write: bool) -> None:
     """All others fail as on a kernel without them, so libraries fall back."""
     seccomp.seccomp_init.restype = c_void_p
     rules = c_void_p(seccomp.seccomp_init(_ERROR | errno.ENOSYS))
@@ -104,9 +111,12 @@ def _limit_system_calls(seccomp: ctypes.CDLL) -> None:
     only_own_process = struct.pack("=IIQQ", 0, _EQUAL, os.getpid(), 0)
     conditions = dict.fromkeys(SYSTEM_CALLS.split(), b"") | {
         "clone": only_threads,
+        "fcntl": _without_bits(1, 0xFFFFFFFF & ~_FCNTL_BITS),
         "prlimit64": only_own_limits,
         "tgkill": only_own_process,  # for abort()
     }
+    if not may_write:  # before Linux 6.2, Landlock lets a process empty a file by opening it
+        conditions |= {"open": _without_bits(1, os.O_TRUNC), "openat": _without_bits(2, os.O_TRUNC)}
     for name, condition in conditions.items():
         # It fails for a call that this processor lacks.
         number = seccomp.seccomp_syscall_resolve_name(name.encode())

@@ -41,6 +41,7 @@ T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[2]
 """The folder with our packages: site-packages, or a clone."""
 IDLE_SECONDS = 60.0
+LOADING_SECONDS_MAX = 120
 BLOCKING_JOBS_MAX = 4
 RESPONSE_BYTES_MAX = FILE_BYTES_MAX + 4 * 1024 * 1024
 SIZE = struct.Struct("!I")
@@ -71,6 +72,7 @@ class _Worker(subprocess.Popen[bytes]):
 
     def __init__(self) -> None:
         self.control, theirs = socket.socketpair()
+        self.control.settimeout(LOADING_SECONDS_MAX)
         nothing = subprocess.DEVNULL
         with theirs:
             super().__init__(
@@ -150,7 +152,7 @@ def _take() -> _Worker:
 @cache
 def _log_once_if_unconfined() -> None:
     if not can_confine():
-        log.info("files are decoded without a sandbox, which needs %s", NEEDS)
+        log.info("files are decoded without a sandbox (the sandbox needs %s)", NEEDS)
 
 
 def _end_if_idle(process: _Worker) -> None:

@@ -20,10 +20,9 @@ from documents.confinement import can_confine, confine
 from documents.errors import ExtractionError
 from documents.formats import readers
 from documents.large_files import PART_BYTES_MAX, LargeFile, Output
-from documents.worker import ACCESS, BY_SIGNAL, SIZE, _in_worker
+from documents.worker import ACCESS, BY_SIGNAL, LOADING_SECONDS_MAX, SIZE, _in_worker
 from documents.worker.limits import OUT_OF_MEMORY, Limits, limit_resources
 
-LOADING_SECONDS_MAX = 120
 PACKAGES = ("bot", "documents", "protos")
 
 

@@ -105,7 +105,7 @@ def check_restart(views: Views, node_id: str) -> tuple[State, str]:
 def _unconfined(views: Views) -> str:
     """It is no warning: on macOS that would never end, and hide the next one."""
     nodes = ", ".join(sorted(node_id for node_id, view in views.items() if view and view.decodes_unconfined))
-    return f"; {nodes}: files are decoded without a sandbox, which needs {NEEDS}" if nodes else ""
+    return f"; {nodes}: files are decoded without a sandbox (the sandbox needs {NEEDS})" if nodes else ""
 
 
 def _passed(config: ClusterConfig) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import shutil
 import signal
@@ -77,6 +78,7 @@ def test_a_job_has_neither_other_files_nor_other_processes_nor_a_network(tmp_pat
         partial(os.unlink, secret),
         partial(os.open, worker.__file__, os.O_WRONLY),
         *(partial(os.open, f"/proc/{os.getpid()}/{name}", os.O_RDONLY) for name in ("environ", "fd/1")),
+        partial(fcntl.fcntl, 0, fcntl.F_SETOWN, os.getpid()),
         partial(os.kill, os.getpid(), 0),
         *(partial(socket.socket, family) for family in (socket.AF_INET, socket.AF_UNIX)),
         partial(os.posix_spawn, "/bin/true", ["true"], {}),
@@ -96,6 +98,17 @@ def test_in_a_clone_a_job_reads_the_code_but_not_the_classroom_beside_it(tmp_pat
     assert worker.run(partial(Path.read_text, tmp_path / "documents/errors.py"))
     with pytest.raises(ExtractionError):
         worker.run(partial(Path.read_text, secret))
+
+
+@needs_sandbox
+@pytest.mark.slow
+def test_a_job_empties_no_file_with_the_landlock_of_older_kernels(tmp_path, monkeypatch):
+    system = tmp_path / "sitecustomize.py"
+    system.write_text("from documents import confinement; confinement._landlock_version = lambda: 1")
+    monkeypatch.setitem(worker._ENVIRONMENT, "PYTHONPATH", f"{tmp_path}{os.pathsep}{worker.ROOT}")
+    monkeypatch.setattr(worker, "_idle", {})
+    assert not worker.run(partial(succeeding, [partial(os.open, system, os.O_ACCMODE | os.O_TRUNC)]))
+    assert system.read_text()
 
 
 def open_channels() -> set[int]:
