@@ -66,6 +66,8 @@ EFFECTS_DESCRIBED_MAX: Final = 1_000
 """A preview has only the digests of further effects."""
 OUTAGE_MIN_MS: Final = 30_000
 """An election takes far less, and clients repeat their requests meanwhile."""
+LAST_MESSAGE_MS: Final = 5 * 60_000
+"""For so long after a time limit, a student can finish the message that they were typing in a chat."""
 ANSWER_DELAY_MAX_MS: Final = 60_000
 """The delay that an answer to a quiz may have, without files to wait for. Right answers are hidden as
 long."""

@@ -2984,6 +2984,8 @@ class Quiz(_message.Message):
     TIMED_ATTEMPT_FIELD_NUMBER: _builtins.int
     SCORE_WAITS_FIELD_NUMBER: _builtins.int
     STAFF_PLACES_FIELD_NUMBER: _builtins.int
+    ENDED_AT_FIELD_NUMBER: _builtins.int
+    PREVIOUS_ENDED_AT_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -3050,6 +3052,14 @@ class Quiz(_message.Message):
     def staff_places(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """For a student whose finished attempt was drawn or shuffled: the index by which graders know each of `questions`."""
 
+    @_builtins.property
+    def ended_at(self) -> _timestamp_pb2.Timestamp:
+        """For a student, if the time of `attempt` is up, or the quiz has closed or was withdrawn: when that happened."""
+
+    @_builtins.property
+    def previous_ended_at(self) -> _timestamp_pb2.Timestamp:
+        """The same for the attempt before it, which can also have ended with its hand-in."""
+
     def __init__(
         self,
         *,
@@ -3077,10 +3087,12 @@ class Quiz(_message.Message):
         timed_attempt: Global___TimedAttempt | None = ...,
         score_waits: _builtins.bool = ...,
         staff_places: _abc.Iterable[_builtins.int] | None = ...,
+        ended_at: _timestamp_pb2.Timestamp | None = ...,
+        previous_ended_at: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question", "settings", b"settings", "timed_attempt", b"timed_attempt"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ended_at", b"ended_at", "open_question", b"open_question", "previous_ended_at", b"previous_ended_at", "settings", b"settings", "timed_attempt", b"timed_attempt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "staff_places", b"staff_places", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "ended_at", b"ended_at", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "previous_ended_at", b"previous_ended_at", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "staff_places", b"staff_places", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

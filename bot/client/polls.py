@@ -18,10 +18,15 @@ class PollCalls(Calls):
         return await self._window(LivePoll, lms_pb2.KIND_LIVE_POLL, lms_pb2.Filter(), part)
 
     async def latest_poll(self, sections: Sequence[str] = ()) -> LivePoll | None:
-        """That of the current term, also in a chat that shows a past one."""
+        return next(iter(await self.latest_polls(1, sections)), None)
+
+    async def latest_polls(self, count: int, sections: Sequence[str] = ()) -> list[LivePoll]:
+        """The newest first. They are of the current term, also in a chat that shows a past one."""
         wanted, newest = lms_pb2.Filter(sections=sections), lms_pb2.Window(newest_first=True)
-        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_LIVE_POLL, filter=wanted, window=newest, page_size=1)
-        return next((item_of(LivePoll, each) for each in (await self._get(request)).items), None)
+        request = lms_pb2.GetRequest(
+            kind=lms_pb2.KIND_LIVE_POLL, filter=wanted, window=newest, page_size=count
+        )
+        return [item_of(LivePoll, each) for each in (await self._get(request)).items]
 
     async def post_poll(
         self, request_id: str, new: lms_pb2.NewPoll | lms_pb2.NewPollChange | lms_pb2.NewVote

@@ -1350,6 +1350,8 @@ class QuizFields:
     timed_attempt: TimedAttempt | None = None
     score_waits: bool = False
     staff_places: tuple[int, ...] = ()
+    ended_at: datetime | None = None
+    previous_ended_at: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

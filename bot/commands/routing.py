@@ -90,6 +90,7 @@ class Options(TypedDict, total=False):
     only_shows: Callable[[Chat, Any], bool]
     recipient: RecipientName
     claims_line: Callable[[Chat, str], Awaitable[str]]
+    why_ended: Callable[[Chat, Mapping[str, str]], Awaitable[str]]
     awaits_text: Callable[[Chat, Reading], Awaitable[str]]
     notes_held_text: Callable[[Chat, str], Awaitable[None]]
     aside: bool

@@ -374,6 +374,9 @@ class Command:
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
     """Called before a plain message is followed. If it may be for this command, returns the call that gets
     it, in the form of Reply.on_reply."""
+    why_ended: Callable[[Any, Mapping[str, str]], Awaitable[str]] | None = None
+    """Called with the words of a prompt, a draft or an invited reply, before that gets a plain message. If
+    its item has ended, returns a sentence that says so, and the message is handled as a new one."""
     claims_line: Callable[[Any, str], Awaitable[str]] | None = None
     """Like `awaits_text`, for a line without a meaning of its own, such as a number."""
     notes_held_text: Callable[[Any, str], Awaitable[None]] | None = None

@@ -212,6 +212,10 @@ class ChatConversation:
         self.is_reply_likely = bool(stored) and stored == self.invited
 
     @property
+    def previous_message_at(self) -> float:
+        return self._before.active_at
+
+    @property
     def lms(self) -> Any:
         return self.client.as_user(self.token)
 

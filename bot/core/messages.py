@@ -219,6 +219,11 @@ class Incoming:
         return self.adapter in {"console", "script", "web"} and not (self.draws_blocks or self.at_terminal)
 
     @property
+    def first_sent_at(self) -> float:
+        """When the user sent it, also if it has then waited in a page; 0 if unknown."""
+        return self.typed_at or self.sent_at
+
+    @property
     def ends_with_question_mark(self) -> bool:
         return ends_with_question_mark(self.unformatted or self.text)
 

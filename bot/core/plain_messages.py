@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.core import dialog as steps
 from bot.core import draft_questions, parser
 from bot.core.answers import UNREADABLE, AnswerHandler
-from bot.core.chat_state import OUT_OF_SIGHT, Dialog
+from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
 from bot.core.command import STUDENTS, Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
@@ -19,7 +20,7 @@ from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
 from bot.core.last_message import AwaitedFiles
 from bot.core.parser import Call
-from bot.core.prompts import DATE_STEP_SECONDS
+from bot.core.prompts import DATE_STEP_SECONDS, words_of_call
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import cancels, confirms, is_button_word, is_short
@@ -39,6 +40,8 @@ QUESTION_CHARACTERS_MAX = 2_000
 """The nodes' limit for a question. The core does not import their contracts."""
 NOTE_SECONDS = 5.0
 """In an outage, the buttons below a held message wait so long for its note."""
+END_CHECK_SECONDS = 5.0
+"""In an outage, a message waits so long to learn whether its prompt has ended."""
 _CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 
 
@@ -67,6 +70,7 @@ class PlainMessages:
         if self._incoming.files:
             await self._files(line, expired)
             return
+        await self._leave_ended_prompts()
         refusal, expected = "", self.conversation.expected
         if expired is not None:
             refusal = str(EXPIRED)
@@ -88,6 +92,27 @@ class PlainMessages:
         else:
             await self._follow(reading, line, expired, refusal, unchecked)
 
+    async def _leave_ended_prompts(self) -> None:
+        chat = self.conversation
+        if reason := await self._why_call_ended(chat.expected):
+            chat.expected = chat.on_reply[NEXT_MESSAGE] = ""
+            chat.state = replace(chat.state, open_question=())
+            chat.line_below = chat.line_below or reason
+        if reason := await self._why_call_ended(chat.invited):
+            chat.note_invitation("")
+            chat.line_below = chat.line_below or reason
+
+    async def _why_call_ended(self, call: str) -> str:
+        command = self._registry.command_of(call)
+        return await self._why_ended(command, words_of_call(command, call)) if command else ""
+
+    async def _why_ended(self, command: Command, words: Mapping[str, str]) -> str:
+        """Returns "" if the nodes do not answer, so that work is still kept in an outage."""
+        if command.why_ended:
+            with suppress(LmsError, TimeoutError):
+                return await asyncio.wait_for(command.why_ended(self.conversation, words), END_CHECK_SECONDS)
+        return ""
+
     async def _follow(
         self,
         reading: Reading | None,
@@ -108,7 +133,7 @@ class PlainMessages:
             if collector and is_long:
                 self.guesses.offer_as_work(_("Hand in"), self.starter.new_dialog(collector), line)
             await self.runner.refuse(refusal)
-        elif reading and self._may_continue_draft(reading, line):
+        elif reading and await self._may_continue_draft(reading, line):
             meant = [reading, *reading.others] if reading.command else reading.others
             others = map(self.guesses.button, [*self.guesses.as_reply(line), *meant])
             await self.conversation.send(
@@ -125,11 +150,20 @@ class PlainMessages:
                 self.guesses.offer_as_work(_("Hand in"), self.starter.new_dialog(collector), line)
             await self.guesses.follow(self.guesses.after_answer(reading, line), expired)
 
-    def _may_continue_draft(self, reading: Reading, line: str) -> bool:
+    async def _may_continue_draft(self, reading: Reading, line: str) -> bool:
         """While a draft waits, only a short question goes to the tutor unasked."""
         is_question = is_short(line) and self._incoming.ends_with_question_mark
         is_text = reading.sense in {Sense.QUESTION, Sense.UNCLEAR} and len(line) <= QUESTION_CHARACTERS_MAX
-        return bool(self.conversation.drafts) and is_text and not is_question
+        if is_question or not (self.conversation.drafts and is_text):
+            return False
+        draft = self.conversation.drafts[-1]
+        command = self._registry.commands[draft.command]
+        # After its end a draft can still get an extension, so the student may want to add to it.
+        return self._may_be_work(line) or not await self._why_ended(command, draft.words)
+
+    def _may_be_work(self, line: str) -> bool:
+        """Whether the line is a sentence, or a long text that is no question."""
+        return line.endswith(".") or not (is_short(line) or self._incoming.ends_with_question_mark)
 
     def _is_for_a_command(self, reading: Reading | None, line: str) -> bool:
         return reading is not None and reading.sense is Sense.COMMAND and self.guesses.carries(reading, line)
@@ -265,8 +299,7 @@ class PlainMessages:
             best.sense is Sense.CANCEL or not line.strip("?") or self._may_be_for_tutor(dialog, best)
         )
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
-        may_be_work = line.endswith(".") or not (is_short(line) or self._incoming.ends_with_question_mark)
-        is_prose = command.collects and best.sense is Sense.COMMAND and may_be_work
+        is_prose = command.collects and best.sense is Sense.COMMAND and self._may_be_work(line)
         may_be_points = bool(asked and asked.takes_all) and line[:1].isdigit()
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
@@ -370,13 +403,24 @@ class PlainMessages:
             is_aside = reading.probability >= VERY_SURE and " " in line and not line.endswith(".")
         else:
             is_aside = reading.sense is Sense.REMARK and reading.probability >= VERY_SURE
-        if not (is_short(line) and is_aside):
+        if reason := await self._why_not_collected(dialog, line, reading):
+            self.conversation.state = replace(self.conversation.state, dialog=None)
+            self.conversation.line_below = self.conversation.line_below or reason
+            await self.handle(line)
+        elif not (is_short(line) and is_aside):
             await self.answers.handle(dialog, line)
         elif reading.command == dialog.command and reading.words.items() <= dialog.words.items():
             # "Hand it in" shows the button for that.
             await self.runner.advance(dialog)
         else:
             await self.guesses.follow(reading)
+
+    async def _why_not_collected(self, dialog: Dialog, line: str, reading: Reading) -> str:
+        """Work right below the card stays in the draft, because it may have been begun in time."""
+        goes_on = self._may_be_work(line) and dialog.shown.below < OUT_OF_SIGHT
+        if goes_on or len(line) >= WORK_CHARACTERS_MIN or reading.command == dialog.command:
+            return ""
+        return await self._why_ended(self._registry.commands[dialog.command], dialog.words)
 
     def _stands_alone(self, reading: Reading, line: str, takes_text: bool) -> bool:
         """Whether the line is a request of its own, not a wrong answer. With `takes_text`, any sentence could

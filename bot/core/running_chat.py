@@ -132,6 +132,11 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
+    def previous_message_at(self) -> float:
+        """When the user's previous message or press was handled, in seconds since the epoch."""
+        ...
+
+    @property
     def expected(self) -> str:
         """The latest Reply.next_message."""
         ...

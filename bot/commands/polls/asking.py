@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 from typing import Literal, TypedDict, get_args
 
 from bot import arguments
@@ -27,6 +28,9 @@ from protos import lms_pb2 as lms
 from protos.limits import QUIZ_POOL_MAX, QUIZ_QUESTION_CHARACTERS_MAX
 
 Step = Literal["close", "again", "answer", "next", "code", "nocode"]
+SEARCHED_POLLS = 50
+DISCUSSION_TIME = timedelta(hours=1)
+"""For so long after its close, staff may ask a poll again or show its answer without naming it."""
 
 
 class Asked(TypedDict):
@@ -214,11 +218,31 @@ async def polls(chat: Chat, values: PollsArgs) -> Reply:
         address = "/".join(filter(None, (f"{page_address(chat)}#projector", poll_id)))
         return card(_("Projector view"), address)
     if not poll_id:
-        if (latest := await chat.lms.latest_poll(await chosen_sections(chat, None) or [""])) is None:
+        meant = await _meant_polls(chat, step)
+        if not meant:
             raise BadValue(_("Choose the poll in /polls."))
-        poll_id = latest.id
+        if len(meant) > 1:
+            rows = [_row(chat, poll, step) for poll in meant]
+            return replace(card(_("Which poll?"), Listing(rows)), refused=True)
+        poll_id = meant[0].id
     receipt = await take_step(chat, poll_id, step)
     return as_saved(_poll_card(chat, receipt.item), receipt)
+
+
+async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
+    """The polls that a step without an id can mean. A lecture of the whole class goes before the sections,
+    whose polls may be those of other staff."""
+    polls = await chat.lms.latest_polls(SEARCHED_POLLS, await chosen_sections(chat, None))
+    if step == "close":
+        meant = [poll for poll in polls if poll.open]
+    else:
+        newest_by_section = {poll.section: poll for poll in reversed(polls)}
+        since = chat.calendar.now() - DISCUSSION_TIME
+        meant = [poll for poll in newest_by_section.values() if poll.closes_at > since]
+    of_class = [poll for poll in meant if not poll.section]
+    if of_class and (of_class[0].open or of_class[0] is polls[0] or chat.incoming.may_be_program):
+        return of_class
+    return meant or polls[:1]
 
 
 async def _list(chat: Chat, page: int) -> Reply:
@@ -231,12 +255,12 @@ async def _list(chat: Chat, page: int) -> Reply:
     )
 
 
-def _row(chat: Chat, poll: LivePoll) -> Row:
+def _row(chat: Chat, poll: LivePoll, *step: str) -> Row:
     title = excerpt(question_text(poll.question).plain)
     return Row(
         title,
         [poll.section, vote_count(poll)],
         None if poll.open else chat.calendar.when(poll.closes_at),
         Badge(_("open"), Tone.NEW) if poll.open else None,
-        button=button(title, "polls", poll.id),
+        button=button(f"{poll.section}: {title}" if step and poll.section else title, "polls", poll.id, *step),
     )

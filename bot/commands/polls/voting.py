@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from typing import Annotated, TypedDict
@@ -29,6 +30,9 @@ from protos.limits import QUIZ_TEXT_CHARACTERS_MAX
 POLL_ID = arguments.item_id("L")
 CODE_DIGITS = 4
 BUTTONS_IN_ROW = 6
+SEARCHED_POLLS = 5
+CLOCK_ERROR_SECONDS = 2.0
+"""Telegram's dates are whole seconds, and come from another clock than the close of a poll."""
 _TAKES_CODE = "vote:asked=code"
 
 
@@ -61,12 +65,28 @@ def poll_opened(event: Event, poll: LivePoll, calendar: Calendar) -> Notice | No
     return Notice(_("Poll"), _ballot(poll), (*vote_buttons(poll), (more,)), on_reply=f"vote:poll={poll.id}")
 
 
+async def _meant_poll(chat: Chat) -> LivePoll | None:
+    """The newest poll that was open when the message was sent, or else the last one. So a vote that has
+    waited never counts for the next question."""
+    polls, sent_at = await chat.lms.latest_polls(SEARCHED_POLLS), chat.incoming.first_sent_at
+    open_by_section = {}
+    for poll in polls:  # a section has one open poll at a time, so the older one takes the place of a newer
+        if poll.open or 0 < sent_at < poll.closes_at.timestamp() - CLOCK_ERROR_SECONDS:
+            open_by_section[poll.section] = poll
+    return next(iter(open_by_section.values() or polls), None)
+
+
+async def _why_no_code(chat: Chat, words: Mapping[str, str]) -> str:
+    poll = await _meant_poll(chat)
+    return "" if poll and chat.calendar.now() < shown_until(poll) else _("This poll has closed.")
+
+
 async def _claim_room_code(chat: Chat, line: str) -> str:
     """Students type the code when they see it, also unasked. While a poll takes typed answers, the digits may
     be one."""
     if chat.role is not Role.STUDENT or len(line) != CODE_DIGITS or not line.isdecimal():
         return ""
-    poll = await unless_failed(chat.lms.latest_poll())
+    poll = await unless_failed(_meant_poll(chat))
     if poll is None or not poll.has_code or (poll.open and not poll.question.choices):
         return ""
     return _TAKES_CODE if chat.calendar.now() < shown_until(poll) else ""
@@ -90,6 +110,7 @@ class VoteArgs(TypedDict):
     ButtonOption("asked", arguments.one_of("code")),
     arguments.text_arg("answer", N_("What is your answer?"), QUIZ_TEXT_CHARACTERS_MAX, required=False),
     claims_line=_claim_room_code,
+    why_ended=_why_no_code,
     for_sender=True,
     aside=True,
 )
@@ -99,7 +120,7 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
         words, code = "", _room_code(words)
     if chat.role is Role.GROUP:
         return await _vote_in_group(chat, values["poll"], words)
-    poll = await (chat.lms.poll(values["poll"]) if values["poll"] else chat.lms.latest_poll())
+    poll = await (chat.lms.poll(values["poll"]) if values["poll"] else _meant_poll(chat))
     if poll is None:
         raise BadValue(_("No poll is open."))
     if not (words or code):

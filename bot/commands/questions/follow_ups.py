@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping
 from dataclasses import replace
 
 from bot import arguments
@@ -32,7 +33,7 @@ from bot.commands.questions.questions import (
     read_latest,
 )
 from bot.commands.questions.suggestions import before_handover
-from bot.commands.questions.thread_lists import as_choices
+from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
@@ -52,6 +53,13 @@ async def _own_choices(chat: Chat, values: object) -> list[Choice]:
     if not (threads := await read_latest(chat)):
         raise BadValue(_("You have no questions yet. Ask one with /ask."))
     return as_choices(threads)
+
+
+async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
+    thread = await chat.lms.thread(words["question"])
+    if thread.started_for_class and thread.closed and not thread.may_reply:
+        return _("{question} is closed. Ask a new question.", question=label_of(thread))
+    return ""
 
 
 def _follow_up_text(words: str) -> str:
@@ -139,6 +147,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
         "Asks for confirmation before it sends files or earlier messages, or if there are similar threads."
     ),
     confirm_label=N_("Send"),
+    why_ended=_why_closed,
     lists=("questions", "faq"),
     recipient=with_item(lambda item: _("Reply to {item}", item=item)),
 )

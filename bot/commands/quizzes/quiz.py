@@ -24,6 +24,7 @@ from bot.commands.quizzes import (
     undecided_texts,
     writers,
 )
+from bot.commands.quizzes.late_messages import Purpose, purpose_of
 from bot.commands.quizzes.marks import answer_remark, result_card
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
@@ -142,6 +143,26 @@ async def _open_question(chat: Chat, reading: Reading) -> str:
     return ""
 
 
+async def _why_ended(chat: Chat, words: Mapping[str, str]) -> str:
+    if "question" not in words:
+        return ""
+    quiz = await chat.lms.quiz(words["assignment"])
+    purpose = await purpose_of(
+        chat,
+        quiz,
+        _question_and_attempt(words["question"])[1],
+        chat.incoming.text.strip(),
+        takes_text="ask" in words,
+        sent_again=words.get("draft") == text_answers.AGAIN,
+    )
+    if purpose is not Purpose.OTHER:
+        return ""
+    return _(
+        "Your attempt at {quiz} has ended, so this message is not part of it.",
+        quiz=phrases.item_label(quiz.id, quiz.title),
+    )
+
+
 async def _note_held(chat: Chat, text: str) -> None:
     if chat.role is Role.STUDENT:
         await undecided_texts.note_held(chat, await find_quizzes(chat), text)
@@ -186,6 +207,7 @@ class QuizArgs(Prepared):
     takes_any_text=True,
     subject=Subject(("question", "round", "ask", "replaces"), _name_of_question),
     awaits_text=_open_question,
+    why_ended=_why_ended,
     notes_held_text=_note_held,
     lists=("assignments",),
 )
@@ -364,6 +386,8 @@ async def _plain_message(
         return await _answer(chat, assignment, quiz, asked, words, replaces)
     if choice:
         return await undecided_texts.use_otherwise(chat, quiz, asked, words, choice)
+    if await purpose_of(chat, quiz, asked[1], words, sent_again=sent_again) is not Purpose.ANSWER:
+        return await undecided_texts.ask(chat, quiz, asked, words)
     if values["draft"] == text_answers.UNDECIDED or (
         (sent_again or _may_be_in_time(chat, assignment))
         and await undecided_texts.may_be_letter(chat, words, is_essay=any(each.essay for each in shown))

@@ -12,6 +12,7 @@ from hashlib import sha256
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, OpenQuestion, Quiz
 from bot.commands.assignments import sent_earlier
+from bot.commands.quizzes.late_messages import Purpose, end_before_message, purpose_of
 from bot.commands.quizzes.text_answers import (
     AGAIN,
     LETTER_COMMANDS,
@@ -81,10 +82,14 @@ async def _open_questions(
     found = []
     for assignment in assignments:
         is_delayed = assignment.closed_after(sent)
-        if is_delayed or assignment.can_hand_in:
-            quiz = await chat.lms.quiz(assignment.id)
-            if (shown := quiz.open_question) and (is_delayed or shown.attempt == quiz.attempt):
-                found.append((assignment, quiz, shown))
+        if not (is_delayed or assignment.can_hand_in):
+            continue
+        quiz = await chat.lms.quiz(assignment.id)
+        shown = quiz.open_question
+        if shown is None or not (is_delayed or shown.attempt == quiz.attempt):
+            continue
+        if await purpose_of(chat, quiz, shown.attempt, chat.incoming.text.strip()) is not Purpose.OTHER:
+            found.append((assignment, quiz, shown))
     return found
 
 
@@ -178,6 +183,8 @@ def salt_of(chat: Chat, text: str) -> str:
 
 async def _note(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str, *, remove: bool = False) -> None:
     place, attempt, *shown = asked
+    if not remove and end_before_message(chat, quiz, attempt):
+        return  # staff would see the note as a late answer, which the student cannot remove
     text = as_stored(quiz, place, text)
     with suppress(LmsError):  # the student must be able to choose, also if the quiz takes no more texts
         await chat.lms.answer_quiz(

@@ -251,6 +251,15 @@ async def _check_open(chat: Chat, assignment_id: str) -> None:
     await _open_assignment(chat, assignment_id, chat.calendar)
 
 
+async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
+    """Says why the assignment took no work when the message was sent."""
+    if "assignment" not in words:
+        return ""
+    assignment = await chat.lms.assignment(ASSIGNMENT.parse(words["assignment"]))
+    sent = sent_earlier.sent_time(chat.incoming.first_sent_at, chat.calendar)
+    return assignment_rules.refusal(assignment, chat.calendar, sent)
+
+
 def _indentation(words: str) -> str:
     return words.removesuffix(words.lstrip())
 
@@ -321,6 +330,7 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
+    why_ended=_why_closed,
     arrange=arranging.change,
     with_controls=arranging.with_controls,
     recipient=with_item(lambda item: _("Your work for {item}", item=item)),

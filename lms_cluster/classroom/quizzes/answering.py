@@ -40,15 +40,13 @@ from lms_cluster.classroom.submissions.submissions import attempt_count, submiss
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import ANSWER_DELAY_MAX_MS, TEXT_CHARACTERS_MAX
+from protos.limits import ANSWER_DELAY_MAX_MS, LAST_MESSAGE_MS, TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import Attempt
 
 _NAME_A_QUESTION = ("ANSWER_CHANGED", "ANSWER_FULL", "QUESTION_ANSWERED")
 ANSWER_AGAIN_MS = 15 * 60_000
 """With less time before the due date, nobody is expected to give a delayed choice or number again."""
-LAST_MESSAGE_MS = 5 * 60_000
-"""So long after a time limit, a plain message in a chat is still taken for an answer."""
 
 
 # The audit log records the answer that finishes an attempt, as "submit".

@@ -15,6 +15,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quiz_content.stored_draws import fresh_draw, stored_draw
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
+from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
@@ -90,6 +91,16 @@ def deadline_of(assignment: Assignment, student: str, attempt: Attempt | None) -
     return Deadline(
         extensions.dates(assignment, student), end_of(assignment, attempt, extensions) if attempt else 0
     )
+
+
+def past_end_ms(
+    assignment: Assignment, student: str, attempt: Attempt | None, extensions: Extensions, now_ms: int
+) -> int:
+    """When the attempt's time ran out, or the quiz closed or was withdrawn. 0 while it takes answers."""
+    end_ms = end_of(assignment, attempt, extensions) if attempt else 0
+    if not end_ms and (cutoff_ms := extensions.dates(assignment, student).cutoff_ms):
+        end_ms = last_ms(cutoff_ms)
+    return end_ms if 0 < end_ms < now_ms else assignment.withdrawn_ms or 0
 
 
 def find_attempt(assignment: Assignment, student: str, ordinal: int) -> Attempt | None:

@@ -30,13 +30,14 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work, earlier_draw, stored_draw
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.quizzes.answer_times import has_closed
-from lms_cluster.classroom.quizzes.attempt_rows import unfinished_rows
+from lms_cluster.classroom.quizzes.attempt_rows import find_attempt, past_end_ms, unfinished_rows
 from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.open_questions import open_question, question_at_close
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission, waiting_scores
+from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
@@ -130,6 +131,7 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     )
     data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
     describe_clock(data, assignment, student, answers, now_ms)
+    _describe_ends(data, assignment, student, extensions, now_ms)
     if data.needs_start and attempt == 1:
         data.right_answers = False
         return data
@@ -174,6 +176,21 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
             data.answers[-1].late = has_passed_ms(own_ms, row.claimed_ms)
             data.answers[-1].revision = row.revision
     return data
+
+
+def _describe_ends(
+    data: lms.Quiz, assignment: Assignment, student: str, extensions: Extensions, now_ms: int
+) -> None:
+    timed = find_attempt(assignment, student, data.attempt) if data.HasField("timed_attempt") else None
+    if end_ms := past_end_ms(assignment, student, timed, extensions, now_ms):
+        data.ended_at.CopyFrom(timestamp(end_ms))
+    if data.attempt == 1:
+        return
+    previous = find_attempt(assignment, student, data.attempt - 1)
+    handed_in_ms = previous.ended_ms if previous else 0
+    ends = (handed_in_ms, past_end_ms(assignment, student, previous, extensions, now_ms))
+    if any(ends):
+        data.previous_ended_at.CopyFrom(timestamp(min(filter(None, ends))))
 
 
 def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> lms.Quiz:

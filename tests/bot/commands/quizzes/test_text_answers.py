@@ -104,8 +104,9 @@ async def test_an_essay_that_waited_for_the_bot_reaches_the_instructors(ada, clo
         (reply,) = as_shown(await ada.hear(replace(ada.incoming(text), sent_at=CLOSES.timestamp() - 60)))
         assert "your instructors have what you wrote" in reply
     assert f"{FIRST}\n\n{SECOND}" in (await (await chat("grace")).lms.submission("S2")).text
-    assert "I have not used this message" in (await ada.say("Why can there not be two leaders?"))[0]
     assert not classroom.kinds["ask"]
+    await ada.say("Why can there not be two leaders?")
+    assert classroom.kinds["ask"] == 1
 
 
 async def test_the_button_after_the_close_says_that_the_text_is_kept(ada, clock, stored):

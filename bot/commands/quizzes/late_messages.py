@@ -1,0 +1,70 @@
+"""Decides whether a plain message after the end of an attempt was written for it. The nodes know when the
+attempt ended, but only the chat knows what the student has done since."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+
+from bot.chat import Chat
+from bot.client import Quiz
+from bot.core.context import MADE_AT
+from bot.core.distress import ESSAY_CHARACTERS_MIN
+from bot.core.plain_messages import SURE
+from bot.core.understanding import Sense
+from bot.core.vocabulary import begins_as_question
+from protos.limits import LAST_MESSAGE_MS
+from protos.shared.typed_text import ends_with_question_mark
+
+
+class Purpose(Enum):
+    ANSWER = auto()
+    """The nodes decide whether they still take it."""
+    UNCLEAR = auto()
+    """The student is asked."""
+    OTHER = auto()
+
+
+def end_before_message(chat: Chat, quiz: Quiz, attempt: int) -> float | None:
+    """Returns the end of the attempt as a Unix time, if the message was sent after it."""
+    end = quiz.ended_at if attempt == quiz.attempt else quiz.previous_ended_at
+    return end.timestamp() if end and end.timestamp() < _sent_at(chat) else None
+
+
+async def purpose_of(
+    chat: Chat, quiz: Quiz, attempt: int, text: str, *, takes_text: bool = True, sent_again: bool = False
+) -> Purpose:
+    """`sent_again`: the open prompt asks for a text that was lost, so the time counts from that prompt."""
+    sent_at, prompt = _sent_at(chat), chat.prompts[-1]
+    asked_at = prompt.shown_at if prompt.call else 0.0
+    end = asked_at if sent_again else end_before_message(chat, quiz, attempt)
+    if end is None or chat.incoming.reply_to:
+        return Purpose.ANSWER
+    is_recent = sent_at <= end + LAST_MESSAGE_MS / 1000
+    # Messages that have waited for the bot were all sent before its first reply.
+    has_moved_on = max(end, asked_at) < chat.previous_message_at <= sent_at
+    if not takes_text:
+        return Purpose.ANSWER if is_recent and not has_moved_on else Purpose.OTHER
+    is_request = await _is_request(chat, text)
+    if not (is_request or has_moved_on):
+        return Purpose.UNCLEAR if sent_again and not is_recent else Purpose.ANSWER
+    if not is_recent or (is_request and has_moved_on):
+        return Purpose.OTHER
+    if quiz.limit_seconds or sent_again:
+        return Purpose.UNCLEAR
+    # Without a time limit the nodes refuse the text, so a question would be needless.
+    return Purpose.OTHER if is_request else Purpose.ANSWER
+
+
+def _sent_at(chat: Chat) -> float:
+    return MADE_AT.get() or chat.incoming.first_sent_at or chat.calendar.now().timestamp()
+
+
+async def _is_request(chat: Chat, text: str) -> bool:
+    """Whether the text reads as a question, a command or small talk."""
+    if len(text) >= ESSAY_CHARACTERS_MIN:
+        return False
+    if ends_with_question_mark(text) or begins_as_question(text):
+        return True
+    understanding = chat.registry.understanding
+    reading = await understanding.read(chat, text) if understanding else None
+    return bool(reading and reading.sense in {Sense.COMMAND, Sense.REMARK} and reading.probability >= SURE)

@@ -1,0 +1,1 @@
+"""What has ended takes no more input, in every chat service."""
