@@ -256,7 +256,7 @@ class Prompt:
     content: str = ""
     """Identifies the user's input in the dialog, or the state of the work's card."""
     changed_at: float = 0.0
-    """When the work's card last changed."""
+    """When the work's card last changed, or another Reply.next_message was shown again."""
     changed_by: str = ""
     """The request id of that change."""
     version: str = ""

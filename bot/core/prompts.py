@@ -13,7 +13,7 @@ from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
-from bot.core.chat_state import ChatState, Dialog, Prompt, Shown
+from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Shown
 from bot.core.command import AMENDMENTS, Command
 from bot.core.conversation import ChatConversation
 from bot.core.drafts import item_of
@@ -58,7 +58,8 @@ def after_message(
     is_same = (new.key, new.version) == (last.key, last.version)
     # After a mistyped "/grade Essay bne", the points for Ben must not reach the piece that is still open.
     if is_same and not (new.work and is_command and conversation.outcome.has_refused):
-        if new.content != last.content:
+        is_asked_again = new.call and not new.work and NEXT_MESSAGE in conversation.on_reply
+        if new.content != last.content or is_asked_again:
             last = replace(last, content=new.content, changed_at=now, changed_by=request_id)
         return (*known[:-1], last)
     new = replace(new, message=conversation.outcome.last_shown, shown_at=now, cause=request_id)

@@ -35,7 +35,7 @@ async def purpose_of(
 ) -> Purpose:
     """`sent_again`: the open prompt asks for a text that was lost, so the time counts from that prompt."""
     sent_at, prompt = _sent_at(chat), chat.prompts[-1]
-    asked_at = prompt.shown_at if prompt.call else 0.0
+    asked_at = max(prompt.shown_at, prompt.changed_at) if prompt.call else 0.0
     end = asked_at if sent_again else end_before_message(chat, quiz, attempt)
     if end is None or chat.incoming.reply_to:
         return Purpose.ANSWER
