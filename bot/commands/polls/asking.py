@@ -262,5 +262,7 @@ def _row(chat: Chat, poll: LivePoll, *step: str) -> Row:
         [poll.section, vote_count(poll)],
         None if poll.open else chat.calendar.when(poll.closes_at),
         Badge(_("open"), Tone.NEW) if poll.open else None,
-        button=button(f"{poll.section}: {title}" if step and poll.section else title, "polls", poll.id, *step),
+        button=button(
+            f"{poll.section}: {title}" if step and poll.section else title, "polls", poll.id, *step
+        ),
     )

@@ -386,7 +386,8 @@ async def _plain_message(
         return await _answer(chat, assignment, quiz, asked, words, replaces)
     if choice:
         return await undecided_texts.use_otherwise(chat, quiz, asked, words, choice)
-    if await purpose_of(chat, quiz, asked[1], words, sent_again=sent_again) is not Purpose.ANSWER:
+    purpose = await purpose_of(chat, quiz, asked[1], words, sent_again=sent_again)
+    if purpose is not Purpose.ANSWER and (assignment.limit_minutes or sent_again):
         return await undecided_texts.ask(chat, quiz, asked, words)
     if values["draft"] == text_answers.UNDECIDED or (
         (sent_again or _may_be_in_time(chat, assignment))

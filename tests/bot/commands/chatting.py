@@ -48,7 +48,7 @@ class Chat:
         self.prompts = (NOTHING,)
         self.opened_id = ""
         self.was_held = self.hides_names = self.may_get_unseen_password = False
-        self.previous_message_at: float = 0.0
+        self.previous_message_at = 0.0
         self.left_pieces = self.missed_practice = ()
         self.expire_file = lambda file: None
         self.before_sign_in = lambda: asyncio.sleep(0)

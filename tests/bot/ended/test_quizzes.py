@@ -63,7 +63,9 @@ async def test_a_question_an_hour_later_is_answered(ada, run_out):
     assert ITS_ANSWER in await ada.say(REQUEST)
 
 
-@pytest.mark.parametrize("text", ["What is a quorum?", "I am in hospital for my chemotherapy, can I get more time"])
+@pytest.mark.parametrize(
+    "text", ["What is a quorum?", "I am in hospital for my chemotherapy, can I get more time"]
+)
 async def test_graders_get_nothing_of_a_request_right_after_the_end(ada, staff, run_out, text):
     await run_out(10)
     assert "Not saved yet" in await ada.say(text)
