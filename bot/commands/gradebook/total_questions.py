@@ -263,6 +263,10 @@ def _assumptions(needed: NeededScores, total: CourseTotal, parts: dict[str, Tota
             if total.percent_hundredths is None
             else _("This assumes {percent}, your average so far, on other open work: {assignments}", **values)
         )
+        if (percent := total.percent_hundredths) and min(
+            percent, 100 * 100
+        ) != needed.others_percent_hundredths:
+            lines.append(_("That average leaves out the course's rules and extra credit."))
     if missing:
         labels = phrases.item_labels(missing)
         lines.append(_("This assumes 0 points for missing work: {assignments}", assignments=labels))
