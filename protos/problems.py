@@ -63,6 +63,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     "files_repaired": Kind(False, 30),
     "converting": Kind(False, 3600),
     "bucket_shared": Kind(False, 30),
+    "versions_kept": Kind(False, 30),
     "clock_wrong": Kind(False, 30),
     "diverged": Kind(True, 0),
 }

@@ -37,6 +37,10 @@ TEXTS: Mapping[str, str] = {
         "another copy of this course may use the bucket, so nothing is deleted there, not even by an "
         "erasure: if that copy is gone for good, run lmsctl move-files --to bucket --only-copy"
     ),
+    "VERSIONS_KEPT": (
+        "cannot delete old versions in the bucket ({cause}), so erased files can still be read there: allow "
+        "the key s3:ListBucketVersions and s3:DeleteObjectVersion, and remove any object lock"
+    ),
     "OBJECTS_LOST": (
         "objects in the bucket are missing or damaged, and the node's log names them: see “Lost objects” in "
         "the manual for operators"

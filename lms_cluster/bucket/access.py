@@ -12,7 +12,14 @@ from typing import Final, TypeVar
 
 import structlog
 
-from lms_cluster.bucket.client import CONNECTIONS, NO_ANSWER, BucketClient, BucketFailed
+from lms_cluster.bucket.client import (
+    CONNECTIONS,
+    NO_ANSWER,
+    BucketClient,
+    BucketFailed,
+    Version,
+    VersionsRefused,
+)
 from lms_cluster.config import BucketConfig
 from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.health import Alarm, Alarms
@@ -36,6 +43,9 @@ class Bucket:
         """Why a call has failed since the last probe that succeeded."""
         self.lost: set[bytes] = set()
         """The chunks whose objects were missing or damaged."""
+        self.versions_refusal = ""
+        """Why versions of a deleted object were kept. The sweep that tries them again resets it."""
+        self._has_versioning = False
         self._client = BucketClient(config) if config else None
         self._alarms = alarms
         self._threads = ThreadPoolExecutor(CONNECTIONS, thread_name_prefix="bucket")
@@ -57,7 +67,40 @@ class Bucket:
         return dict(zip(objects, found, strict=True))
 
     async def delete(self, name: str) -> None:
-        await self._call(lambda client: client.delete(name))
+        """Also deletes the object's versions, or sets `versions_refusal`."""
+        if await self._call(lambda client: client.delete(name)):
+            self._has_versioning = True
+            await self.delete_versions(name)
+
+    async def delete_versions(self, name: str) -> str:
+        """Deletes a hidden object for good. Returns the cause of a refusal, or an empty text."""
+        try:
+            versions = [version for version in await self._versions(name) if version.name == name]
+            # The marker is last: after an interruption, the object must still be hidden.
+            for version in sorted(versions, key=lambda each: each.hides_object):
+                await self._call(partial(BucketClient.delete_version, version=version))
+        except VersionsRefused as refusal:
+            self.versions_refusal = str(refusal)
+            return str(refusal)
+        return ""
+
+    async def hidden(self, prefix: str) -> set[str]:
+        """The names of deleted objects that still have versions."""
+        try:
+            return {version.name for version in await self._versions(prefix) if version.hides_object}
+        except VersionsRefused as refusal:
+            if self._has_versioning:  # otherwise the key does not need this permission
+                self.versions_refusal = str(refusal)
+            return set()
+
+    async def _versions(self, prefix: str) -> list[Version]:
+        versions: list[Version] = []
+        place: dict[str, str] = {}
+        while True:
+            page, place = await self._call(partial(BucketClient.version_page, prefix=prefix, place=place))
+            versions += page
+            if not place:
+                return versions
 
     async def sizes(self, prefix: str) -> dict[str, int]:
         """The sizes of the objects whose names begin with the prefix."""
@@ -70,12 +113,20 @@ class Bucket:
                 return sizes
 
     async def probe(self) -> str:
-        """Tries every kind of call. Returns the cause of a failure, or an empty text."""
+        """Tries every kind of call. Returns the cause of a failure, or an empty text. It ends an outage even
+        if versions cannot be deleted."""
         async with self._probing:
             try:
-                await self._run(lambda client: client.try_all_calls(self._probe_name))
+                has_versioning = await self._run(lambda client: client.try_all_calls(self._probe_name))
+                self.note_failure("")
+                if has_versioning and (refusal := await self.delete_versions(self._probe_name)):
+                    return f"it has versioning, and the key cannot list or delete old versions: {refusal}"
             except BucketFailed as failure:
+                if self.failure:
+                    self.note_failure(str(failure))
                 return str(failure)
+            except LmsError:
+                return self.failure
         return ""
 
     def require_no_failure(self) -> None:
@@ -115,6 +166,8 @@ class Bucket:
             self.require_answers()
             try:
                 return await self._run(call)
+            except VersionsRefused:
+                raise  # uploads and downloads still work
             except BucketFailed as failure:
                 self.note_failure(str(failure))
                 raise _down() from None

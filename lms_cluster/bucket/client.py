@@ -1,4 +1,4 @@
-"""The four S3 calls that a course needs. They block, and several threads can share a client."""
+"""The S3 calls that a course needs. They block, and several threads can share a client."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from hashlib import md5
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
 from lms_cluster.config import BucketConfig, ConfigError
@@ -21,10 +21,22 @@ SILENCE_SECONDS = 4.0
 """For each of two attempts."""
 PAGE_OBJECTS = 1000
 NO_ANSWER: Final = "no answer"
+_REFUSALS: Final = frozenset({400, 401, 403, 405, 501})
 
 
 class BucketFailed(Exception):
     """The message is the cause, in a few words and without a secret."""
+
+
+class VersionsRefused(BucketFailed):
+    """The key may not list or delete versions, they are locked, or the server has no such call."""
+
+
+class Version(NamedTuple):
+    name: str
+    id: str
+    hides_object: bool
+    """Whether it is the delete marker that makes the object look deleted."""
 
 
 class BucketClient:
@@ -53,10 +65,30 @@ class BucketClient:
                 # Only a complete read notices a lost connection.
                 return bytes(body.read(None if fits else CHUNK_BYTES_MAX + 1))
 
-    def delete(self, name: str) -> None:
-        """Idempotent."""
+    def delete(self, name: str) -> bool:
+        """Idempotent. Returns whether the object is only hidden, because the bucket has versioning."""
         with _failures():
-            self._s3.delete_object(Bucket=self.name, Key=name)
+            return bool(self._s3.delete_object(Bucket=self.name, Key=name).get("DeleteMarker"))
+
+    def delete_version(self, version: Version) -> None:
+        with _failures(VersionsRefused):
+            self._s3.delete_object(Bucket=self.name, Key=version.name, VersionId=version.id)
+
+    def version_page(self, prefix: str, place: dict[str, str]) -> tuple[list[Version], dict[str, str]]:
+        """Some versions and delete markers, and the place of the next page, if there is one."""
+        with _failures(VersionsRefused):
+            page = self._s3.list_object_versions(
+                Bucket=self.name, Prefix=prefix, MaxKeys=PAGE_OBJECTS, **place
+            )
+        versions = [
+            Version(each["Key"], each.get("VersionId", "null"), False) for each in page.get("Versions", ())
+        ]
+        for marker in page.get("DeleteMarkers", ()):
+            versions.append(Version(marker["Key"], marker["VersionId"], marker["IsLatest"]))
+        following = {
+            key: value for key in ("KeyMarker", "VersionIdMarker") if (value := page.get(f"Next{key}"))
+        }
+        return versions, following if page.get("IsTruncated") else {}
 
     def page(self, prefix: str, token: str = "") -> tuple[dict[str, int], str]:
         """The sizes of some objects by name, and the token for the next page, if there is one."""
@@ -66,14 +98,15 @@ class BucketClient:
         sizes = {each["Key"]: each["Size"] for each in page.get("Contents", ())}
         return sizes, page.get("NextContinuationToken", "")
 
-    def try_all_calls(self, name: str) -> None:
-        """Overwrites and deletes this object. It has a chunk's size, so that a full bucket refuses it."""
+    def try_all_calls(self, name: str) -> bool:
+        """Overwrites and deletes this object. It has a chunk's size, so that a full bucket refuses it.
+        Returns whether the bucket has versioning."""
         data = secrets.token_bytes(CHUNK_BYTES_MAX)
         self.page(name)  # first, because a write makes some servers create a mistyped bucket
         self.put(name, data)
         if self.get(name) != data:
             raise BucketFailed("it does not return what was stored")
-        self.delete(name)
+        return self.delete(name)
 
     def close(self) -> None:
         self._s3.close()
@@ -119,7 +152,7 @@ def _new_client(config: BucketConfig) -> Any:
 
 
 @contextmanager
-def _failures() -> Iterator[None]:
+def _failures(refusal: type[BucketFailed] = BucketFailed) -> Iterator[None]:
     """Keeps only the code of a refusal: its text can repeat the signed request."""
     from botocore import exceptions, parsers
 
@@ -127,7 +160,9 @@ def _failures() -> Iterator[None]:
         yield
     except exceptions.ClientError as error:
         code = re.sub(r"[^A-Za-z0-9]", "", str(error.response.get("Error", {}).get("Code")))
-        raise BucketFailed(f"error {code[:40]}") from None
+        status = error.response.get("ResponseMetadata", {}).get("HTTPStatusCode")
+        failure = refusal if status in _REFUSALS else BucketFailed
+        raise failure(f"error {code[:40]}") from None
     except exceptions.SSLError:
         raise BucketFailed("no TLS connection with a trusted certificate") from None
     except parsers.ResponseParserError:

@@ -24,6 +24,8 @@ POLL_SECONDS = 1.0
 WATCH_SECONDS = 30.0
 MOVE_SECONDS = 30.0
 SWEEP_SECONDS = 6 * 3600.0
+REFUSED_SWEEP_SECONDS = 900.0
+"""Replaces SWEEP_SECONDS while the bucket refuses to delete versions."""
 STRAGGLER_SECONDS = 15.0
 """Longer than a call of the bucket. One that was under way can store its object after a sweep."""
 AT_ONCE = 8
@@ -53,11 +55,15 @@ class BucketUpkeep:
                 self.alarms.start(Alarm.BUCKET_SHARED, translatable("BUCKET_SHARED"))
             else:
                 self.alarms.end(Alarm.BUCKET_SHARED)
+            if not (use.prefix and self.proposer.leads):
+                self.alarms.end(Alarm.VERSIONS_KEPT)
+            elif cause := self._bucket.versions_refusal:
+                self.alarms.start(Alarm.VERSIONS_KEPT, translatable("VERSIONS_KEPT", cause=cause))
             if not use.prefix:
                 self._bucket.note_failure("")
                 self._bucket.note_lost(list(self._bucket.lost), {})
             elif self._bucket.failure:
-                self._bucket.note_failure(await self._bucket.probe())
+                await self._bucket.probe()
             elif time.monotonic() >= due:
                 due = time.monotonic() + WATCH_SECONDS
                 with suppress(LmsError):
@@ -92,6 +98,8 @@ class BucketUpkeep:
         swept_erasure, sweep_at, move_at, after = None, 0.0, 0.0, b""
         while self._goes_on(to_bucket):
             erasure = self.reader.read_now(last_erasure).log_index
+            if self._bucket.versions_refusal:
+                sweep_at = min(sweep_at, time.monotonic() + REFUSED_SWEEP_SECONDS)
             if erasure != swept_erasure or time.monotonic() >= sweep_at:
                 await self._sweep()
                 sweep_at = time.monotonic() + (
@@ -140,15 +148,17 @@ class BucketUpkeep:
         if not (use := self.reader.read_now(current_use)).prefix:
             return
         deleted = 0
+        self._bucket.versions_refusal = ""
         for digit in "0123456789abcdef":
             needed = await self.reader.read(partial(objects_from, digit))
             sizes = await self._bucket.sizes(use.prefix + digit)
+            hidden = await self._bucket.hidden(use.prefix + digit)
             lost = {key: name for name, (key, size) in needed.items() if sizes.get(name) != size}
             self._bucket.note_lost((), lost)
             # Another object of a lost chunk may be its last copy.
             unneeded = [
                 name
-                for name in sizes.keys() - needed.keys()
+                for name in (sizes.keys() | hidden) - needed.keys()
                 if (key := use.earlier_chunk(name)) and key not in lost
             ]
             if unneeded and not deleted:
@@ -156,6 +166,12 @@ class BucketUpkeep:
             if unneeded and not await self._marks.renew():
                 return
             for names in chunked(unneeded, AT_ONCE):
-                await asyncio.gather(*map(self._bucket.delete, names))
+                await asyncio.gather(*map(self._bucket.delete, set(names) - hidden))
+                await asyncio.gather(*map(self._bucket.delete_versions, set(names) & hidden))
             deleted += len(unneeded)
+        for names in chunked(await self._bucket.hidden(use.prefix + IN_USE), AT_ONCE):
+            if any(await asyncio.gather(*map(self._bucket.delete_versions, names))):
+                break  # old marks are many, and contain nobody's data
+        if not self._bucket.versions_refusal:
+            self.alarms.end(Alarm.VERSIONS_KEPT)
         _log.info("the bucket is checked", prefix=use.prefix, deleted=deleted, lost=len(self._bucket.lost))

@@ -10,7 +10,7 @@ from lms_cluster.classroom.rules_versions import BUCKET_VERSION
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.node.health import Alarm
-from lms_cluster.operator_client import OperatorClient, operator_client
+from lms_cluster.operator_client import OperatorClient, leader_of, operator_client
 from protos import lms_pb2 as lms
 from protos.problems import DISK_LOW, DISK_LOW_BYTES, in_english
 
@@ -57,12 +57,23 @@ def move_files(config: ClusterConfig, *, to_bucket: bool, is_only_copy: bool = F
     if state.to_bucket != to_bucket or state.shared:
         client.move_files(lms.MoveFilesRequest(to_bucket=to_bucket, start=True))
         print("The move has begun. It goes on if you end this command; run it again to see the progress.")
+    prefix = state.prefix
     state = _wait(client, to_bucket)
     if to_bucket:
         print(f"The files are in the bucket {state.bucket}, below {state.prefix}")
         print("Each node frees its disk within five minutes.")
     else:
         print("The files are on the nodes. You can remove [bucket] from cluster.toml.")
+        if prefix:
+            _warn_of_versions(client, prefix)
+
+
+def _warn_of_versions(client: OperatorClient, prefix: str) -> None:
+    """The nodes no longer watch the bucket, so this is the last warning."""
+    leader = leader_of(client.statuses())
+    if leader and (failure := client.probe_bucket(leader.node_id).failure):
+        print(f"The bucket may still have the files ({failure}).")
+        print(f"Delete all versions below {prefix} with your provider's tools: no erasure reaches them.")
 
 
 def _obstacle(

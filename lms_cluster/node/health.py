@@ -57,6 +57,7 @@ class Alarm(Enum):
     TIME_AHEAD = "time_ahead"
     BUCKET_DOWN = "bucket_down"
     BUCKET_SHARED = "bucket_shared"
+    VERSIONS_KEPT = "versions_kept"
     OBJECTS_LOST = "objects_lost"
     FILES_REPAIRED = "files_repaired"
     FILES_DAMAGED = "files_damaged"
