@@ -10,6 +10,7 @@ import asyncio
 import csv
 import json
 import secrets
+import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -19,15 +20,17 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError
+from bot.client.long_work import long_work
 from bot.content.course_folder.folder import read_directory
 from bot.content.course_folder.plan import carry_out, plan_for
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from demo import programming
 from demo.fifth_week.loading import load_fifth_week
 from lms_cluster.config import ConfigError
 from lms_cluster.dev_cluster.classrooms import exists
-from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster
+from lms_cluster.dev_cluster.cluster import COMMAND, START_SECONDS, ClusterError, LocalCluster
 from lms_cluster.operator_client import OperationRefused
 from protos.lms_pb2 import BootstrapRequest
 from protos.shared.tls import CLIENT
@@ -107,14 +110,23 @@ def start(cluster: LocalCluster, *, with_web: bool = False) -> dict[str, Account
 
     def load() -> None:
         print("Loading the demo course …", flush=True)
-        asyncio.run(_load_all(cluster, accounts, with_web=with_web))
+        with using(PROGRESS_LINE, _print_wait), long_work():
+            asyncio.run(_load_all(cluster, accounts, with_web=with_web))
 
     try:
         cluster.announce_and_start(meanwhile=load)
     except LmsError as error:
         logs = cluster.folder / "run"
-        raise ClusterError(f"The demo course could not be loaded: {error} See the logs in {logs}.") from None
+        raise ClusterError(
+            f"The demo course could not be loaded: {error} Run {COMMAND} demo again to continue. "
+            f"The logs are in {logs}."
+        ) from None
     return accounts
+
+
+def _print_wait(line: str) -> None:
+    if line:
+        print(line, file=sys.stderr, flush=True)
 
 
 def _offer_accounts(cluster: LocalCluster, accounts: Mapping[str, Account]) -> None:
@@ -161,10 +173,12 @@ def add_first_administrator(cluster: LocalCluster, account: Account) -> None:
         username=account.username, password=account.password, display_name=account.display_name
     )
     try:
-        cluster.operator().bootstrap(request)
+        cluster.operator().bootstrap(request, START_SECONDS)
     except OperationRefused as refused:
-        # After an unknown outcome, the sign-in shows whether it was successful.
-        if refused.reason not in ("CLASSROOM_HAS_USERS", "OUTCOME_UNKNOWN"):
+        if refused.reason == "CLASSROOM_HAS_USERS":
+            return
+        # Without users, the failed sign-in would make the demo look like somebody's own course.
+        if not any(status and status.users for status in cluster.operator().statuses().values()):
             raise ClusterError(str(refused)) from None
 
 

@@ -187,21 +187,21 @@ class OperatorClient:
         with self._calling(node_id) as stub:
             return stub.MoveFiles(request, timeout=RETRY_SECONDS, metadata=self._metadata)
 
-    def add_runner(self, name: str) -> str:
+    def add_runner(self, name: str, seconds: float = RETRY_SECONDS) -> str:
         """Returns the runner's new token. The cluster gets only its digest. Raises OperationRefused."""
         token = secrets.token_urlsafe(32)
-        self._change_runner(name, sha256(token.encode()).digest())
+        self._change_runner(name, sha256(token.encode()).digest(), seconds)
         return token
 
     def remove_runner(self, name: str) -> None:
         """Raises OperationRefused."""
-        self._change_runner(name, b"")
+        self._change_runner(name, b"", RETRY_SECONDS)
 
-    def _change_runner(self, name: str, token_sha256: bytes) -> None:
+    def _change_runner(self, name: str, token_sha256: bytes, seconds: float) -> None:
         request = lms.ChangeRunnerRequest(
             request_id=secrets.token_hex(16), name=name, token_sha256=token_sha256
         )
-        self._ask(lambda stub: stub.ChangeRunner, request, RETRY_SECONDS)
+        self._ask(lambda stub: stub.ChangeRunner, request, seconds)
 
     def runners(self) -> list[lms.RegisteredRunner]:
         """Raises OperationRefused."""

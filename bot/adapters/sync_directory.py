@@ -7,7 +7,7 @@ import getpass
 import secrets
 import sys
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -15,7 +15,7 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters.local import show_in_terminal, write_whole
 from bot.client import LmsClient, LmsError, Session
-from bot.client.uploads import UPLOAD_PROGRESS
+from bot.client.long_work import long_work
 from bot.config import Config, ConfigError
 from bot.content.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
 from bot.content.course_folder.export import exported_files
@@ -28,7 +28,7 @@ from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.summary import about_notebooks, about_start, summarize
 from bot.content.files.sent_archives import pieces_of
 from bot.core.command import BadValue
-from bot.core.context import using
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.dates import Calendar
 from bot.core.effects import Preview, collecting_previews
 from bot.core.file_content import content_at
@@ -74,8 +74,10 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
     client = LmsClient(config.nodes, config.certificate)
     try:
         folder = _read(root, export=arguments.export)
-        await client.origin()  # rules out nodes from before a recovery
-        session = await _sign_in(client, config, arguments.user, password)
+        cluster_numbers, _is_restored = await client.origin()  # rules out nodes from before a recovery
+        # A stopped cluster or a wrong address is not waited for.
+        with long_work() if cluster_numbers else nullcontext(), using(PROGRESS_LINE, show_in_terminal):
+            session = await _sign_in(client, config, arguments.user, password)
         lms = client.as_user(session.token)
         try:
             if session.user.role != "instructor" or session.user.assistant:
@@ -84,9 +86,12 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
                 )
             zone = ZoneInfo(session.time_zone)
             calendar = Calendar(lambda: datetime.now(UTC), zone)
-            return await (
-                _export(root, lms, calendar) if folder is None else _sync(folder, arguments, lms, calendar)
-            )
+            with using(PROGRESS_LINE, show_in_terminal):
+                return await (
+                    _export(root, lms, calendar)
+                    if folder is None
+                    else _sync(folder, arguments, lms, calendar)
+                )
         finally:
             with suppress(LmsError):
                 await lms.logout()
@@ -188,7 +193,7 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
         _show(warning if has_work else ["Nothing to change."])
         return 0
     try:
-        with collecting_scores() as scores, using(UPLOAD_PROGRESS, show_in_terminal):
+        with collecting_scores() as scores:
             refusals = await carry_out(
                 plan, steps, secrets.token_hex(16), Progress(_tell), as_shown=not arguments.yes
             )
@@ -224,10 +229,11 @@ def _if_agreed(plan: Plan, section: Section) -> list[Step]:
 
 
 async def _export(root: Path, lms: LmsClient, calendar: Calendar) -> int:
-    for member in await exported_files(lms, calendar):
-        path = root / member.path
-        path.parent.mkdir(parents=True, exist_ok=True)
-        await write_whole(path, pieces_of(lms, member))
+    with long_work():
+        for member in await exported_files(lms, calendar):
+            path = root / member.path
+            path.parent.mkdir(parents=True, exist_ok=True)
+            await write_whole(path, pieces_of(lms, member))
     print(f"Wrote the course to {root}.")
     return 0
 

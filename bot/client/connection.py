@@ -25,6 +25,7 @@ import grpc
 from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
+from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.types import (
@@ -90,6 +91,8 @@ CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 1.0
 READ_SECONDS = 3.0
 WRITE_SECONDS = 5.0
+SLOW_TRY_SECONDS = 60.0
+"""In long work, the time for an attempt doubles up to this, which is the most that a node grants."""
 UPLOADS_AT_ONCE = UPLOADS_MAX // 2
 """Half of a node's limit, which leaves room for other clients."""
 UPLOAD_TURN_SECONDS = 900.0
@@ -218,6 +221,44 @@ class Backoff:
         return seconds
 
 
+class _Timing:
+    """The times of one call. It is repeated for RETRY_SECONDS after its first failure, and for longer in
+    `long_work`."""
+
+    def __init__(self, try_seconds: float, node_count: int) -> None:
+        self.try_seconds = try_seconds
+        self._node_count = node_count
+        self._work = LONG_WORK.get()
+        self._began = time.monotonic()
+        self._first_failure: float | None = None
+        self._unable_to_write: set[str] = set()
+
+    def note_error(self, node_id: str, error: LmsError) -> None:
+        if error.reason in NODE_REFUSES_WRITES:
+            self._unable_to_write.add(node_id)
+        if self._work:
+            self.try_seconds = min(2 * self.try_seconds, SLOW_TRY_SECONDS)
+
+    def note_answer(self, *, to_write: bool) -> None:
+        if self._work:
+            self._work.note_answer(to_write=to_write)
+
+    async def pause(self, seconds: float, refusal: LmsError | None) -> bool:
+        """Returns False at once if no time would be left for another attempt."""
+        now = time.monotonic()
+        self._first_failure = self._first_failure or now
+        is_working = refusal is not None and refusal.reason in {"EXTRACTION_RUNNING", "PREPARING_COPY"}
+        deadline = self._first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
+        if self._work and len(self._unable_to_write) <= self._node_count // 2:  # waiting frees no disk
+            deadline = max(deadline, self._work.deadline(self._first_failure))
+            self._work.note_wait(now - self._began)
+        if now + seconds >= deadline:
+            return False
+        await asyncio.sleep(seconds)
+        self.try_seconds = min(self.try_seconds, max(1.0, deadline - time.monotonic()))
+        return True
+
+
 class RunningUpload:
     """What the callers share who upload the same file at once."""
 
@@ -259,13 +300,13 @@ class Nodes:
         random.shuffle(self._order)
 
     async def call(self, attempt: Attempt[T], try_seconds: float, *, writes: bool = False) -> T:
-        """Try one node after another, for up to RETRY_SECONDS after the first failure.
+        """Try one node after another, until the deadline of `_Timing`.
 
         Raises LmsError: a refusal at once; after the last attempt UNKNOWN/OUTCOME_UNKNOWN if a write may have
         been saved, else what a busy node gave as its reason, else UNAVAILABLE/NO_QUORUM. It does not wait
         for an upgrade: NodesOutdated.
         """
-        first_failure: float | None = None
+        timing = _Timing(try_seconds, len(self._order))
         maybe_saved = False
         refusal: LmsError | None = None
         backoff = Backoff(self.random)
@@ -274,7 +315,7 @@ class Nodes:
             node_id = self._order[0]
             try:
                 stub = await self.connected(node_id)
-                return await attempt(stub, try_seconds)
+                answer = await attempt(stub, timing.try_seconds)
             except Unreachable:
                 wait = 0.0
             except grpc.aio.AioRpcError as failure:
@@ -292,6 +333,10 @@ class Nodes:
                     refusal, wait = error, 0.0
                 elif wait:
                     refusal = LmsError("UNAVAILABLE", error.reason, error.message)
+                timing.note_error(node_id, error)
+            else:
+                timing.note_answer(to_write=writes)
+                return answer
             failures += 1
             # A node that asks for a retry later is tried again: it may be busy with this very request.
             if not wait:
@@ -300,18 +345,12 @@ class Nodes:
                 if self.versions.are_all_too_old and not maybe_saved:
                     raise self.versions.error()
                 wait = max(wait, backoff.next_seconds())
-            now = time.monotonic()
-            first_failure = first_failure or now
-            is_working = refusal is not None and refusal.reason in {"EXTRACTION_RUNNING", "PREPARING_COPY"}
-            deadline = first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
             # An outage of the bucket is no matter of seconds, and the user's chat waits meanwhile.
             is_hopeless = refusal and refusal.reason == BUCKET_DOWN and failures >= len(self._order)
-            if is_hopeless or now + wait >= deadline:
+            if is_hopeless or not await timing.pause(wait, refusal):
                 raise (
                     refusal if refusal and not (writes and maybe_saved) else exhausted(writes and maybe_saved)
                 )
-            await asyncio.sleep(wait)
-            try_seconds = min(try_seconds, max(1.0, deadline - time.monotonic()))
 
     def upload_turn(self) -> AbstractAsyncContextManager[None]:
         """A node refuses uploads beyond its limit, so those of a whole class wait here, in their order."""

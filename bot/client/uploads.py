@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import AbstractAsyncContextManager, contextmanager, suppress
-from contextvars import ContextVar
 from typing import TYPE_CHECKING
 
 from bot.client import connection
@@ -14,7 +13,7 @@ from bot.client.connection import NO_QUORUM, TOO_MANY_UPLOADS, RunningUpload
 from bot.client.downloads import DownloadCalls
 from bot.client.values import File
 from bot.core.command import BadFiles
-from bot.core.context import using
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.errors import LmsError
 from bot.core.file_content import BLOCK_BYTES, SMALL_BYTES_MAX, collected, digest_of, part_of
 from bot.core.i18n import _
@@ -36,9 +35,6 @@ LIMIT_KEPT_SECONDS = 30.0
 STUDENT_BYTES_DEFAULT = 100 * MB
 STAFF_BYTES_DEFAULT = 1024 * MB
 PROGRESS_SECONDS = 1.0
-
-UPLOAD_PROGRESS: ContextVar[Callable[[str], None] | None] = ContextVar("upload_progress", default=None)
-"""Gets a line about a slow upload every second, and an empty one at its end."""
 
 
 class UploadCalls(DownloadCalls):
@@ -171,7 +167,7 @@ async def _blocks(content: Content, offset: int) -> AsyncIterator[bytes]:
 
 @contextmanager
 def _showing_progress(file: File, running: RunningUpload) -> Iterator[None]:
-    if (show := UPLOAD_PROGRESS.get()) is None:
+    if (show := PROGRESS_LINE.get()) is None:
         yield
         return
     timer: asyncio.TimerHandle

@@ -1,6 +1,6 @@
 """The context variables of a message, and how to set one for a block."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any, TypeVar
@@ -23,6 +23,9 @@ PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
 
 SECTIONS: ContextVar[tuple[str, ...]] = ContextVar("sections", default=())
 """The sections to which lists of students and of their work are limited; empty for the whole class."""
+
+PROGRESS_LINE: ContextVar[Callable[[str], None] | None] = ContextVar("progress_line", default=None)
+"""Shows a line about a slow upload or slow nodes. Each replaces the last, and an empty one removes it."""
 
 
 @contextmanager

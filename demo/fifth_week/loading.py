@@ -49,6 +49,8 @@ from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
 STORY: Final = Path(__file__).with_name("story.toml")
 WORK: Final = STORY.with_name("work")
 _TIME_TO_HAND_IN: Final = timedelta(seconds=30)
+_SLOW_TIME_TO_HAND_IN: Final = timedelta(minutes=4)
+"""Longer than one call of long work."""
 _MEDIA_TYPES: Final = {".pdf": "application/pdf", ".jpg": "image/jpeg"}
 _REFUSALS: Final = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ALREADY_EXISTS", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
@@ -124,7 +126,7 @@ class _Loader:
         for past in story["past"]:
             due = self._day(-past["days_ago"], 10, 0) if past.get("on_paper") else self._day(1)
             await self._together(self._add_assignment(past, due))
-        await self._together(self._add_assignment(story["pile"], self.now() + _TIME_TO_HAND_IN))
+        await self._together(self._add_pile(story["pile"]))
         await self._together(
             self._add_quiz(story["quiz"]),
             self._fill_pile(story["pile"]),
@@ -147,11 +149,20 @@ class _Loader:
             scale = LetterScale(letters=parse_scale(story["letters"]))
             await lms.set_course_rules(_request_id("add", "letters"), letters=scale)
 
-    async def _add_assignment(self, task: Table, due: datetime) -> None:
+    async def _add_pile(self, pile: Table) -> None:
+        try:
+            await self._add_assignment(pile, self.now() + _TIME_TO_HAND_IN)
+        except LmsError as error:
+            # On a slow machine the date can pass on the way, also in an interrupted load.
+            if "due" not in error.violations and error.reason != "REQUEST_ID_REUSED":
+                raise
+            await self._add_assignment(pile, self.now() + _SLOW_TIME_TO_HAND_IN, "add-later")
+
+    async def _add_assignment(self, task: Table, due: datetime, step: str = "add") -> None:
         title = task["title"]
         if title not in self.assignments:
             added = await self.instructor.add_assignment(
-                _request_id("add", title),
+                _request_id(step, title),
                 title,
                 task["instructions"].strip(),
                 task["points"],
@@ -222,6 +233,9 @@ class _Loader:
                     due = self.now() + _TIME_TO_HAND_IN
                     await self.instructor.extend(f"{request_id}-{name}", assignment.id, name, due)
             receipt = await self.people[name].submit(request_id, assignment.id, work.get("text", ""), files)
+            if receipt.item.late:  # only because the machine is slow
+                due = receipt.item.submitted_at + _TIME_TO_HAND_IN
+                await self.instructor.extend(f"{request_id}-{name}-late", assignment.id, name, due)
             handed_in[name] = receipt.item
         return handed_in
 

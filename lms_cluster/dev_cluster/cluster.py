@@ -45,7 +45,8 @@ RUN_FOLDER = "run"
 COMMAND = os.environ.get("HOMEROOM_COMMAND", "homeroom")
 """How the user calls the launcher, for messages."""
 READY_SECONDS = 60.0
-"""Loading the tutor's model may take long."""
+START_SECONDS = 300.0
+"""For each step of a classroom's start. On a busy machine, loading the tutor's model takes minutes."""
 
 CONTACT_SECONDS = 5.0
 CATCH_UP_SECONDS = 600.0
@@ -137,7 +138,7 @@ class LocalCluster:
             process.start()  # it loads while the nodes elect a leader
         for process in self.nodes.values():
             process.start()
-        self.wait_for_leader()
+        self.wait_for_leader(START_SECONDS)
         if with_tutor:
             self.start_tutor()
 
@@ -150,7 +151,7 @@ class LocalCluster:
             meanwhile()
         self.start()
 
-    def start_tutor(self, seconds: float = READY_SECONDS) -> None:
+    def start_tutor(self, seconds: float = START_SECONDS) -> None:
         """Starts the stopped tutors and waits until all nodes reach one. Raises ClusterError."""
         for process in self.tutors.values():
             process.start()
@@ -170,7 +171,7 @@ class LocalCluster:
         def is_ready() -> bool:
             return address.get("/healthz") is not None
 
-        self.wait_for(is_ready, f"{WEB} is not ready", READY_SECONDS, process)
+        self.wait_for(is_ready, f"{WEB} is not ready", START_SECONDS, process)
         self.web.remember(address)  # only now, so that a refused address is forgotten
         return address
 
@@ -190,7 +191,7 @@ class LocalCluster:
             raise ClusterError(f"A node has the id {RUNNER}. Replace it with {COMMAND} add and remove.")
         self.require_running()
         try:
-            self.runner.start(self.config, partial(self.operator().add_runner, "local"))
+            self.runner.start(self.config, partial(self.operator().add_runner, "local", START_SECONDS))
         except (SandboxError, OperationRefused) as error:
             raise ClusterError(f"Programs are not tested on this machine. {error}") from None
 

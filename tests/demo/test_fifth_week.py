@@ -111,6 +111,23 @@ async def test_an_interrupted_load_is_completed_and_keeps_what_a_visitor_did() -
         assert [each.text for each in await emeka.submissions("A7")] == ["Mine."]
 
 
+async def test_a_slow_load_has_all_work_and_none_is_late() -> None:
+    now = START
+
+    def take_long(_command: Command) -> None:
+        nonlocal now
+        now += timedelta(seconds=40)
+
+    async with SoloClassroom(lambda: now) as classroom:
+        await load_folder(classroom, lambda: now)
+        classroom.after_each(take_long)
+        # Each request arrives 31 seconds after it was made.
+        assert await load_fifth_week(partial(signed_in, classroom), lambda: now - timedelta(seconds=31)) == []
+        staff = await signed_in(classroom, "okonkwo")
+        assert await counts(staff) == COUNTS
+        assert not any(each.late for each in await staff.submissions() if each.attempt > 0)
+
+
 async def test_the_demo_of_an_earlier_release_gets_nothing_new(tmp_path: Path) -> None:
     cluster = LocalCluster.create(tmp_path, 1)
     (tmp_path / "seeded").touch()

@@ -22,9 +22,8 @@ from bot.adapters.console.input import (
 )
 from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
 from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, parse_action
-from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
-from bot.core.context import using
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.errors import LmsError
 from bot.core.i18n import _, set_language, using_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
@@ -130,7 +129,7 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def _handle(self, handle: Handler, incoming: Incoming) -> None:
         try:
-            with using(UPLOAD_PROGRESS, local.show_in_terminal):
+            with using(PROGRESS_LINE, local.show_in_terminal):
                 await handle(incoming)
         except asyncio.CancelledError:
             if self.lines.interactive:

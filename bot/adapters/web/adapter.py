@@ -26,10 +26,10 @@ from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LivePoll, LmsClient
-from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core import access, dispatcher, draft_versions, prompts
 from bot.core.action_runner import ActionCall, ActionOutcome
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
+from bot.core.context import PROGRESS_LINE
 from bot.core.conversation import ChatConversation
 from bot.core.dialog import source_messages, tag
 from bot.core.engine import Engine
@@ -278,7 +278,7 @@ class WebAdapter:
     async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
-        UPLOAD_PROGRESS.set(partial(self._show_progress, chat))
+        PROGRESS_LINE.set(partial(self._show_progress, chat))
         try:
             with self.idle_time.busy():
                 await self._handle(incoming)

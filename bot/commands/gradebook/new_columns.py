@@ -10,6 +10,7 @@ from datetime import datetime
 from bot import arguments
 from bot.chat import Chat
 from bot.client import AssignmentRules
+from bot.client.long_work import long_work
 from bot.content.tables.grade_columns import NEW, POINTS
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
@@ -57,12 +58,13 @@ async def create(chat: Chat, prepared: str) -> Reply:
     """Each assignment has its own request id, so a retry creates only the missing ones."""
     due, planned = json.loads(prepared)
     rules = AssignmentRules(on_paper=True)
-    receipts = [
-        await chat.lms.add_assignment(
-            f"{chat.request_id}-{number}", title, "", points, datetime.fromisoformat(due), rules
-        )
-        for number, (title, points) in enumerate(planned)
-    ]
+    with long_work():
+        receipts = [
+            await chat.lms.add_assignment(
+                f"{chat.request_id}-{number}", title, "", points, datetime.fromisoformat(due), rules
+            )
+            for number, (title, points) in enumerate(planned)
+        ]
     return saved_card(
         receipts[-1],
         ngettext("Created {count} assignment", "Created {count} assignments", len(receipts)),

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
 from bot.client import Assignment, ImportedGrade, LmsError, Receipt, User
+from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.gradebook.grade_requests import import_zeros
@@ -108,11 +109,12 @@ async def preview_releases(chat: Chat) -> Card:
 async def release(chat: Chat, prepared: str) -> Reply:
     """Each assignment is a write of its own, so one that is refused does not stop the others."""
     receipts, refused = [], []
-    for id_, digest in (word.split(":") for word in prepared.split()):
-        try:
-            receipts.append(await _release_as_shown(chat, id_, int(digest)))
-        except BadValue as why:
-            refused.append(Row(phrases.item_label(id_), body=plain(str(why))))
+    with long_work():
+        for id_, digest in (word.split(":") for word in prepared.split()):
+            try:
+                receipts.append(await _release_as_shown(chat, id_, int(digest)))
+            except BadValue as why:
+                refused.append(Row(phrases.item_label(id_), body=plain(str(why))))
     if not receipts:
         raise LmsError(
             "ABORTED", "DRAFTS_CHANGED", _("Something has changed meanwhile, so nothing was saved.")

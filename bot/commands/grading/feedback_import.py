@@ -15,6 +15,7 @@ from typing import NamedTuple
 from bot.arguments import number_of
 from bot.chat import Chat
 from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
+from bot.client.long_work import long_work
 from bot.commands.gradebook.grade_import import (
     CheckedSheet,
     check_sheet,
@@ -204,13 +205,14 @@ async def _import(
     if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
         attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
         await chat.send(card(attaching))
-    for name, file in missing.values():
-        try:
-            content = await archives.read(file)
-            await chat.lms.upload(file.name, _as_file(file).media_type, content)
-        except LmsError as error:
-            raise _interrupted(error, name) from error
-    return await chat.lms.import_staged(chat.request_id, staged)
+    with long_work():
+        for name, file in missing.values():
+            try:
+                content = await archives.read(file)
+                await chat.lms.upload(file.name, _as_file(file).media_type, content)
+            except LmsError as error:
+                raise _interrupted(error, name) from error
+        return await chat.lms.import_staged(chat.request_id, staged)
 
 
 def _as_file(file: FeedbackFile) -> File:

@@ -15,6 +15,7 @@ from bot.arguments.titles import id_of, items_of, title_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
 from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt, Scheduled
+from bot.client.long_work import long_work
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
@@ -411,7 +412,8 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
     if values["at"] and values["replaces"]:
         raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
     if len(values["file"]) > 1:
-        return await _upload_several(chat, values)
+        with long_work():
+            return await _upload_several(chat, values)
     (file,) = await upload_files(chat, values["file"])
     new = await uploaded_material(chat, file, values)
     notes = await notes_about_material(chat, new.title, values["file"][0])

@@ -11,6 +11,7 @@ from bot import arguments
 from bot.arguments.people import USER, named_users, require_user, unknown_users
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
+from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Prepared
@@ -135,10 +136,11 @@ async def _unused_links(chat: Chat) -> Reply:
 
 async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
     links: list[LinkCode] = []
-    for first in range(0, len(usernames), LINK_CODES_MAX):
-        request_id, part = f"{chat.request_id}-{first}", usernames[first : first + LINK_CODES_MAX]
-        receipt = await chat.lms.make_links(request_id, part)
-        links += receipt.item
+    with long_work():
+        for first in range(0, len(usernames), LINK_CODES_MAX):
+            request_id, part = f"{chat.request_id}-{first}", usernames[first : first + LINK_CODES_MAX]
+            receipt = await chat.lms.make_links(request_id, part)
+            links += receipt.item
     return replace(receipt, item=tuple(links))
 
 

@@ -14,12 +14,13 @@ from cachetools import TTLCache
 from bot.arguments import item_id
 from bot.chat import Chat
 from bot.client import LmsError
+from bot.client.long_work import long_work
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.reading import read_stack
 from bot.core.actions import Nothing
 from bot.core.command import STAFF, BadValue
-from bot.core.context import FIRST_SENT, using
+from bot.core.context import FIRST_SENT, PROGRESS_LINE, using
 from bot.core.i18n import _
 from documents.errors import TOO_BIG, TOO_SLOW, ExtractionError
 from documents.large_files import Content
@@ -70,7 +71,7 @@ class _Readings:
         if len(self._tasks) >= WAITING_MAX:
             raise BadValue(_("Too many requests at once. Please try again in a moment."))
         self._known[key] = reading
-        with using(FIRST_SENT, 0.0):
+        with using(FIRST_SENT, 0.0), using(PROGRESS_LINE, None):
             self._tasks.append(task := asyncio.create_task(_run(self._tasks[-1:], reading, read)))
         task.add_done_callback(self._tasks.remove)
 
@@ -85,7 +86,8 @@ async def _run(
     try:
         if before:
             await asyncio.wait(before)
-        await read()
+        with long_work():
+            await read()
     except ExtractionError as error:
         reading.failure = _unreadable(reading.name, error)
     except BadValue as error:

@@ -19,6 +19,7 @@ from bot.arguments.sections import (
 )
 from bot.chat import Chat
 from bot.client import User, current_term
+from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
@@ -174,13 +175,14 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     for username, change in changes.items():
         kept = set() if change == "move" else {*users[username].sections} - {name}
         wanted[username] = sorted(kept if change == "remove" else {*kept, name})
-    with several_writes():
-        for username, new in wanted.items():
-            await previewed(chat.lms.previewing.set_sections(chat.request_id, username, new))
-    details = []
-    for place, (username, new) in enumerate(wanted.items()):
-        receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", username, new)
-        details.append((users[username].name, listed(new) or _("no section")))
+    with long_work():
+        with several_writes():
+            for username, new in wanted.items():
+                await previewed(chat.lms.previewing.set_sections(chat.request_id, username, new))
+        details = []
+        for place, (username, new) in enumerate(wanted.items()):
+            receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", username, new)
+            details.append((users[username].name, listed(new) or _("no section")))
     is_changed = any(new != sorted(users[username].sections) for username, new in wanted.items())
     headline = _("Changed {section}", section=name) if is_changed else _("Nothing was changed.")
     return saved_card(receipt, headline, facts(*details), buttons=[menu_button("sections")])

@@ -8,6 +8,7 @@ from datetime import timedelta
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, Submission
+from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND
@@ -53,16 +54,17 @@ async def accept_all(chat: Chat, assignment_id: str, last_id: str) -> Reply:
     last = arguments.number_of(last_id)
     found = [each for each in await _find(chat, assignment_id) if arguments.number_of(each.id) <= last]
     receipts, refusals = [], []
-    for at in range(0, len(found), WRITES_AT_ONCE):
-        some = found[at : at + WRITES_AT_ONCE]
-        writes = (chat.lms.accept_sent_time(f"{chat.request_id}-{each.id}", each.id) for each in some)
-        for outcome in await asyncio.gather(*writes, return_exceptions=True):
-            if not isinstance(outcome, BaseException):
-                receipts.append(outcome)
-            elif isinstance(outcome, LmsError) and outcome.code == "FAILED_PRECONDITION":
-                refusals.append(str(outcome.message))
-            else:
-                raise outcome
+    with long_work():
+        for at in range(0, len(found), WRITES_AT_ONCE):
+            some = found[at : at + WRITES_AT_ONCE]
+            writes = (chat.lms.accept_sent_time(f"{chat.request_id}-{each.id}", each.id) for each in some)
+            for outcome in await asyncio.gather(*writes, return_exceptions=True):
+                if not isinstance(outcome, BaseException):
+                    receipts.append(outcome)
+                elif isinstance(outcome, LmsError) and outcome.code == "FAILED_PRECONDITION":
+                    refusals.append(str(outcome.message))
+                else:
+                    raise outcome
     headline = ngettext("Accepted {count} submission", "Accepted {count} submissions", len(receipts))
     details, buttons = phrases.first_lines(refusals, REFUSALS_SHOWN), [sent_earlier.list_button()]
     if not receipts:

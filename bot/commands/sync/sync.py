@@ -14,6 +14,7 @@ from typing import NotRequired
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError
+from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
@@ -155,7 +156,8 @@ def amend_sync(values: SyncArgs, message: str) -> str | None:
 async def sync(chat: Chat, values: SyncArgs) -> Reply:
     """The prepared input tells whether the changes were confirmed, or the withdrawals."""
     if values["export"]:
-        return await _export(chat)
+        with long_work():
+            return await _export(chat)
     plan = await _plan(chat, await _folder(chat, values), values, _progress(chat))
     confirmed = values[PREPARED].partition(" ")[0]
     missing, unsynced = plan.withdrawals_in(Section.WITHDRAW), plan.withdrawals_in(Section.UNSYNCED)

@@ -15,6 +15,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
+from bot.client.long_work import long_work
 from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.chosen_tasks import is_chosen_task
 from bot.content.course_folder.contents import Earlier, read_contents
@@ -25,7 +26,7 @@ from bot.content.course_folder.plan_assignments import plan_assignments
 from bot.content.course_folder.plan_materials import plan_materials
 from bot.content.course_folder.plan_syllabus import plan_rules, plan_weights
 from bot.content.course_folder.plan_tests import plan_tests
-from bot.content.course_folder.progress import SILENT, Progress
+from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan
 from bot.core.context import SHARED_READS, using
 from bot.core.dates import Calendar
@@ -50,7 +51,7 @@ async def plan_for(
 ) -> Plan:
     """Changes nothing. `asks`: somebody sees the questions before the plan is carried out. Raises BadFiles
     and LmsError."""
-    with current_term():
+    with current_term(), long_work():
         earlier = await _read_earlier(lms, calendar.now())
         contents = await progress.checking(
             folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)
@@ -107,22 +108,24 @@ async def carry_out(
 ) -> list[str]:
     """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
     done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
-    with using(CONSENT, None):
-        await plan.lms.record_sync(plan.new_origins, plan.records())
-    refusals = []
-    for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
-        if not as_shown and (why := await _unagreed_solution(plan, step)):
-            refusals.append(f"{step.name}: {why}")
-            continue
-        try:
-            with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
-                await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
-        except EffectsChanged:
-            why = _("It would now do more than the list has shown. Sync again to see that.")
-            refusals.append(f"{step.name}: {why}")
-        except LmsError as error:
-            refusals.append(f"{step.name}: {plan.refusal(error)}")
-        await progress.made(place + 1, len(steps))
+    with long_work() as work:
+        with using(CONSENT, None):
+            await plan.lms.record_sync(plan.new_origins, plan.records())
+        refusals = []
+        for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
+            work.progress = changes_done(place, len(steps))
+            if not as_shown and (why := await _unagreed_solution(plan, step)):
+                refusals.append(f"{step.name}: {why}")
+                continue
+            try:
+                with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
+                    await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+            except EffectsChanged:
+                why = _("It would now do more than the list has shown. Sync again to see that.")
+                refusals.append(f"{step.name}: {why}")
+            except LmsError as error:
+                refusals.append(f"{step.name}: {plan.refusal(error)}")
+            await progress.made(place + 1, len(steps))
     return refusals
 
 

@@ -38,7 +38,11 @@ class Progress:
 
     async def made(self, done: int, total: int) -> None:
         if self._tell and done % STEPS_PER_REPORT == 0 and done < total:
-            await self._tell(_("{done} of {count} changes are done…", done=done, count=total))
+            await self._tell(changes_done(done, total))
+
+
+def changes_done(done: int, total: int) -> str:
+    return _("{done} of {count} changes are done…", done=done, count=total)
 
 
 SILENT = Progress()

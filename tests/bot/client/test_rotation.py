@@ -10,7 +10,8 @@ import grpc
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError, connection, events
+from bot.client import LmsClient, LmsError, connection, events, long_work
+from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
 from tests.bot.client.scripted_node import (
     ScriptedNode,
@@ -376,3 +377,56 @@ async def test_uploads_wait_for_their_turn_but_not_for_ever(
         with pytest.raises(LmsError) as raised:
             await client.upload("essay.md", "text/markdown", b"A majority.")
     assert (raised.value.code, raised.value.reason) == ("UNAVAILABLE", "TOO_MANY_UPLOADS")
+
+
+@pytest.fixture
+def single_attempt(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only long work repeats a call."""
+    monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+    monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
+
+
+async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
+    nodes: list[ScriptedNode], client: LmsClient, single_attempt: None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(connection, "WRITE_SECONDS", 0.05)
+    for node in nodes:
+        node.script = [lambda _context: asyncio.sleep(0.15)]
+    lines: list[str] = []
+    with using(PROGRESS_LINE, lines.append), long_work.long_work():
+        assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+        assert lines == ["The course servers are slow to answer. Still trying…", ""]
+    assert all(request == requests(nodes)[0] for request in requests(nodes))
+
+
+@pytest.mark.parametrize("deadline", ["CALL_SECONDS", "OVERALL_SECONDS"])
+async def test_long_work_ends_at_its_deadline_and_admits_what_is_saved(
+    nodes: list[ScriptedNode],
+    client: LmsClient,
+    impatient: None,
+    monkeypatch: pytest.MonkeyPatch,
+    deadline: str,
+) -> None:
+    monkeypatch.setattr(long_work, "CALL_SECONDS", 3600.0)
+    monkeypatch.setattr(long_work, deadline, 0.0)
+
+    async def write_twice() -> None:
+        await client.as_user("token").announce(ID, "Hello.")
+        monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+        for node in nodes:
+            node.script = [no_quorum]
+        await client.as_user("token").announce("request-2", "Hello again.")
+
+    with pytest.raises(LmsError, match="A part is saved"), long_work.long_work():
+        await write_twice()
+    with pytest.raises(LmsError, match="nothing was saved"), long_work.long_work():
+        await write_twice()
+
+
+async def test_long_work_does_not_wait_for_full_disks(
+    nodes: list[ScriptedNode], client: LmsClient, single_attempt: None
+) -> None:
+    for node in nodes:
+        node.script = [refused(grpc.StatusCode.UNAVAILABLE, "DISK_ALMOST_FULL", "Full."), well]
+    with long_work.long_work():
+        assert (await refusal_of_a_write(client)).reason == "DISK_ALMOST_FULL"

@@ -13,11 +13,15 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.adapters.sync_directory import add_arguments, run_sync
-from bot.client import LmsError, NewMaterial
+from bot.client import LmsError, NewMaterial, connection, long_work
 from bot.config import Config, ConfigError
 from bot.core.command import Card
+from bot.core.context import PROGRESS_LINE, using
 from bot.core.messages import Reply
 from bot.core.score_changes import collecting_scores
+from lms_cluster.api.writes import Writes
+from lms_cluster.errors import lms_error
+from protos.lms_pb2 import PostRequest
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.test_contents import zipped
@@ -282,3 +286,25 @@ async def test_the_regrade_window_is_set_and_removed(chat: Chats) -> None:
         files = {"course.toml": f"start = 2026-11-02\nregrade_days = {days}\n"}
         assert "Regrade window" in await sync(grace, files)
         assert (await grace.lms.course_rules()).regrade_days == days
+
+
+async def test_a_sync_is_completed_although_each_write_is_first_unconfirmed(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    grace, post, seen = await chat("grace"), Writes.post, set()
+
+    async def confirm_only_repetitions(writes: Writes, request: PostRequest, *more: object) -> object:
+        response = await post(writes, request, *more)
+        if request.request_id not in seen:
+            seen.add(request.request_id)
+            raise lms_error("OUTCOME_UNKNOWN")
+        return response
+
+    monkeypatch.setattr(Writes, "post", confirm_only_repetitions)
+    monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
+    monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
+    lines: list[str] = []
+    with using(PROGRESS_LINE, lines.append):
+        assert "Made 2 changes." in await sync(grace, {"a.md": "# Input\nRead.", "b.md": "# Loops\nRepeat."})
+    assert sorted(await titles(grace)) == ["Input", "Loops"]
+    assert lines[-2:] == ["The course servers are slow to answer. Still trying… 1 of 2 changes are done…", ""]
