@@ -33,7 +33,7 @@ class LongWork:
 
     def note_wait(self, seconds: float) -> None:
         if seconds >= QUIET_SECONDS:
-            waiting = _("The course servers are slow to answer. Still trying…")
+            waiting = _("The course servers are slow. Still trying…")
             self.show(f"{waiting} {self.progress}".strip())
 
     def note_answer(self, *, to_write: bool) -> None:

@@ -395,7 +395,7 @@ async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
     lines: list[str] = []
     with using(PROGRESS_LINE, lines.append), long_work.long_work():
         assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
-        assert lines == ["The course servers are slow to answer. Still trying…", ""]
+        assert lines == ["The course servers are slow. Still trying…", ""]
     assert all(request == requests(nodes)[0] for request in requests(nodes))
 
 

@@ -12,6 +12,7 @@ from lms_cluster.bucket.client import BucketClient
 from lms_cluster.lmsctl.cluster import CommandFailed
 from storage.state.bucket_chunks import IN_USE
 from tests.lms_cluster.bucket.course import Course, digests, until
+from tests.lms_cluster.cluster import NODES
 
 pytestmark = pytest.mark.slow
 
@@ -37,7 +38,10 @@ def all_chunks(bucket: BucketClient) -> list[str]:
     return sorted({Path(name).stem for name in all_names(bucket) if "." in name})
 
 
-@pytest.mark.parametrize(("first", "later"), [("Enabled", ""), ("", "Enabled"), ("Enabled", "Suspended")])
+@pytest.mark.parametrize(
+    ("first", "later"),
+    [pytest.param("Enabled", "", marks=pytest.mark.long), ("", "Enabled"), ("Enabled", "Suspended")],
+)
 async def test_no_version_outlasts_an_erasure_or_a_move_to_the_nodes(
     course: Course, bucket: BucketClient, first: str, later: str
 ) -> None:
@@ -66,21 +70,33 @@ async def test_objects_that_an_earlier_release_only_hid_are_deleted_unless_they_
     use = course.use()
     kept = {*course.objects(bucket), f"homeroom/another-course/{bytes(32).hex()}.1"}
     unneeded = {use.name_of(bytes(32), 1), f"{use.prefix}{IN_USE}0"}
-    await course.stop()
+    for node_id in NODES:
+        await course.stop_node(node_id)
     for name in kept | unneeded:
         for _version in range(3):
             bucket.put(name, b"hidden by mistake")
         bucket._s3.delete_object(Bucket=bucket.name, Key=name)
-    await course.start()
+    for node_id in NODES:
+        await course.start_node(node_id)
     await until(lambda: all_names(bucket).isdisjoint(unneeded))
-    assert kept <= all_names(bucket)
     await course.alerts("objects_lost")
+    next_round = course.use().round + 1
+    await until(lambda: course.use().round > next_round)
+    assert kept <= all_names(bucket)
 
 
 @pytest.mark.parametrize("action", ["s3:ListBucketVersions", "s3:DeleteObjectVersion"])
 async def test_a_key_needs_more_permissions_only_with_versioning_and_the_course_is_warned(
     course: Course, bucket: BucketClient, monkeypatch: pytest.MonkeyPatch, action: str
 ) -> None:
+    version_page = BucketClient.version_page
+
+    def page_if_allowed(own: BucketClient, prefix: str, place: dict[str, str]) -> object:
+        version_page(own, "", {})  # SeaweedFS checks this permission only for a listing without a prefix
+        return version_page(own, prefix, place)
+
+    if action == "s3:ListBucketVersions":
+        monkeypatch.setattr(BucketClient, "version_page", page_if_allowed)
     monkeypatch.setattr(upkeep, "REFUSED_SWEEP_SECONDS", 1.0)
     deny(bucket, action)
     await course.move("bucket")

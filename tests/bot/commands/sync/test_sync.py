@@ -305,6 +305,6 @@ async def test_a_sync_is_completed_although_each_write_is_first_unconfirmed(
     monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
     lines: list[str] = []
     with using(PROGRESS_LINE, lines.append):
-        assert "Made 2 changes." in await sync(grace, {"a.md": "# Input\nRead.", "b.md": "# Loops\nRepeat."})
-    assert sorted(await titles(grace)) == ["Input", "Loops"]
-    assert lines[-2:] == ["The course servers are slow to answer. Still trying… 1 of 2 changes are done…", ""]
+        await sync(grace, {"a.md": "# Input\nRead.", "b.md": "# Loops\nRepeat."})
+    assert sorted(await titles(grace)) == ["M1 Input", "M2 Loops"]
+    assert lines[-2:] == ["The course servers are slow. Still trying… 1 of 2 changes are done…", ""]
