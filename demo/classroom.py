@@ -10,7 +10,6 @@ import asyncio
 import csv
 import json
 import secrets
-import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -19,6 +18,7 @@ from pathlib import Path
 from typing import Final
 from zoneinfo import ZoneInfo
 
+from bot.adapters.local import show_in_terminal
 from bot.client import LmsClient, LmsError
 from bot.client.long_work import long_work
 from bot.content.course_folder.folder import read_directory
@@ -110,7 +110,7 @@ def start(cluster: LocalCluster, *, with_web: bool = False) -> dict[str, Account
 
     def load() -> None:
         print("Loading the demo course …", flush=True)
-        with using(PROGRESS_LINE, _print_wait), long_work():
+        with using(PROGRESS_LINE, show_in_terminal), long_work():
             asyncio.run(_load_all(cluster, accounts, with_web=with_web))
 
     try:
@@ -122,11 +122,6 @@ def start(cluster: LocalCluster, *, with_web: bool = False) -> dict[str, Account
             f"The logs are in {logs}."
         ) from None
     return accounts
-
-
-def _print_wait(line: str) -> None:
-    if line:
-        print(line, file=sys.stderr, flush=True)
 
 
 def _offer_accounts(cluster: LocalCluster, accounts: Mapping[str, Account]) -> None:
