@@ -146,7 +146,7 @@ async def grade(page: Page, seconds: float, random: Random) -> list[float]:
         on_each_page = seconds * random.uniform(0.5, 1.5) / PAGES
         for _ in range(PAGES - 1):
             await asyncio.sleep(on_each_page)
-            await page.keyboard.press("j")
+            await page.keyboard.press("ArrowRight")
         await asyncio.sleep(on_each_page)
         await page.evaluate(TIME_NEXT_PIECE)
         await page.keyboard.type("12\n", delay=KEY_GAP_MS)

@@ -1,7 +1,7 @@
 """Paints over a rectangle of a page, so that the copy has nothing of what was there.
 
 The functions run in the worker, and only that loads their libraries. A box has its left, top, right and
-bottom edge as shares of the page as a viewer shows it.
+bottom edge as shares of the page as a viewer shows it. Without the number of a page, every page is covered.
 """
 # ruff: noqa: PLC0415
 
@@ -22,8 +22,8 @@ _SIDE_PIXELS = 2_400
 _GREY = (83, 95, 109)
 
 
-def covered_pdf(content: Content, number: int, box: Sequence[float]) -> bytes:
-    """That page becomes a picture. The other pages are copied, and the metadata is not. Raises
+def covered_pdf(content: Content, number: int | None, box: Sequence[float]) -> bytes:
+    """A covered page becomes a picture. The other pages are copied, and the metadata is not. Raises
     ExtractionError."""
     from pypdfium2 import PdfDocument, PdfImage, PdfMatrix
 
@@ -31,12 +31,13 @@ def covered_pdf(content: Content, number: int, box: Sequence[float]) -> bytes:
 
     source, copy, output = opened_pdf(content), PdfDocument.new(), io.BytesIO()
     source.init_forms()
-    if others := [index for index in range(len(source)) if index != number - 1]:
+    covered = [index for index in range(len(source)) if number in (index + 1, None)]
+    if others := [index for index in range(len(source)) if index not in covered]:
         copy.import_pages(source, others)
-    if number <= len(source):
-        size = source[number - 1].get_size()
-        drawn = source[number - 1].render(scale=_SIDE_PIXELS / max(size)).to_pil().convert("RGB")
-        picture, page = PdfImage.new(copy), copy.new_page(*size, index=number - 1)
+    for index in covered:
+        size = source[index].get_size()
+        drawn = source[index].render(scale=_SIDE_PIXELS / max(size)).to_pil().convert("RGB")
+        picture, page = PdfImage.new(copy), copy.new_page(*size, index=index)
         picture.load_jpeg(io.BytesIO(_painted(drawn, box)), inline=True)
         picture.set_matrix(PdfMatrix().scale(*size))
         page.insert_obj(picture)
@@ -45,13 +46,13 @@ def covered_pdf(content: Content, number: int, box: Sequence[float]) -> bytes:
     return output.getvalue()
 
 
-def covered_photo(content: Content, number: int, box: Sequence[float]) -> bytes:
+def covered_photo(content: Content, number: int | None, box: Sequence[float]) -> bytes:
     """Returns a JPEG. Raises ExtractionError."""
     from documents.pictures import opened_picture, upright
 
     if (picture := opened_picture(opened(content).read())) is None:
         raise ExtractionError("BROKEN_FILE", format="JPEG")
-    return _painted(upright(picture, _SIDE_PIXELS), box if number == 1 else (0, 0, 0, 0))
+    return _painted(upright(picture, _SIDE_PIXELS), box if number in (1, None) else (0, 0, 0, 0))
 
 
 def _painted(picture: Image, box: Sequence[float]) -> bytes:

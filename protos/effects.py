@@ -17,6 +17,9 @@ LISTED: Mapping[str, str] = {
         "Somebody has begun to grade the work of {student}. Their comments are not in this grade. "
         "They stay with the work in /gradenext."
     ),
+    "SAVES_UNDECIDED_PARTS": (
+        "These parts would be saved without a deduction, although nobody has graded them: {parts}."
+    ),
     "LEAVES_OUT_CHANGES": (
         "The grade of {student} has unsaved changes, which are not released. "
         "To save them, open the submission and choose “Change the grade”."

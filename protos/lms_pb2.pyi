@@ -8492,6 +8492,7 @@ class Piece(_message.Message):
     EARLIER_FEEDBACK_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
     EARLIER_FIELD_NUMBER: _builtins.int
+    UNDECIDED_PARTS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     """Empty if the grader has no piece."""
@@ -8555,6 +8556,12 @@ class Piece(_message.Message):
     def earlier(self) -> Global___EarlierGrading:
         """Absent once a person has graded this attempt."""
 
+    @_builtins.property
+    def undecided_parts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The parts that nobody has saved or marked, if this is the whole piece although it or its grader goes by parts.
+        Saving it with NewPieceGrade.earned then has a further effect, which `effects_digest` does not cover.
+        """
+
     def __init__(
         self,
         *,
@@ -8584,14 +8591,41 @@ class Piece(_message.Message):
         earlier_feedback: _builtins.str = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
         earlier: Global___EarlierGrading | None = ...,
+        undecided_parts: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Piece: _TypeAlias = Piece  # noqa: Y015
+
+@_typing.final
+class GraderPosition(_message.Message):
+    """Where a grader was before a claim."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LATEST_ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    PART_FIELD_NUMBER: _builtins.int
+    latest_assignment_id: _builtins.str
+    """The assignment that they have last graded in a row, if any."""
+    part: _builtins.str
+    """Their part of the claim's assignment, or the next one that has work for them. Empty for whole pieces."""
+    def __init__(
+        self,
+        *,
+        latest_assignment_id: _builtins.str = ...,
+        part: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["latest_assignment_id", b"latest_assignment_id", "part", b"part"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GraderPosition: _TypeAlias = GraderPosition  # noqa: Y015
 
 @_typing.final
 class Comment(_message.Message):
@@ -9000,6 +9034,8 @@ class Regions(_message.Message):
 
     NAME_FIELD_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
+    NAME_ON_EVERY_PAGE_FIELD_NUMBER: _builtins.int
+    name_on_every_page: _builtins.bool
     @_builtins.property
     def name_field(self) -> Global___MarkPlace: ...
     @_builtins.property
@@ -9011,10 +9047,11 @@ class Regions(_message.Message):
         *,
         name_field: Global___MarkPlace | None = ...,
         answers: _abc.Iterable[Global___AnswerPlace] | None = ...,
+        name_on_every_page: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["name_field", b"name_field"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "name_field", b"name_field"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "name_field", b"name_field", "name_on_every_page", b"name_on_every_page"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9029,9 +9066,12 @@ class NewRegion(_message.Message):
     ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
     CRITERION_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
+    ON_EVERY_PAGE_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     criterion: _builtins.str
     """Empty for the name field."""
+    on_every_page: _builtins.bool
+    """Only for the name field: all other pages have it at the same place."""
     @_builtins.property
     def place(self) -> Global___MarkPlace:
         """Only its page and rectangle count. Absent: removes the region."""
@@ -9042,10 +9082,11 @@ class NewRegion(_message.Message):
         assignment_id: _builtins.str = ...,
         criterion: _builtins.str = ...,
         place: Global___MarkPlace | None = ...,
+        on_every_page: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "criterion", b"criterion", "place", b"place"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "criterion", b"criterion", "on_every_page", b"on_every_page", "place", b"place"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -11940,6 +11981,7 @@ class PostResponse(_message.Message):
     SKIPPED_COUNT_FIELD_NUMBER: _builtins.int
     UNREAD_FIELD_NUMBER: _builtins.int
     PIECE_FIELD_NUMBER: _builtins.int
+    RESUME_FIELD_NUMBER: _builtins.int
     SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     TEST_RUN_FIELD_NUMBER: _builtins.int
     PREVIEW_FIELD_NUMBER: _builtins.int
@@ -12000,6 +12042,10 @@ class PostResponse(_message.Message):
         """For a claim, and for the grade of a piece: the piece that the grader has now."""
 
     @_builtins.property
+    def resume(self) -> Global___GraderPosition:
+        """For a claim with `assignment_id` and without `part`. To continue after a break, preview that claim, and then claim this part."""
+
+    @_builtins.property
     def score_changes(self) -> Global___ScoreChanges:
         """For every request, also in a preview: the scores that change as a consequence. Staff get all, a student their own released ones,
         and others none.
@@ -12035,13 +12081,14 @@ class PostResponse(_message.Message):
         skipped_count: _builtins.int = ...,
         unread: Global___Text | None = ...,
         piece: Global___Piece | None = ...,
+        resume: Global___GraderPosition | None = ...,
         score_changes: Global___ScoreChanges | None = ...,
         test_run: Global___TestRun | None = ...,
         preview: Global___Preview | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "preview", b"preview", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "preview", b"preview", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "released", b"released", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -10,7 +10,7 @@ from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
 from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import Comment, Division, GradedWork, MarkPlace, Piece, Regions
+from bot.client.values import Comment, Division, GradedWork, GraderPosition, MarkPlace, Piece, Regions
 from protos import lms_pb2
 
 
@@ -60,6 +60,14 @@ class GradingQueueCalls(Calls):
         """`others`: after the user's share, also those of others. `sections` replace that share."""
         new = lms_pb2.NewClaim(assignment_id=assignment_id, part=part, others=others, sections=sections)
         return await self._claim(request_id, new)
+
+    async def grader_position(
+        self, request_id: str, assignment_id: str, *, others: bool = False, sections: Sequence[str] = ()
+    ) -> GraderPosition:
+        """Returns where the user continues after a break. It claims nothing."""
+        new = lms_pb2.NewClaim(assignment_id=assignment_id, others=others, sections=sections)
+        response = await self.previewing._post(post_request(f"{request_id}-at", new))
+        return from_message(GraderPosition, response.resume)
 
     async def claim(self, request_id: str, key: PieceKey, **change: Any) -> Piece:
         """`change` is at most one field of NewClaim.change, and with feedback its `shown_digest`."""
@@ -149,9 +157,17 @@ class GradingQueueCalls(Calls):
         return await self._one(Regions, lms_pb2.KIND_REGIONS, assignment_id)
 
     async def set_region(
-        self, request_id: str, assignment_id: str, criterion: str, place: MarkPlace | None
+        self,
+        request_id: str,
+        assignment_id: str,
+        criterion: str,
+        place: MarkPlace | None,
+        *,
+        on_every_page: bool = False,
     ) -> Receipt[Regions]:
         """An empty criterion means the name field. None removes the region."""
         sent = to_message(lms_pb2.MarkPlace, place) if place else None
-        new = lms_pb2.NewRegion(assignment_id=assignment_id, criterion=criterion, place=sent)
+        new = lms_pb2.NewRegion(
+            assignment_id=assignment_id, criterion=criterion, place=sent, on_every_page=on_every_page
+        )
         return await self._write(Regions, request_id, new)

@@ -80,6 +80,7 @@ __all__ = [
     "GradedWorkPart",
     "GraderComparison",
     "GraderFigure",
+    "GraderPosition",
     "GridCell",
     "GridColumn",
     "GridRow",
@@ -850,6 +851,12 @@ class GraderFigure:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class GraderPosition:
+    latest_assignment_id: str = ""
+    part: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class GridCell:
     value: int = 0
     deducted: int = 0
@@ -1208,6 +1215,7 @@ class Piece:
     earlier_feedback: str = ""
     sections: tuple[str, ...] = ()
     earlier: EarlierGrading | None = None
+    undecided_parts: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1420,6 +1428,7 @@ class Regions:
     id: str = ""
     name_field: MarkPlace | None = None
     answers: tuple[AnswerPlace, ...] = ()
+    name_on_every_page: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

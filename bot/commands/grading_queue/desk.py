@@ -84,12 +84,14 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
         ],
         answers=_answers(submission, assignment, regions),
         parts=[_part(each, assignment) for each in piece.parts],
+        undecided_parts=piece.undecided_parts,
         regrade=regrade,
         next_submission=piece.next_submission_id,
         earlier=lines(*piece_cards.earlier_grading(piece, work)),
         can_take_over=bool(piece.earlier and piece.earlier.can_take_over),
         paper=paper_of(submission),
         name_field=Region.of(regions.name_field),
+        name_on_every_page=regions.name_on_every_page,
     )
     notes += [*piece_cards.findings(chat, work, run), *await piece_cards.warnings(chat, piece, work)]
     return Desk(

@@ -41,7 +41,10 @@ async def _result(chat: Chat, outcome: Outcome) -> DeskResult:
 @router.action("open_pile", STAFF, adapt=without_names)
 async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
     assignment = await chat.lms.assignment(request.assignment)
-    piece = await chat.lms.claim_next(chat.request_id, assignment.id, request.part)
+    part = request.part
+    if request.resumes:
+        part = (await chat.lms.grader_position(chat.request_id, assignment.id)).part
+    piece = await chat.lms.claim_next(chat.request_id, assignment.id, part)
     return await _result(chat, await other_work(chat, piece, assignment))
 
 

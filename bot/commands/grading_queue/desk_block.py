@@ -102,6 +102,8 @@ class DeskWork:
     comments: Sequence[DeskComment]
     answers: Sequence[DeskAnswer]
     parts: Sequence[DeskPart]
+    undecided_parts: Sequence[str]
+    """Saving asks before it gives points for these."""
     regrade: DeskRegrade | None
     next_submission: str
     earlier: Text
@@ -110,6 +112,7 @@ class DeskWork:
     paper: str
     """The digest of the file that regions are on. It is empty unless the first file has fixed pages."""
     name_field: Region | None
+    name_on_every_page: bool
 
 
 @dataclass(frozen=True, slots=True)

@@ -106,7 +106,9 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
         return await checking.begin_check(chat, values["assignment"])
     if values["request"]:
         return await opening.open_request(chat, values["request"])
-    part = values["part"] or (values["of"] or Scope()).part
+    part = values["part"] or (values["of"].part if values["of"] else None)
+    if part is None and released_desk.has_sent(chat):
+        part = 0  # That desk names no part when its grader chooses all of them.
     sections = await chosen_sections(chat, values["section"]) if values["section"] else ()
     opened = await opening.begin(
         chat, values["assignment"], part, others=bool(values["others"]), sections=sections

@@ -24,10 +24,15 @@ from bot.replies import button, card, file_card
 
 
 async def begin(
-    chat: Chat, assignment_id: str | None, named_part: str | int, *, others: bool, sections: Sequence[str]
+    chat: Chat,
+    assignment_id: str | None,
+    named_part: str | int | None,
+    *,
+    others: bool,
+    sections: Sequence[str],
 ) -> Outcome | Reply:
-    """Claims a piece. By default, it is from the assignment whose work has waited longest. The part is as
-    typed, or a button's number."""
+    """Claims a piece. By default, the grader continues where they were, or else with the assignment whose
+    work has waited longest. The part is as typed, or a button's number."""
     if assignment_id:
         wanted = [assignment_id]
     else:
@@ -35,9 +40,15 @@ async def begin(
             wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
     if not wanted:
         return card(_("Nothing to grade."), buttons=[menu_button("pending")])
+    if len(wanted) > 1 and named_part is None:
+        latest = (await chat.lms.grader_position(chat.request_id, wanted[0])).latest_assignment_id
+        wanted.sort(key=lambda id_: id_ != latest)
     for id_ in wanted:
         assignment = await chat.lms.assignment(id_)
-        if isinstance(named_part, int):
+        if named_part is None:
+            position = await chat.lms.grader_position(chat.request_id, id_, others=others, sections=sections)
+            part = position.part
+        elif isinstance(named_part, int):
             part = part_name(named_part, assignment)
         elif (part := part_called(named_part, assignment)) not in await parts_of(chat, assignment):
             return await _ask_for_part(chat, assignment)
@@ -52,7 +63,7 @@ async def begin(
 async def _ask_for_part(chat: Chat, assignment: Assignment) -> Reply:
     parts, whole = (
         await part_buttons(chat, assignment),
-        pile_button(_("Grade whole submissions"), assignment, ""),
+        pile_button(_("Grade whole submissions"), assignment, "", "of=0"),
     )
     if parts:
         headline = _("Which part of {assignment} do you grade?", assignment=assignment.label)

@@ -107,7 +107,8 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         return work.button(label, f"{change}={comment.id}", f"page={page}")
 
     save = work.button(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
-    actions = [with_digest(save, piece.effects_digest).primary]
+    # Without a digest, the button leads to a card with all effects.
+    actions = [with_digest(save, 0 if piece.undecided_parts else piece.effects_digest).primary]
     leaving = [work.button(_("Skip"), "then=skip"), work.button(_("Stop"), "then=stop")]
     if work.scope.is_regrade:
         actions, leaving = [work.button(_("Close without an answer"), "close=yes")], leaving[1:]
@@ -150,6 +151,8 @@ def refused(why: str, reply: Reply) -> Reply:
 
 async def warnings(chat: Chat, piece: Piece, work: Work) -> list[Content]:
     found = await _since_the_request(chat, piece) if work.scope.is_regrade else []
+    if piece.undecided_parts:
+        found.append(_("Not graded yet: {parts}.", parts=", ".join(piece.undecided_parts)))
     if piece.outdated:
         found.append(_("Somebody has set the points since these comments were chosen. Check the adjustment."))
     return found

@@ -40,6 +40,7 @@ class QuestionRegion:
 @dataclass(frozen=True, slots=True)
 class MarkedRegions:
     name_field: Region | None
+    name_on_every_page: bool
     questions: Sequence[QuestionRegion]
     add_questions: Button | None
 
@@ -54,6 +55,7 @@ class SetRegion(WhichRegions):
     criterion: str
     """It is empty for the name field."""
     region: Region | None
+    on_every_page: bool = False
 
 
 @router.query("regions", STAFF)
@@ -64,7 +66,9 @@ async def read_regions(chat: Chat, request: WhichRegions) -> MarkedRegions:
 @router.action("set_region", STAFF)
 async def set_region(chat: Chat, request: SetRegion) -> MarkedRegions:
     place = MarkPlace(**asdict(request.region)) if request.region else None
-    receipt = await chat.lms.set_region(chat.request_id, request.assignment, request.criterion, place)
+    receipt = await chat.lms.set_region(
+        chat.request_id, request.assignment, request.criterion, place, on_every_page=request.on_every_page
+    )
     return await _marked(chat, request.assignment, receipt.item)
 
 
@@ -73,4 +77,4 @@ async def _marked(chat: Chat, assignment_id: str, regions: Regions) -> MarkedReg
     rubric = (await chat.lms.assignment(assignment_id)).rules.rubric
     questions = [QuestionRegion(line.criterion, Region.of(places.get(line.criterion))) for line in rubric]
     add = None if rubric else button(_("Add the questions"), "changeassignment", assignment_id, "rubric")
-    return MarkedRegions(Region.of(regions.name_field), questions, add)
+    return MarkedRegions(Region.of(regions.name_field), regions.name_on_every_page, questions, add)

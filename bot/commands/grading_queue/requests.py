@@ -40,6 +40,8 @@ Decision = Literal["all", "here", "saved"]
 class Pile:
     assignment: Annotated[str, arguments.item_id("A")]
     part: str = ""
+    resumes: bool = False
+    """Instead of `part`, the grader continues where they were."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -63,7 +63,7 @@ async def work_at(chat: Chat, key: PieceKey) -> Work:
 
 
 def pile_button(label: AnyText, assignment: Assignment, part: str, *words: str) -> Button:
-    """Returns a button that opens the grader's next piece."""
+    """Returns a button that opens the grader's next piece. Without a part, they continue where they were."""
     return button(label, COMMAND, assignment.id, *Scope(part_number(part, assignment)).words, *words)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.client import LmsClient, Submission
+from bot.client import LmsClient, Regions, Submission
 from bot.content.files.stored_content import stored_content
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -34,14 +34,15 @@ def paper_of(submission: Submission) -> str:
 async def covered_paper(lms: LmsClient, submission: Submission) -> OutgoingFile | None:
     """Returns None if there is no name field to cover. Raises LmsError and BadValue."""
     sha256 = paper_of(submission)
-    if not (sha256 and (field := (await lms.regions(submission.assignment_id)).name_field)):
+    regions = await lms.regions(submission.assignment_id) if sha256 else Regions()
+    if (field := regions.name_field) is None:
         return None
     is_pdf = format_of(submission.files[0].name) is Format.PDF
     box = [each / _PAGE_SIZE for each in (field.x, field.y, field.x + field.width, field.y + field.height)]
     job = partial(
         covered_pdf if is_pdf else covered_photo,
         await stored_content(lms, submission.id, sha256),
-        field.page,
+        None if regions.name_on_every_page else field.page,
         box,
     )
     try:

@@ -16,6 +16,7 @@ from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
 from lms_cluster.classroom.grading.piece_regrades import effects_of_release
 from lms_cluster.classroom.grading.pieces import piece_to_save
+from lms_cluster.classroom.grading.positions import undecided_parts
 from lms_cluster.classroom.grading.working_copies import students_with_marks, with_unsaved_changes
 from lms_cluster.classroom.papers.stacks import students_with_doubtful_pages
 from lms_cluster.classroom.points import points_text
@@ -107,6 +108,8 @@ def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Iterator[Effect]:
     if (piece := piece_to_save(data)) is None:
         return
     yield piece.effect_of_saving()
+    if not data.HasField("grade") and (undecided := undecided_parts(piece, context)):
+        yield Effect("SAVES_UNDECIDED_PARTS", parts=", ".join(undecided))
     if data.HasField("regrade_reply"):
         yield from effects_of_release(data, piece)
         closing = _closing_request(data.regrade_reply, context)

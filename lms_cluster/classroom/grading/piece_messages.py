@@ -9,6 +9,7 @@ from lms_cluster.classroom.grading.earlier_grading import describe_earlier
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_saving import rubric_scores
+from lms_cluster.classroom.grading.positions import undecided_parts
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.grading.working_copies import earlier_feedback
 from lms_cluster.classroom.names import shown_names
@@ -46,8 +47,9 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
             excused=piece.is_excused,
             earlier_feedback="" if piece.grade else earlier_feedback(submission, piece.start.parts),
             earlier=describe_earlier(piece, submission)
-            if queue.rules_version >= CORRECTIONS_VERSION
+            if queue.context.version >= CORRECTIONS_VERSION
             else None,
+            undecided_parts=undecided_parts(piece, queue.context),
             effects_digest=piece.effect_of_saving().digest,
         )
     )

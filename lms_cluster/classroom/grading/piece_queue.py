@@ -9,7 +9,7 @@ from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import require_newest_attempt
-from lms_cluster.classroom.grading.parts import named_part, parts_of, settled
+from lms_cluster.classroom.grading.parts import Part, named_part, parts_of, settled
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.submissions import claims
@@ -29,16 +29,13 @@ class Queue:
     def __init__(self, assignment: Assignment, context: ApplyContext, part: str = "") -> None:
         """Raises LmsError WITHDRAWN, INVALID_FIELD."""
         require_not_withdrawn(assignment)
-        self.assignment, self._context, self._grader = assignment, context, context.author.username
-        self.rules_version = context.version
+        self.assignment, self.context, self._grader = assignment, context, context.author.username
         self._shares = Shares(assignment)
         self.ungraded = ungraded_pieces(assignment)
         self.parts, self.part, self._waiting = parts_of(assignment), part, set(self.ungraded)
         if part:
             named = named_part(part, self.parts)
-            done = settled(named, [number for each in self.ungraded.values() for number in each])
-            self.part = named.name
-            self._waiting = {piece for piece, each in self.ungraded.items() if done.isdisjoint(each)}
+            self.part, self._waiting = named.name, self.waiting_for(named)
         rows = claims.claims_for(assignment.number)
         self._own = [each for each in rows if each.grader_id == self._grader]
         others = [each for each in rows if each.grader_id != self._grader and not each.skipped]
@@ -51,6 +48,11 @@ class Queue:
         self._next: int | None = None
         chosen = next((each.sections for each in self._own if not each.skipped), "")
         self._choose(chosen.split(",") if chosen else [])
+
+    def waiting_for(self, part: Part) -> set[int]:
+        """Returns the pieces in which this part needs a grader."""
+        done = settled(part, [number for members in self.ungraded.values() for number in members])
+        return {piece for piece, members in self.ungraded.items() if done.isdisjoint(members)}
 
     def begin(self, sections: Sequence[str]) -> None:
         """A grader who only turns to another part keeps their sections. Raises LmsError INVALID_FIELD."""
@@ -112,12 +114,12 @@ class Queue:
         ended = [each for each in self._own if not each.skipped and each.submission_id != piece]
         ended += [each for each in self._rivals if each.submission_id == piece]
         delete_rows([Claim.submission, Claim.grader], [(row.submission_id, row.grader_id) for row in ended])
-        if self._context.version < MARKS_VERSION:
+        if self.context.version < MARKS_VERSION:
             delete_rows([ChosenComment.submission], [(each.submission_id,) for each in ended])
         else:
             following = self._first(not self.is_own(piece), piece)
             self._next = None if following in self._next_of_others else following
-        row = Claim(submission=piece, grader=self._grader, renewed_ms=self._context.now_ms, part=self.part)
+        row = Claim(submission=piece, grader=self._grader, renewed_ms=self.context.now_ms, part=self.part)
         row.next_piece, row.sections = self._next or 0, ",".join(self._sections)
         Claim.insert(**row.__data__).on_conflict_replace().execute()
         self._own = [*(each for each in self._own if each.skipped and each.submission_id != piece), row]

@@ -13,6 +13,7 @@ from lms_cluster.classroom.grading.piece_messages import describe
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_regrades import release_and_answer
 from lms_cluster.classroom.grading.piece_saving import save_piece
+from lms_cluster.classroom.grading.positions import position_to_resume, store_position
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
@@ -53,7 +54,10 @@ def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
             raise invalid_field(change or "reopen", "ONLY_WITH_SUBMISSION")
         queue = Queue(existing_assignment(data.assignment_id), context, data.part)
         queue.begin(data.sections)
-        return context.accepted(piece=_ungraded(queue, queue.take_next(others=data.others)))
+        resume = position_to_resume(queue, context, others=data.others)
+        if (first := queue.take_next(others=data.others)) is not None:
+            store_position(queue, context)
+        return context.accepted(piece=_ungraded(queue, first), resume=resume)
     if data.assignment_id or data.sections:
         raise invalid_field("assignment_id" if data.assignment_id else "sections", "NOT_WITH_SUBMISSION_ID")
     submission = existing_submission(data.submission_id)
@@ -120,6 +124,8 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
         released = release_and_answer(data.regrade_reply, piece, items, context)
         details += [data.regrade_reply.regrade_id, f"{released} released"]
     elif not data.stop:
+        if not piece.grade:  # A correction does not change how its author grades the others.
+            store_position(queue, context)
         following = queue.take_next(others=not queue.is_own(number))
     context.object, context.detail = piece.id, ", ".join(details)
     shown = _ungraded(queue, following)

@@ -30,6 +30,7 @@ _regions = CompiledSelect(Region.select().where(Region.assignment == PARAMETER))
     action="mark regions",
     label="a region of {assignment_id} is marked",
     since=13,
+    new_fields={"NewRegion.on_every_page": 14},
 )
 def set_region(data: lms.NewRegion, context: ApplyContext) -> lms.PostResponse:
     assignment, place = existing_assignment(data.assignment_id), data.place
@@ -42,9 +43,8 @@ def set_region(data: lms.NewRegion, context: ApplyContext) -> lms.PostResponse:
     delete_rows([Region.assignment, Region.criterion], [key])
     if data.HasField("place"):
         check_rectangle(place)
-        insert_rows(
-            Region._meta.sorted_fields, [(*key, place.page, place.x, place.y, place.width, place.height)]
-        )
+        rectangle = place.x, place.y, place.width, place.height
+        insert_rows(Region._meta.sorted_fields, [(*key, place.page, *rectangle, data.on_every_page)])
     return context.accepted(_regions_item(assignment))
 
 
@@ -69,12 +69,14 @@ def find_regions(search: Search) -> list[lms.Item]:
 
 
 def _regions_item(assignment: Assignment) -> lms.Item:
+    rows = list(_regions.rows(assignment.number))
     places = {
         row.criterion: lms.MarkPlace(page=row.page, x=row.x, y=row.y, width=row.width, height=row.height)
-        for row in _regions.rows(assignment.number)
+        for row in rows
     }
     answers = [
         lms.AnswerPlace(criterion=name, place=places[name]) for name in maximums(assignment) if name in places
     ]
     regions = lms.Regions(name_field=places.get(_NAME_FIELD), answers=answers)
+    regions.name_on_every_page = any(row.on_every_page for row in rows if row.criterion == _NAME_FIELD)
     return lms.Item(id=ids.ASSIGNMENT.id(assignment.number), regions=regions)

@@ -39,6 +39,7 @@ class Region(BaseModel):
     y = IntegerField()
     width = IntegerField()
     height = IntegerField()
+    on_every_page = since(13, BooleanField(default=False))
 
     class Meta:
         since = 12
@@ -65,6 +66,23 @@ class Claim(BaseModel):
     class Meta:
         since = 8
         primary_key = CompositeKey("submission", "grader")
+        personal = Owned("grader", Fate.DELETED)
+
+
+class GraderPosition(BaseModel):
+    """The part of an assignment that a grader has last chosen. Unlike a claim, it outlasts a break."""
+
+    grader = ForeignKeyField(User, column_name="grader")
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    part = written(TextField())
+    """Empty for whole pieces."""
+    is_latest = BooleanField()
+    """The grader has not turned to another assignment since."""
+
+    class Meta:
+        since = 13
+        primary_key = CompositeKey("grader", "assignment")
         personal = Owned("grader", Fate.DELETED)
 
 

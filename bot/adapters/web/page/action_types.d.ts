@@ -298,12 +298,14 @@ export interface DeskWork {
   comments: DeskComment[];
   answers: DeskAnswer[];
   parts: DeskPart[];
+  undecidedParts: string[];
   regrade: DeskRegrade | null;
   nextSubmission: string;
   earlier: Span[];
   canTakeOver: boolean;
   paper: string;
   nameField: Region | null;
+  nameOnEveryPage: boolean;
 }
 
 export interface Document {
@@ -607,6 +609,7 @@ export interface MarkPlaceData {
 
 export interface MarkedRegions {
   nameField: Region | null;
+  nameOnEveryPage: boolean;
   questions: QuestionRegion[];
   addQuestions: Button | null;
 }
@@ -731,6 +734,7 @@ export interface PieceRequest {
 export interface Pile {
   assignment: string;
   part?: string;
+  resumes?: boolean;
 }
 
 export interface PlaceFile {
@@ -997,6 +1001,7 @@ export interface SetRegion {
   assignment: string;
   criterion: string;
   region: RegionData | null;
+  onEveryPage?: boolean;
 }
 
 export interface SheetAnswer {

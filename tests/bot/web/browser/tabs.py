@@ -140,6 +140,11 @@ class Tab:
         )
         await expect(work).to_be_visible()
 
+    async def type(self, keys: str) -> None:
+        """Holds Alt for each letter that follows a ⌥."""
+        for letter, text in re.findall("⌥(.)|([^⌥]+)", keys):
+            await (self.page.keyboard.press(f"Alt+{letter}") if letter else self.page.keyboard.type(text))
+
     async def send(self, text: str) -> None:
         await self.box.fill(text)
         await self.page.locator(".send").click()

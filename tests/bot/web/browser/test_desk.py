@@ -43,7 +43,7 @@ async def at_desk(site: Site, **options) -> Tab:
 
 
 async def keys(tab: Tab, typed: str, score: int) -> None:
-    await tab.page.keyboard.type(typed)
+    await tab.type(typed)
     await expect(tab.page.locator(".desk-save[aria-busy=false]")).to_contain_text(f" {score} / ")
 
 
@@ -57,7 +57,7 @@ async def save_slowly(tab: Tab, typed: str, following: str) -> Route:
     """Returns the save's request, which waits while the desk already takes keys for the following work."""
     await expect(tab.page.locator(f"[data-ahead={following}]")).to_be_visible()
     requests = await tab.hold("api/actions/save_piece")
-    await tab.page.keyboard.type(typed)
+    await tab.type(typed)
     await expect(tab.page.locator(f"[data-ready={following}] .work[data-item={following}]")).to_be_visible()
     return await requests.get()
 
@@ -80,9 +80,9 @@ async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_
     await expect(comment(tab, "<b>Only</b>")).to_be_checked()
     await expect(tab.page.locator(".desk-comments math")).to_be_visible()
     await expect(tab.page.locator(".desk-place")).to_contain_text("page 1")
-    await keyboard.type("m\n1\n")
+    await tab.type("⌥m\n1\n")
     await expect(tab.page.locator(".desk-place")).to_have_count(2)
-    await keyboard.press("c")
+    await keyboard.press("Alt+c")
     await tab.check_screen("desk-editor")
     await keyboard.type("-1 Step 1?\n\n")
     await tab.desk_shows("S2")
@@ -97,9 +97,9 @@ async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_
     assert await points(site.client) == {"ada": 17, "linus": 17}
 
     await tab.page.dispatch_event("body", "keydown", {"key": "é", "code": "Digit2"})
-    await keyboard.press("b")
+    await keyboard.press("Alt+b")
     await tab.desk_shows("S2")
-    await keyboard.type("p15\n\n")
+    await tab.type("⌥p15\n\n")
     await tab.desk_shows("S3")
     await keyboard.press("Enter")
     await expect(tab.page.locator(".desk-end")).to_contain_text("Nothing is left to grade")
@@ -113,13 +113,13 @@ async def test_words_stay_with_their_piece_and_a_repeated_save_saves_no_other(si
     await pile(site)
     tab = await at_desk(site)
     keyboard, feedback = tab.page.keyboard, tab.page.get_by_role("textbox", name="Feedback")
-    for typed in ("c-3 Half a thought", "fWell argued."):
-        await keyboard.type(typed)
+    for typed in ("⌥c-3 Half a thought", "⌥fWell argued."):
+        await tab.type(typed)
         await keyboard.press("Escape")
-    await keyboard.press("s")
+    await keyboard.press("Alt+s")
     await tab.desk_shows("S2")
     await expect(feedback).to_have_value("")
-    await keyboard.press("b")
+    await keyboard.press("Alt+b")
     await tab.desk_shows("S1")
     await tab.page.go_back()
     await expect(tab.button("Continue grading")).to_be_visible()
@@ -147,7 +147,7 @@ async def test_words_stay_with_their_piece_and_a_repeated_save_saves_no_other(si
 async def test_a_changed_comment_keeps_its_digit_and_no_unseen_price_is_saved(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
-    await tab.page.keyboard.type("c-1 Typo.\nc-2 No proof.\n\n")
+    await tab.type("⌥c-1 Typo.\n⌥c-2 No proof.\n\n")
     await tab.desk_shows("S2")
     await tab.button("Change comment 1").click()
     await tab.button("Delete…").click()
@@ -174,10 +174,10 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
     await expect(tab.page.locator(".desk")).not_to_contain_text("ada", ignore_case=True)
     await tab.button("proof 12 / 12").click()
     await expect(tab.button("Save 12 / 12")).to_be_enabled()
-    await tab.page.keyboard.type("c-2 clarity: Messy.\n")
+    await tab.type("⌥c-2 clarity: Messy.\n")
     await expect(tab.page.locator(".field-error")).to_contain_text("would count for proof")
     await tab.button("Discard").click()
-    await keys(tab, "c-4 No base case.\n", 8)
+    await keys(tab, "⌥c-4 No base case.\n", 8)
     await tab.check_screen("desk-phone")
     await expect(tab.button("Save 8 / 12")).to_be_in_viewport(ratio=1)
     await tab.button("Save 8 / 12").click()
@@ -206,18 +206,18 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
 async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_reload(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
-    await keys(tab, "m\n-2 No proof.\n", 18)
+    await keys(tab, "⌥m\n-2 No proof.\n", 18)
     await keys(tab, "1111", 18)
     await expect(tab.page.locator(".desk-place")).to_contain_text("page 1")
     await keys(tab, "1", 20)
 
     requests = await tab.hold("api/actions/adjust_points")
-    await tab.page.keyboard.type("a-99\n1\n")
+    await tab.type("⌥a-99\n1\n")
     await (await requests.get()).continue_()
     await read_dialog(tab, "-99")
     await expect(tab.page.locator("#desk-total")).to_have_value("18")
     await expect(problem(tab)).to_contain_text("-99")
-    await keys(tab, "a0\n", 18)
+    await keys(tab, "⌥a0\n", 18)
 
     await tab.page.wait_for_function(f"!({HAS_COPY})")
     requests = await tab.hold("api/actions/take_back_comment")
@@ -231,14 +231,14 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
 
     await tab.desk_shows("S1")
     for words, score, colour in ("Nice.", 20, "83, 95, 109"), ("+1 Elegant.", 21, "23, 112, 58"):
-        await keys(tab, f"m\n{words}\n", score)
+        await keys(tab, f"⌥m\n{words}\n", score)
         await expect(tab.page.locator(".pinned .pin").last).to_have_css("background-color", f"rgb({colour})")
 
 
 async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
-    await tab.page.keyboard.press("c")
+    await tab.page.keyboard.press("Alt+c")
     words = tab.page.get_by_role("textbox", name="Comment")
     for unclear in ("-10% Why?", "-1/2 Half.", "- 1 Space.", "Off by one -1", "2 off", "It costs 2 points"):
         await words.fill(unclear)
@@ -268,7 +268,8 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
     await tab.send("/gradenext A1 part=proof")
     await tab.desk_shows("S1")
     await expect(other.button("Continue grading")).to_be_visible()
-    await tab.page.keyboard.type("jj")
+    for _ in range(2):
+        await tab.page.keyboard.press("ArrowRight")
     for work, page in ("S1", "3 of 4"), ("S2", "3 of 5"), ("S3", "2 of 2"):
         await tab.desk_shows(work)
         await expect(tab.page.get_by_role("img", name=f"Page {page}")).to_be_in_viewport(ratio=0.3)
@@ -279,7 +280,7 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
 
     await tab.send("/gradenext submission=S2")
     await tab.desk_shows("S2")
-    await tab.page.keyboard.type("jj")
+    await tab.type("⌥j⌥j")
     await expect(tab.page.get_by_text("Page 3 of 5")).to_be_in_viewport()
     await tab.say("/help gradenext", "Usage")
     await tab.button("Back to the desk").click()
@@ -297,7 +298,7 @@ async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(si
         await keys(tab, "", 20)
         await expect(feedback).to_have_value(stored)
 
-    await tab.page.keyboard.type("c-3 Half a thought")
+    await tab.type("⌥c-3 Half a thought")
     await tab.page.keyboard.press("Escape")
     await feedback.fill("Well argued.")
     await course.hand_in("ada", "A1", {"new.py": SORT})
@@ -311,13 +312,13 @@ async def test_save_shows_no_outdated_points_and_slow_or_double_clicks_count_onc
     await pile(site)
     tab = await at_desk(site)
     requests = await tab.hold("api/actions/write_comment")
-    await tab.page.keyboard.type("c-2 No proof.")
+    await tab.type("⌥c-2 No proof.")
     await tab.button("Deduct 2").dblclick()
     await expect(tab.button("Save … / 20")).to_be_visible()
     await (await requests.get()).continue_()
     await keys(tab, "", 18)
     await expect(tab.page.locator(".desk-editor")).to_have_count(0)
-    await tab.page.keyboard.type("p13")
+    await tab.type("⌥p13")
     await tab.button("Save … / 20").hover()
     await tab.screenshot("desk-typed-points")
     await tab.page.mouse.down()
@@ -332,7 +333,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
 ) -> None:
     await pile(site)
     tab, alan = await at_desk(site), await site.other("alan")
-    await keys(tab, "c-2 No proof.\nfWell argued.", 18)
+    await keys(tab, "⌥c-2 No proof.\n⌥fWell argued.", 18)
     await tab.page.keyboard.press("Escape")
     saving = await save_slowly(tab, "\n", "S2")
     await expect(tab.page.locator(".desk-header")).to_contain_text("2 left")
@@ -355,7 +356,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
     await tab.desk_shows("S2")
     await keys(tab, "", 15)
 
-    await tab.page.keyboard.type("c-1 No proof.\n")
+    await tab.type("⌥c-1 No proof.\n")
     await tab.button("Only for this work: −1").click()
     await keys(tab, "", 19)
     saving = await save_slowly(tab, "\n", "S3")
@@ -378,7 +379,7 @@ async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> N
         await save_slowly(tab, "\n", following)
         await tab.page.wait_for_function(HAS_COPY)
 
-    await keys(tab, "c-2 No proof.\n", 18)
+    await keys(tab, "⌥c-2 No proof.\n", 18)
     await leave_save_in_storage("S2")
     await tab.page.reload()
     await tab.desk_shows("S2")
@@ -410,9 +411,9 @@ async def test_a_message_at_the_desk_grades_nothing_and_the_same_piece_waits(sit
     tab, width = await at_desk(site, **device), device["viewport"]["width"]
     keyboard = tab.page.keyboard
     await tab.hold("api/actions/piece_ahead", times=99)
-    await keys(tab, "c-2 No proof.\n", 18)
+    await keys(tab, "⌥c-2 No proof.\n", 18)
     requests = await tab.hold("api/actions/give_comment")
-    await keyboard.type("11s")
+    await tab.type("11⌥s")
     await tab.box.click()
     await keyboard.type("-5 sl")
     await (await requests.get()).continue_()
@@ -420,10 +421,10 @@ async def test_a_message_at_the_desk_grades_nothing_and_the_same_piece_waits(sit
     await keyboard.type("oppy 1")
     await expect(tab.box).to_have_value("-5 sloppy 1")
     await keyboard.press("Control+Shift+Enter")
-    for typed in ("", "1c-3 Half a thought"):
-        await keyboard.type(typed)
+    for typed in ("", "1⌥c-3 Half a thought"):
+        await tab.type(typed)
         await keyboard.press("Escape")
-    await keys(tab, "fWell argued.", 18)
+    await keys(tab, "⌥fWell argued.", 18)
     await tab.check_screen(f"desk-box-{width}")
 
     async with tab.page.expect_response("**/api/messages"):

@@ -54,6 +54,16 @@ async def test_every_paper_opens_at_the_questions_region_and_hides_its_name_fiel
     copy = PdfDocument(await (await download.value).path())
     assert [each.get_textpage().get_text_bounded() for each in copy] == ["", "Proof", "End"]
 
+    await tab.button("Mark the questions and the name").click()
+    await page.get_by_label("The name field is on every page").check()
+    await tab.check_screen("desk-every-page")
+    await tab.button("Done").click()
+    await expect(page.locator(".leaf .name-cover")).to_have_count(3)
+    async with page.expect_download() as download:
+        await page.get_by_role("link", name="Download File 1.pdf").click()
+    copy = PdfDocument(await (await download.value).path())
+    assert [each.get_textpage().get_text_bounded() for each in copy] == ["", "", ""]
+
     await tab.button("proof 12 / 12").click()
     await tab.button("Save 12 / 12").click()
     await tab.desk_shows("S2")
@@ -71,7 +81,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     for part, words in (("proof", "-3 Gap."), ("clarity", "-1 Odd.")):
         await tab.send(f"/gradenext A1 part={part}")
         await tab.desk_shows("S1")
-        await page.keyboard.type(f"c{words}\n\n")
+        await tab.type(f"⌥c{words}\n\n")
         await tab.desk_shows("S3")
         await page.keyboard.type("1\n")
         await page.locator(".desk-end").get_by_role("button", name="Back to the chat").click()
@@ -84,7 +94,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     await expect(page.get_by_label("Submission 1 of 3")).to_be_visible()
     await expect(page.locator(".desk-digit")).to_have_text(["1", "1"])
     await tab.check_screen("desk-check")
-    for key, following in (("s", "S2"), ("b", "S1")):
+    for key, following in (("Alt+s", "S2"), ("Alt+b", "S1")):
         await page.keyboard.press(key)
         await tab.desk_shows(following)
     await page.get_by_label("Grader").select_option("Alan")
@@ -92,7 +102,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     await page.get_by_label("Grader").select_option("")
     await page.get_by_role("combobox", name="Comment").select_option("C1")
     await tab.desk_shows("S1")
-    await keys(tab, "q1", 19)
+    await keys(tab, "⌥q1", 19)
     await page.keyboard.press("Enter")
     await tab.desk_shows("S3")
     await expect(page.get_by_label("Submission 1 of 1")).to_be_visible()
@@ -108,14 +118,14 @@ async def test_one_key_takes_over_the_earlier_grading_and_a_new_maximum_scales_i
     task = await course.assign(rubric=RUBRIC)
     await course.hand_in("ada", task, {"a.py": "print(1)"})
     tab = await at_desk(site, **DESKTOP)
-    await tab.page.keyboard.type("c-3 proof: Gap.\n\n")
+    await tab.type("⌥c-3 proof: Gap.\n\n")
     await expect(tab.page.locator(".desk-end")).to_be_visible()
     await course.hand_in("ada", task, {"a.py": "print(2)"})
     await tab.send("/gradenext A1")
     await tab.desk_shows("S2")
     await expect(tab.page.locator(".desk-earlier")).to_contain_text("Attempt 1 got 17 / 20.")
     await tab.check_screen("desk-earlier")
-    await keys(tab, "t", 17)
+    await keys(tab, "⌥t", 17)
     await expect(comment(tab, "Gap.")).to_be_checked()
     await tab.page.keyboard.press("Enter")
     await expect(tab.page.locator(".desk-end")).to_be_visible()

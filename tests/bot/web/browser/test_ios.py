@@ -138,7 +138,7 @@ async def test_marks_and_feedback_at_the_desk_outlast_the_page(site: Site) -> No
     tab = await on_ios(site, "grace")
     await tab.send("/gradenext A1")
     await tab.desk_shows("S1")
-    await keys(tab, "c-2 No proof.\n", 18)
+    await keys(tab, "⌥c-2 No proof.\n", 18)
     await keys(tab, "1", 20)
     await tab.page.context.set_offline(True)
     await comment(tab, "No proof.").check()

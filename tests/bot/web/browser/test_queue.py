@@ -123,7 +123,7 @@ async def test_the_desk_sends_the_choices_that_a_page_of_0_6_0_has_stored(site) 
     await tab.send("/gradenext A1")
     await tab.desk_shows("S1")
     score = tab.page.locator(".desk-save[aria-busy=false]")
-    for keys, points in (("c-2 Gap\n", " 18 / "), ("c-1 Slow\n", " 17 / ")):
+    for keys, points in (("-2 Gap\n", " 18 / "), ("-1 Slow\n", " 17 / ")):
         await tab.page.keyboard.type(keys)
         await expect(score).to_contain_text(points)
     call = "gradenext:A1:submission=S1"

@@ -20,7 +20,7 @@ from storage.state.models import MODELS
 from storage.state.models.autograding import Trial, TrialFile
 from storage.state.models.course import TermStudent
 from storage.state.models.grading import KeptPenalty, MissingWorkZero
-from storage.state.models.grading_queue import Claim, EvenGrader
+from storage.state.models.grading_queue import Claim, EvenGrader, GraderPosition
 from storage.state.models.papers import Paper
 from storage.state.models.questions import Query
 from storage.state.personal import undeclared
@@ -73,13 +73,14 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
     """If this fails, let her use the new feature, with a marker in each text."""
     with marked.classroom.reading():
         empty = [m for m, _ in owned_models() if not m.select().where(belongs_to(m, [HER])).exists()]
-    # Claims, shares and trials are of staff. Only an upgrade leaves a KeptPenalty. She misses no work.
-    # test_papers.py erases a paper.
+    # Claims, positions, shares and trials are of staff. Only an upgrade leaves a KeptPenalty.
+    # She misses no work. test_papers.py erases a paper.
     assert set(empty) == {
         Paper,
         TermStudent,
         Claim,
         EvenGrader,
+        GraderPosition,
         KeptPenalty,
         MissingWorkZero,
         Trial,

@@ -150,7 +150,8 @@ function commentAt(key) {
 /** @param {Typed} entry */
 export function resumeComment({ key }) {
   if (editing.state.key !== key) closeEditor();
-  editing.set({ key, comment: commentAt(key) });
+  const shared = expectedWork()?.comments.find(({ id }) => id === key);
+  editing.set({ key, comment: shared ?? commentAt(key) });
 }
 
 /** @param {boolean} [discards] otherwise its words stay with the piece */

@@ -38,6 +38,9 @@ import { dropTyped, typedAt } from "./typed.js";
 /** @param {string} name */
 export const keyCap = (name) => html`<kbd aria-hidden="true">${name}</kbd>`;
 
+/** @type {(desk: Desk, part: DeskPart) => boolean} */
+const isUndecided = ({ work }, { name }) => Boolean(work?.undecidedParts?.includes(name));
+
 /** @param {{desk: Desk, work: DeskWork, comments: Numbered[], onShow: OnShow}} props */
 export function Card({ desk, work, comments, onShow }) {
   const disputed = work.regrade?.messages.map(({ markId }) => markId) ?? [];
@@ -48,7 +51,7 @@ export function Card({ desk, work, comments, onShow }) {
       work.earlier.length > 0 &&
       html`<div class="desk-request desk-earlier">
         <${Spans} key=${work.canTakeOver} spans=${work.earlier} />
-        ${work.canTakeOver && html`<button type="button" class="button" aria-keyshortcuts="T" onClick=${takeOver}>${_("Take it over")}${keyCap("T")}</button>`}
+        ${work.canTakeOver && html`<button type="button" class="button" aria-keyshortcuts="Alt+T" onClick=${takeOver}>${_("Take it over")}${keyCap("Alt+T")}</button>`}
       </div>`
     }
     <div>
@@ -71,15 +74,15 @@ export function Card({ desk, work, comments, onShow }) {
           </div>
         </div>`,
       )}
-      <button type="button" class="action desk-new" aria-keyshortcuts="C" onClick=${() => beginComment(null)}>
-        ${icon("more")}${_("New comment")}${keyCap("C")}
+      <button type="button" class="action desk-new" aria-keyshortcuts="Alt+C" onClick=${() => beginComment(null)}>
+        ${icon("more")}${_("New comment")}${keyCap("Alt+C")}
       </button>
     </div>
     <div class="desk-row">
-      <${Field} name="adjustment" label=${_("Adjustment")} shortcut="A" stored=${shownChange(work.adjustment)} />
-      <${Field} name="total" label=${_("Points")} shortcut="P" stored=${shownPoints(work.earned)} />
+      <${Field} name="adjustment" label=${_("Adjustment")} shortcut="Alt+A" stored=${shownChange(work.adjustment)} />
+      <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} />
     </div>
-    <${Field} name="feedback" label=${_("Feedback")} shortcut="F" stored=${work.ownFeedback} />
+    <${Field} name="feedback" label=${_("Feedback")} shortcut="Alt+F" stored=${work.ownFeedback} />
     ${work.parts.length > 1 && html`<${Parts} desk=${desk} work=${work} />`}`;
 }
 
@@ -112,10 +115,10 @@ function GroupTitle({ desk, title, part }) {
   return html`<h3 class="desk-group" ref=${heading}>
     ${
       part && sharingQuestions(desk).includes(title)
-        ? html`<button type="button" aria-pressed=${isCurrent} aria-keyshortcuts="Q" onClick=${() => digits.set({ question: title })}><bdi>${title}</bdi>${" "}${!isCurrent && keyCap("Q")}</button>`
+        ? html`<button type="button" aria-pressed=${isCurrent} aria-keyshortcuts="Alt+Q" onClick=${() => digits.set({ question: title })}><bdi>${title}</bdi>${" "}${!isCurrent && keyCap("Alt+Q")}</button>`
         : html`<bdi>${title}</bdi>`
     }
-    ${part && html`<small>${shownScore(part)}</small>`}
+    ${part && html`<small>${isUndecided(desk, part) ? _("not graded") : shownScore(part)}</small>`}
   </h3>`;
 }
 
@@ -147,7 +150,7 @@ function Parts({ desk, work }) {
       <div class="desk-parts">
         ${choice("", true, _("All parts"))}
         ${work.parts.map((part) => {
-          const isOpen = desk.part && desk.part !== part.name && !part.graded;
+          const isOpen = desk.part ? desk.part !== part.name && !part.graded : isUndecided(desk, part);
           const state = [
             isOpen ? _("not graded") : shownScore(part),
             desk.part !== part.name && (desk.part || part.graded) && part.grader,
@@ -230,6 +233,7 @@ function Field({ name, label, shortcut, stored }) {
 
 /** @param {DeskWork} work */
 function saveLabel(work) {
+  if (work.undecidedParts?.length) return _("Save all parts…");
   const points = arePointsKnown() ? shownScore(work) : `… / ${shownPoints(work.maximum)}`;
   if (!work.regrade) return _("Save {points}", { points });
   if (!work.regrade.mayRelease) return _("Save {points} and answer", { points });
@@ -254,10 +258,10 @@ export function Footer({ desk, work }) {
       ${
         (check || !(work.regrade || origin)) &&
         html`
-          <button type="button" class="button" aria-keyshortcuts="B" aria-disabled=${!(check ? neighbour(-1) : desk.previousPiece)} onClick=${once(goBack)}>
-            ${_("Back")}${keyCap("B")}
+          <button type="button" class="button" title="Alt+B" aria-keyshortcuts="Alt+B" aria-disabled=${!(check ? neighbour(-1) : desk.previousPiece)} onClick=${once(goBack)}>
+            ${_("Back")}
           </button>
-          <button type="button" class="button" aria-keyshortcuts="S" aria-disabled=${Boolean(check) && !neighbour(1)} onClick=${once(() => giveBack("skip"))}>${check ? _("Next") : _("Skip")}${keyCap("S")}</button>`
+          <button type="button" class="button" title="Alt+S" aria-keyshortcuts="Alt+S" aria-disabled=${Boolean(check) && !neighbour(1)} onClick=${once(() => giveBack("skip"))}>${check ? _("Next") : _("Skip")}</button>`
       }
       <button type="button" class="button primary desk-save" aria-keyshortcuts=${work.regrade ? "Control+Enter" : "Enter"}
         aria-disabled=${!isReady() || isSaving()} aria-busy=${steps().length > 0 && !isLeaving()} onClick=${once(save)}>

@@ -85,6 +85,8 @@ export function Editor({ desk, piece, comments }) {
   useLayoutEffect(() => {
     if (form.current) moveToPlace(form.current);
     focus("words");
+    // Words that were typed outside the editor can begin with points too.
+    if (!comment && entry.words) update({ words: current().words });
   }, [editing.state]);
 
   /** @param {Partial<Typed>} changes */

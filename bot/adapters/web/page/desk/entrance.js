@@ -20,6 +20,7 @@ import { dropTyped } from "./typed.js";
  * @property {Pile} pile
  * @property {Check | null} check while the grader goes through graded work
  * @property {string} origin the address to return to after this one submission
+ * @property {{piece: string, editor: string, field: string} | null} typing where the grader was before a reload
  *
  * @typedef {{part: string, grader: string, comment: string, at: string}} Check `at` is a submission
  */
@@ -42,6 +43,7 @@ function storedBookmark() {
     pile: { assignment: "" },
     check: null,
     origin: "",
+    typing: null,
   };
   try {
     return { ...none, ...JSON.parse(sessionStorage.getItem(KEY) ?? "{}") };
@@ -70,7 +72,7 @@ export function openDesk(message, block, isFresh = false) {
   const piece = work && (isFresh || work.isGraded) ? { submissionId: work.submission, part } : null;
   const check = block.beginsCheck ? { part, grader: "", comment: "", at: work?.submission ?? "" } : null;
   enter(
-    { message, isOpen: Boolean(work), piece, pile: { assignment, part }, check, origin: "" },
+    { message, isOpen: Boolean(work), piece, pile: { assignment, resumes: true }, check, origin: "" },
     isFresh ? { block } : {},
   );
 }

@@ -1,4 +1,4 @@
-// The desk's keys, and the table that explains them.
+// The desk's keys, and the table that explains them. No letter or sign alone is a shortcut, since it can be prose.
 
 import { _ } from "../texts.js";
 import { html } from "../ui.js";
@@ -16,7 +16,8 @@ import {
   toggle,
 } from "./actions.js";
 import { commentNumbered, numbered, toNextQuestion } from "./digits.js";
-import { expectedWork, followsPile, shownDesk } from "./steps.js";
+import { extendBeginning, forgetBeginning, hasBeginning, isTextWaiting, writeText } from "./prose.js";
+import { expectedWork, followsPile, isLeaving, shownDesk } from "./steps.js";
 
 /**
  * @typedef {object} Surroundings
@@ -26,32 +27,58 @@ import { expectedWork, followsPile, shownDesk } from "./steps.js";
  * @property {() => void} explain
  */
 
-const FIELDS = "textarea, select, input:not([type=checkbox])";
+const FIELDS = ":is(textarea, select, input):not([type=checkbox], [readonly]), .composer *";
 const TAKES_ENTER = "button, a, summary, video, audio, [role=button], .desk-editor *";
+const MODIFIERS = ["Shift", "Control", "Alt", "AltGraph", "Meta", "CapsLock"];
+/** An accent or an input method sends its text later, to the field that has the focus then. */
+const BEGIN_TEXT = ["Dead", "Process"];
+
+/** @type {(event: Event, selector: string) => boolean} */
+const isIn = ({ target }, selector) => target instanceof Element && target.matches(selector);
+
+const hasDialog = () => Boolean(document.querySelector("dialog[open]"));
+const takesText = () => Boolean(expectedWork()) || isLeaving();
 
 /**
- * A French keyboard has other characters in the row of the digits, unless Shift is held.
+ * A French keyboard has other characters in the row of the digits, unless Shift is held. With Alt, a Mac has
+ * other characters on the letters.
  * @param {KeyboardEvent} event
  */
-function nameOf({ key = "", code, shiftKey }) {
-  if (!shiftKey && /^Digit\d$/.test(code)) return code.slice(-1);
-  return (/^[^\P{L}\p{Script=Latin}]$/u.test(key) ? code.replace("Key", "") : key).toLowerCase();
+function nameOf({ key = "", code = "", shiftKey, altKey }) {
+  if (altKey) return `alt+${/^[a-z]$/i.test(key) ? key : code.replace("Key", "")}`.toLowerCase();
+  return !shiftKey && /^Digit\d$/.test(code) ? code.slice(-1) : key.toLowerCase();
 }
 
 /**
- * @param {string} digit
- * @param {number} time
+ * Returns what the key would type into a field, or null if it types nothing.
+ * @param {KeyboardEvent} event
  */
-function pressDigit(digit, time) {
-  const [desk, work] = [shownDesk(), expectedWork()];
-  if (!desk || !work) return;
-  if (!isReady(time)) return void missedDigits.add(digit);
-  missedDigits.delete(digit);
-  const comment = commentNumbered(numbered(desk, work.comments), digit);
-  if (!comment) return;
-  (!editing.state.comment && document.activeElement?.closest(".desk-known") ? chooseInEditor : toggle)(
-    comment,
-  );
+function characterOf({ key = "", altKey, ctrlKey, metaKey }) {
+  // AltGr can arrive as Ctrl with Alt.
+  if (metaKey || (altKey ? /^\w$/.test(key) : ctrlKey)) return null;
+  if (BEGIN_TEXT.includes(key)) return "";
+  return [...key].length === 1 ? key : null;
+}
+
+/**
+ * A digit that no comment has is text.
+ * @param {string} digit
+ * @param {KeyboardEvent} event
+ */
+function pressDigit(digit, { key, timeStamp }) {
+  const desk = shownDesk();
+  if (!desk?.work || !isReady(timeStamp)) {
+    missedDigits.add(digit);
+    return extendBeginning(key);
+  }
+  if (missedDigits.delete(digit)) forgetBeginning();
+  const comment = commentNumbered(numbered(desk, desk.work.comments), digit);
+  if (!comment) return writeText(key);
+  if (!editing.state.comment && document.activeElement?.closest(".desk-known")) chooseInEditor(comment);
+  else {
+    toggle(comment);
+    extendBeginning(key, comment.id);
+  }
   document
     .querySelector(`[aria-keyshortcuts="${digit}"]`)
     ?.closest("li")
@@ -59,54 +86,92 @@ function pressDigit(digit, time) {
 }
 
 /**
+ * @param {string} character
+ * @param {KeyboardEvent} event
+ */
+function pressCharacter(character, event) {
+  const name = nameOf(event);
+  if (character === " " && !isTextWaiting()) {
+    if (!hasBeginning()) return;
+    // It scrolls the work, but the space in "2 units" must not press a button.
+    if (isIn(event, `input, ${TAKES_ENTER}`)) event.preventDefault();
+    return extendBeginning(character);
+  }
+  if (character) event.preventDefault();
+  if (isTextWaiting() || !/^\d$/.test(name)) writeText(character);
+  else if (!event.repeat) pressDigit(name, event);
+}
+
+/** @param {ClipboardEvent} event */
+export function onPaste(event) {
+  const text = event.clipboardData?.getData("text/plain");
+  if (!text || hasDialog() || isIn(event, FIELDS) || !takesText()) return;
+  event.preventDefault();
+  writeText(text);
+}
+
+/**
  * @param {KeyboardEvent} event
  * @param {Surroundings} surroundings
  */
-export function onKey(event, { viewer, focusWork, focusField, explain }) {
-  const { target, repeat, timeStamp } = event;
-  if (event.defaultPrevented || event.isComposing || document.querySelector("dialog[open]")) return;
-  const is = (/** @type {string} */ selector) => target instanceof Element && target.matches(selector);
+export function onKey(event, surroundings) {
+  if (event.defaultPrevented || event.isComposing || MODIFIERS.includes(event.key) || hasDialog()) return;
+  const [shortcut, character] = [shortcutOf(event, surroundings), characterOf(event)];
+  if (!shortcut && character !== null && !isIn(event, FIELDS) && takesText())
+    return pressCharacter(character, event);
+  forgetBeginning();
+  if (!shortcut) return;
+  event.preventDefault();
+  if (!event.repeat) shortcut();
+}
+
+/**
+ * @param {KeyboardEvent} event
+ * @param {Surroundings} surroundings
+ * @returns {(() => unknown) | undefined}
+ */
+function shortcutOf(event, { viewer, focusWork, focusField, explain }) {
   const [name, withControl] = [nameOf(event), event.ctrlKey || event.metaKey];
-  if (name === "escape") {
+  /** @param {() => void} action */
+  const ifVisible = (action) => () => isReady(event.timeStamp) && action();
+  function leaveField() {
     if (editing.state.key) closeEditor();
-    return focusWork();
+    focusWork();
   }
-  if (is(".composer *")) return;
-  if (name === "enter" && withControl) {
-    event.preventDefault();
-    return void (isReady(timeStamp) && save());
-  }
-  if (withControl || event.altKey || is(FIELDS) || (name === "enter" && is(TAKES_ENTER))) return;
+  if (name === "escape") return leaveField;
+  if (name === "enter" && withControl && !isIn(event, ".composer *")) return ifVisible(save);
+  if (withControl || isIn(event, FIELDS) || (name === "enter" && isIn(event, TAKES_ENTER))) return;
+  const focused = document.activeElement;
+  const scrollsSideways = focused && focused.scrollWidth > focused.clientWidth;
+  if (name.startsWith("arrow") && (scrollsSideways || event.shiftKey || isIn(event, "video, audio"))) return;
   /** @type {Record<string, (() => void) | undefined>} */
   const forPiece = {
     // The key that saves a draft must not release a grade.
     enter: expectedWork()?.regrade ? () => focusField("answer") : save,
-    s: followsPile() ? () => giveBack("skip") : undefined,
-    t: takeOver,
-    c: () => beginComment(null),
-    m: () => viewer?.point(),
-    a: () => focusField("adjustment"),
-    p: () => focusField("total"),
-    f: () => focusField("feedback"),
+    "alt+s": followsPile() ? () => giveBack("skip") : undefined,
+    "alt+t": takeOver,
+    "alt+c": () => beginComment(null),
+    "alt+m": () => viewer?.point(),
+    "alt+a": () => focusField("adjustment"),
+    "alt+p": () => focusField("total"),
+    "alt+f": () => focusField("feedback"),
   };
   /** @type {Record<string, (() => void) | undefined>} */
   const atAnyTime = {
     "?": explain,
-    b: goBack,
-    s: () => giveBack("skip"),
-    q: () => toNextQuestion(shownDesk()),
-    j: () => viewer?.turnPage(1),
-    k: () => viewer?.turnPage(-1),
-    i: () => viewer?.zoom(1),
-    o: () => viewer?.zoom(-1),
-    "+": () => viewer?.zoom(1),
-    "-": () => viewer?.zoom(-1),
-    r: () => viewer?.rotate(),
+    "alt+b": goBack,
+    "alt+s": () => giveBack("skip"),
+    "alt+q": () => toNextQuestion(shownDesk()),
+    arrowright: () => viewer?.turnPage(1),
+    arrowleft: () => viewer?.turnPage(-1),
+    "alt+j": () => viewer?.turnPage(1),
+    "alt+k": () => viewer?.turnPage(-1),
+    "alt+i": () => viewer?.zoom(1),
+    "alt+o": () => viewer?.zoom(-1),
+    "alt+r": () => viewer?.rotate(),
   };
-  const action = /^\d$/.test(name) ? () => pressDigit(name, timeStamp) : (forPiece[name] ?? atAnyTime[name]);
-  if (!action) return;
-  event.preventDefault();
-  if (!repeat && (!forPiece[name] || isReady(timeStamp))) action();
+  const action = forPiece[name];
+  return action ? ifVisible(action) : atAnyTime[name];
 }
 
 /**
@@ -123,17 +188,17 @@ export function KeyTable() {
   const rows = [
     ["1 … 9 0", _("Give a comment, or take it back")],
     ["Enter", _("Save, and go to the next submission")],
-    ["B", _("Go back to the submission before")],
-    ["S", _("Skip this submission")],
-    ["Q", _("Give the digits to the next question, if several have the same")],
-    ["T", _("Take over the grading of the earlier attempt")],
-    ["C", _("Write a comment, or search for one")],
-    ["M", _("Mark a place with the arrow keys and Enter. Shift makes a box")],
-    ["A P F", _("Type an adjustment, the points, or feedback")],
+    ["Alt+B", _("Go back to the submission before")],
+    ["Alt+S", _("Skip this submission")],
+    ["Alt+Q", _("Give the digits to the next question, if several have the same")],
+    ["Alt+T", _("Take over the grading of the earlier attempt")],
+    ["a … z Alt+C", _("Write a comment, or search for one")],
+    ["Alt+M", _("Mark a place with the arrow keys and Enter. Shift makes a box")],
+    ["Alt+A Alt+P Alt+F", _("Type an adjustment, the points, or feedback")],
     ["Esc", _("Leave a field. Its words are kept")],
     [_("Ctrl+Enter"), _("Save from a field, or answer a regrade request")],
-    ["J K", _("Next page, previous page")],
-    ["I O R", _("Zoom in, zoom out, rotate")],
+    ["→ ← Alt+J Alt+K", _("Next page, previous page")],
+    ["Alt+I Alt+O Alt+R", _("Zoom in, zoom out, rotate")],
   ];
   const keys = (/** @type {string} */ names) =>
     names.split(" ").map((name) => (name === "…" ? "… " : html`<kbd>${name}</kbd>${" "}`));

@@ -13,7 +13,7 @@ import { contentOf, nameCover } from "../viewer/leaves.js";
 import { Status } from "../viewer/loading.js";
 import { RegionPicker } from "../viewer/region_picker.js";
 
-/** @import { Desk, DeskWork, MarkedRegions, Region } from "../action_types.js" */
+/** @import { Desk, DeskWork, MarkedRegions, Region, SetRegion } from "../action_types.js" */
 /** @import { Box } from "../viewer/view.js" */
 
 /** @param {MarkedRegions} marked */
@@ -33,6 +33,7 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
   const [rows, setRows] = useState(/** @type {ReturnType<typeof rowsOf>} */ ([]));
   const [addQuestions, setAddQuestions] = useState(/** @type {MarkedRegions["addQuestions"]} */ (null));
   const [chosen, setChosen] = useState("");
+  const [onEveryPage, setOnEveryPage] = useState(false);
   const [wantedPage, setPage] = useState(1);
   const [problem, setProblem] = useState("");
   const source = { item: work.submission, sha256: work.paper };
@@ -51,6 +52,7 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
       const marked = await query("regions", { assignment });
       const stored = rowsOf(marked);
       setAddQuestions(marked.addQuestions);
+      setOnEveryPage(marked.nameOnEveryPage);
       setRows(stored);
       choose(stored.find(({ region }) => !region) ?? stored[0]);
     } catch (error) {
@@ -66,14 +68,25 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
     setRows(rows.map((row, index) => (index === at ? { ...row, region } : row)));
     const next = region && rows.slice(at + 1).find((row) => !row.region);
     if (next) choose(next);
-    const { refusal } = await act("set_region", { assignment, criterion: chosen, region });
+    await send({ criterion: chosen, region, onEveryPage: !chosen && onEveryPage });
+  }
+
+  async function toggleEveryPage() {
+    setOnEveryPage(!onEveryPage);
+    await send({ ...rows[0], onEveryPage: !onEveryPage });
+  }
+
+  /** @param {Omit<SetRegion, "assignment">} change */
+  async function send(change) {
+    const { refusal } = await act("set_region", { assignment, ...change });
     setProblem(refusal ?? "");
     if (refusal) await read();
   }
 
-  const onPage = rows.flatMap(({ criterion, region }) =>
-    region?.page === page ? [{ criterion, label: labelOf(criterion), box: region }] : [],
-  );
+  const onPage = rows.flatMap(({ criterion, region }) => {
+    const isHere = region?.page === page || (!criterion && onEveryPage);
+    return region && isHere ? [{ criterion, label: labelOf(criterion), box: region }] : [];
+  });
   const picture = pictureSource(response.data?.view.root.data);
   const nameField = onPage.find(({ criterion }) => !criterion);
   return html`<div class="desk-regions">
@@ -88,6 +101,13 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
           </button>`,
         )}
       </div>
+      ${
+        rows[0]?.region &&
+        html`<label class="desk-check">
+          <input type="checkbox" checked=${onEveryPage} onChange=${toggleEveryPage} />
+          ${_("The name field is on every page")}
+        </label>`
+      }
       ${rows.length === 1 && html`<p class="desk-hint">${_("To mark questions, add them to the assignment's rubric.")}</p>`}
       <p class="visually-hidden" role="status">${labelOf(chosen)}</p>
       <div role="alert">${problem && html`<p class="desk-problem">${problem}</p>`}</div>

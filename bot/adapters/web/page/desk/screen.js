@@ -28,6 +28,7 @@ import {
   isReady,
   missedDigits,
   resumeChoices,
+  resumeComment,
   sendFields,
 } from "./actions.js";
 import { Card, Footer, keyCap } from "./card.js";
@@ -36,9 +37,10 @@ import { checked } from "./checked_work.js";
 import { Dialog, Interruption } from "./dialogs.js";
 import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
-import { entrance } from "./entrance.js";
-import { ignoreHeldEnter, KeyTable, onKey } from "./keys.js";
+import { entrance, setBookmark } from "./entrance.js";
+import { ignoreHeldEnter, KeyTable, onKey, onPaste } from "./keys.js";
 import { shownScore, textOf } from "./points.js";
+import { forgetBeginning, forgetText, showWaitingText } from "./prose.js";
 import { Regions } from "./regions.js";
 import {
   bringBack,
@@ -96,6 +98,22 @@ function focusWork() {
   else focus(".desk-essays, .desk-end");
 }
 
+function noteTyping() {
+  const [piece, field] = [pieceOf(shownDesk()), document.activeElement?.id ?? ""];
+  if (piece) setBookmark({ typing: { piece, field, editor: editing.state.key } });
+}
+
+/** After a reload, the rest of a sentence and its Enter go to the same field. */
+function resumeTyping() {
+  const { typing } = entrance.state.bookmark;
+  if (!typing) return;
+  setBookmark({ typing: null });
+  if (typing.piece !== pieceOf(shownDesk())) return;
+  const entry = typedAt(typing.editor);
+  if (entry) resumeComment(entry);
+  else document.getElementById(typing.field)?.focus();
+}
+
 /**
  * After a click on a button, Enter still saves.
  * @param {MouseEvent & {target: Element}} event
@@ -136,8 +154,13 @@ export function Screen() {
     const listening = new AbortController();
     addEventListener("keydown", ignoreHeldEnter, { capture: true, signal: listening.signal });
     addEventListener("keydown", listener, { signal: listening.signal });
+    addEventListener("paste", onPaste, { signal: listening.signal });
+    addEventListener("pagehide", noteTyping, { signal: listening.signal });
+    for (const type of ["pointerdown", "wheel"])
+      addEventListener(type, forgetBeginning, { signal: listening.signal });
     return () => {
       listening.abort();
+      forgetText();
       closeEditor();
       sendFields();
     };
@@ -147,8 +170,11 @@ export function Screen() {
     formerPlaces.clear();
     digits.set({ question: "" });
     if (!isChoosingByKeys) placeFocus();
-    if (!work) missedDigits.clear();
+    if (work) return resumeTyping();
+    missedDigits.clear();
+    forgetText();
   }, [pieceOf(desk)]);
+  useLayoutEffect(showWaitingText);
   useLayoutEffect(bringBack);
   useLayoutEffect(() => {
     if (document.activeElement === document.body) placeFocus();
@@ -224,7 +250,10 @@ function Piece({ desk, work, isFolded, onFold }) {
     setMarksRegions(false);
     take("open_piece", { piece: work.piece }, { leaves: true });
   }
-  const cover = desk.hidesNames && work.nameField ? { ...work.nameField, sha256: work.paper } : undefined;
+  const cover =
+    desk.hidesNames && work.nameField
+      ? { ...work.nameField, sha256: work.paper, onEveryPage: work.nameOnEveryPage }
+      : undefined;
   useLayoutEffect(() => start && viewer.current?.toPage(start), [JSON.stringify(start)]);
   const isVisible = visibleAt() < Infinity;
   function onVisible() {
@@ -259,7 +288,7 @@ function Piece({ desk, work, isFolded, onFold }) {
         ${
           hasViewer
             ? html`<${Work} key="part ${desk.part}" item=${work.submission} marks=${marks} pending=${typedAt(editing.state.key)?.place ?? null}
-                shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} cover=${cover} controls=${viewer} onVisible=${onVisible} onPlace=${(/** @type {import("../viewer/view.js").Place} */ place) => beginComment(place)}
+                shown=${shown} start=${start} reading=${reading} hidesNames=${desk.hidesNames} cover=${cover} controls=${viewer} onVisible=${onVisible} onPlace=${beginComment}
                 onMark=${(/** @type {string} */ id) => focus(`[data-comment="${CSS.escape(id)}"] input`)} />`
             : html`<${Essays} key=${piece} quiz=${desk.assignment} essays=${essays} />`
         }
@@ -374,7 +403,7 @@ function End({ desk }) {
       <div class="buttons">
         ${desk?.buttons.map((each) => chatButton(each, `button ${each.weight ?? ""}`))}
         ${desk && !entrance.state.bookmark.check && html`<button type="button" class="button" onClick=${beginCheck}>${_("Check graded work")}</button>`}
-        ${desk?.previousPiece && followsPile() && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${goBack}>${_("Previous submission")}${keyCap("B")}</button>`}
+        ${desk?.previousPiece && followsPile() && html`<button type="button" class="button" aria-keyshortcuts="Alt+B" onClick=${goBack}>${_("Previous submission")}${keyCap("Alt+B")}</button>`}
         <button type="button" class="button" onClick=${() => go(CHAT)}>${_("Back to the chat")}</button>
       </div>
     </main>`;

@@ -111,8 +111,9 @@ export function take(name, data, note = {}, options = {}) {
     const { ahead } = sitting.state;
     const fits =
       ahead?.work?.submission === seen.work?.nextSubmission && ahead?.hidesNames === seen.hidesNames;
+    const asksFirst = Boolean(seen.work?.undecidedParts?.length);
     sitting.set({
-      saving: { seen, next: fits && name === "save_piece" && followsPile() ? ahead : null },
+      saving: { seen, next: fits && !asksFirst && name === "save_piece" && followsPile() ? ahead : null },
       note: "",
     });
   }

@@ -16,6 +16,7 @@ const PICTURES_KEPT = 80;
  * @property {Queries["paper_exam"]["result"] | null} about
  * @property {Queries["scans"]["result"]} scans
  * @property {Queries["regions"]["result"]["nameField"]} nameField
+ * @property {boolean} nameOnEveryPage
  * @property {Queries["regions"]["result"]["addQuestions"]} addQuestions
  * @property {Upload[]} uploads that are on their way, or have failed
  * @property {{paper: Paper, index: number} | null} opened the page that is enlarged
@@ -64,6 +65,7 @@ export class Exam extends Store {
       about: null,
       scans,
       nameField: null,
+      nameOnEveryPage: false,
       addQuestions: null,
       uploads: [],
       failure: "",
@@ -117,13 +119,13 @@ export class Exam extends Store {
     const data = { assignment: this.assignment };
     try {
       const about = (!withStudents && this.state.about) || (await query("paper_exam", data));
-      const [scans, { nameField, addQuestions }] = await Promise.all([
+      const [scans, { nameField, nameOnEveryPage, addQuestions }] = await Promise.all([
         query("scans", data),
         query("regions", data),
       ]);
       if (began < this.#shownAt) return;
       this.#shownAt = began;
-      this.set({ about, scans, nameField, addQuestions, failure: "" });
+      this.set({ about, scans, nameField, nameOnEveryPage, addQuestions, failure: "" });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       this.set({ failure: error.message });

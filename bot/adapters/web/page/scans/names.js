@@ -70,7 +70,12 @@ function NameField({ exam, onDone }) {
   const [picture] = usePictures(exam, paper, page);
   const save = (/** @type {Box} */ box) =>
     exam
-      .write("set_region", { assignment: exam.assignment, criterion: "", region: { ...box, page } })
+      .write("set_region", {
+        assignment: exam.assignment,
+        criterion: "",
+        region: { ...box, page },
+        onEveryPage: exam.state.nameOnEveryPage,
+      })
       .then(onDone);
   return html`<div class="scans-card name-field">
     <div class="scans-row">

@@ -66,7 +66,7 @@ function Leaf({ first, source, name, pins, turns, zoom, startPage, cover, number
   const text = useRef(/** @type {unknown} */ (null));
   if (root?.kind === "page") text.current = pageText(root);
   const label = isPage ? _("Page {page} of {pages}", { page: number, pages: first.pages }) : name;
-  const covered = cover?.page === number && rotated(cover, turns);
+  const covered = (cover?.onEveryPage || cover?.page === number) && rotated(cover, turns);
   const isDrawn = root?.data && !isBroken;
   return html`
     <div class="leaf ${turns % 2 ? "sideways" : ""}" ref=${frame} data-spot="page" data-at=${number}

@@ -10,6 +10,7 @@ import { inView, readingHeight } from "./position.js";
 /** @typedef {{from: End, to: End}} Span */
 
 const SPOT = "[data-spot]";
+const CONTROLS = "a, button, summary, video, audio, .file-bar";
 const DRAG_PIXELS = 6;
 const STEP = WHOLE / 50;
 /** @type {Record<string, [number, number]>} */
@@ -27,7 +28,7 @@ const MOVES = {
 /**
  * While `isPointing`, the keys move a cursor, and a finger draws instead of scrolling.
  * @param {{current: HTMLElement}} body gets the `handlers`
- * @param {((place: Place) => void) | undefined} onPlace
+ * @param {((place: Place | null) => void) | undefined} onPlace
  * @param {boolean} hasPlace a chosen place waits for its comment
  */
 export function usePointing(body, onPlace, hasPlace) {
@@ -66,7 +67,7 @@ export function usePointing(body, onPlace, hasPlace) {
 
   /** @param {PointerEvent} event */
   function onPointerDown(event) {
-    const spot = event.isPrimary && (isPointing || event.pointerType !== "touch") && spotOf(event);
+    const spot = event.isPrimary && (isPointing || event.pointerType !== "touch") && pointedAt(event, SPOT);
     isDrag.current = false;
     // Dragging in a cell selects its text.
     const canDrag = spot && spot.dataset.spot !== "cell";
@@ -96,9 +97,12 @@ export function usePointing(body, onPlace, hasPlace) {
   function onClick(event) {
     // This double click began on a button that is now gone.
     if (event.detail > 1 && !hasPlace) return;
-    const spot = !isDrag.current && spotOf(event);
-    if (!spot || (spot.dataset.spot === "cell" && !getSelection()?.isCollapsed)) return;
-    choose({ from: endAt(spot, event), to: endAt(spot, event) });
+    if (isDrag.current || !pointedAt(event, "[data-file]")) return;
+    const spot = pointedAt(event, SPOT);
+    const isSelectable = !spot || spot.dataset.spot === "cell";
+    if (isSelectable && !getSelection()?.isCollapsed) return;
+    if (spot) choose({ from: endAt(spot, event), to: endAt(spot, event) });
+    else onPlace?.(null);
   }
 
   /** @param {KeyboardEvent} event */
@@ -120,10 +124,11 @@ export function usePointing(body, onPlace, hasPlace) {
 /**
  * With Alt, the mouse selects text as usual.
  * @param {MouseEvent} event
+ * @param {string} selector
  */
-function spotOf({ target, button, altKey }) {
-  if (button || altKey || !(target instanceof Element) || target.closest("a, button, summary")) return null;
-  return /** @type {HTMLElement | null} */ (target.closest(SPOT));
+function pointedAt({ target, button, altKey }, selector) {
+  if (button || altKey || !(target instanceof Element) || target.closest(CONTROLS)) return null;
+  return /** @type {HTMLElement | null} */ (target.closest(selector));
 }
 
 /**

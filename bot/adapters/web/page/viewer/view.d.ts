@@ -147,6 +147,7 @@ export interface Comments {
 
 /** The name field, while names are hidden. */
 export interface Cover extends Box {
+  onEveryPage: boolean;
   sha256: string;
   page: number;
 }

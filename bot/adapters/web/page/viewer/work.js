@@ -31,7 +31,8 @@ await Promise.all(["panel.css", "work.css"].map((name) => loadStyles(new URL(nam
  * @property {typeof TOP} [start] it opens here, whatever `reading` says
  * @property {boolean} [hidesNames]
  * @property {Cover} [cover]
- * @property {(place: Place) => void} [onPlace] without it, no place can be chosen
+ * @property {(place: Place | null) => void} [onPlace] without it, no place can be chosen. It gets null for a
+ *   click in a file that is on no page, line or cell
  * @property {(id: string) => void} [onMark]
  * @property {() => void} [onVisible] the first page, text or error of this submission is on the screen
  * @property {{current: WorkControls | null}} [controls]

@@ -1,0 +1,195 @@
+"""At the desk, no part gets points without a decision on it."""
+
+from __future__ import annotations
+
+import asyncio
+from random import Random
+from uuid import uuid4
+
+import pytest
+from playwright.async_api import expect
+
+from bot.client import AssignmentRules, QuizQuestion
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
+from tests.bot.web.documents import LAB, NOTES, SORT, Course, in_days, png, report
+from tests.bot.work_to_grade import points
+from tests.libreoffice import use_libreoffice
+from tests.lms_cluster.course_files import pdf, slides, zipped
+from tests.seeds import seeds
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+VIEWERS = {
+    "pdf": lambda: {"a.pdf": pdf(["One"], ["Two"])},
+    "photo": lambda: {"a.png": png()},
+    "code": lambda: {"a.py": SORT},
+    "notebook": lambda: {"a.ipynb": LAB},
+    "markdown": lambda: {"a.md": NOTES},
+    "table": lambda: {"a.csv": "bird,count\nheron,12\n"},
+    "archive": lambda: {"a.zip": zipped({"a.py": SORT})},
+    "word as pages": lambda: {"a.docx": report()},
+    "simplified word": lambda: {"a.docx": report()},
+    "simplified slides": lambda: {"a.pptx": slides(("Herons", "They fly."))},
+    "unknown file": lambda: {"a.bin": bytes(range(256))},
+    "typed text": dict,
+    "essay": dict,
+}
+SENTENCES = (
+    *("-2 units", "+1 neat", "- see 1", "1 unit is missing", "11 is odd", "1st step?", "15", "2 or 3"),
+    *("ok", "sort", "is it so?", "s", "b is 1", "p 3", "Just risk it", "(why)"),
+)
+CLICKED = ".desk-essays h2, .work-file > :last-child:not(.work-file)"
+FOCUSED = (
+    *(".desk-work [tabindex='0']", ".desk-save", ".desk-comments input", ".desk-parts button"),
+    *("#desk-feedback", ".desk-header > :last-child"),
+)
+
+
+async def two_papers(site: Site, viewer: str) -> Course:
+    """Their two parts have 8 and 12 points."""
+    course = Course(site.client)
+    if viewer != "essay":
+        task = await course.assign(rubric=RUBRIC)
+        for student in ("ada", "linus"):
+            files = VIEWERS[viewer]()
+            await course.hand_in(student, task, files, "" if files else "Herons fly.")
+        return course
+    closes = in_days(7)
+    essays = [QuizQuestion(text=line.criterion, points=line.points, essay=True) for line in RUBRIC]
+    await (await course.of("grace")).add_quiz(
+        uuid4().hex, "Birds", "Why?", closes, AssignmentRules(cutoff=closes), essays
+    )
+    for student in ("ada", "linus"):
+        for question in (0, 1):
+            await (await course.of(student)).answer_quiz(uuid4().hex, "A1", 1, question, text="Herons fly.")
+    return course
+
+
+async def saved_parts(course: Course) -> list[list[int]]:
+    graded = await (await course.of("grace")).graded_work("A1")
+    return [[part.earned // 100 for part in work.parts if part.name] for work in graded]
+
+
+async def is_idle_at(tab: Tab, submission: str) -> None:
+    save = tab.page.locator(f"[data-ready={submission}]:not([data-saving]) .desk-save[aria-busy=false]")
+    await expect(save).to_be_visible()
+
+
+async def type_with_breaks(tab: Tab, sentence: str, random: Random) -> None:
+    pause_at, reload_at = random.randrange(len(sentence)), random.randrange(2 * len(sentence))
+    for at, character in enumerate(sentence):
+        await tab.page.keyboard.type(character)
+        if at == pause_at:
+            await asyncio.sleep(random.choice((0, 0.1, 1.2)))
+        if at == reload_at:
+            await tab.page.reload()
+            await is_idle_at(tab, "S1")
+
+
+@pytest.mark.parametrize("seed", seeds(4))
+@pytest.mark.parametrize("viewer", VIEWERS)
+async def test_sentences_pauses_and_reloads_save_nothing(
+    site: Site, monkeypatch, viewer: str, seed: int
+) -> None:
+    if viewer == "word as pages":
+        use_libreoffice(monkeypatch)
+    random, course = Random(f"{viewer} {seed}"), await two_papers(site, viewer)
+    tab = await site.open("grace")
+    page, editor = tab.page, tab.page.locator(".desk-editor")
+    page.on("dialog", lambda question: question.accept())
+    await tab.send("/gradenext A1 part=2")
+    await is_idle_at(tab, "S1")
+    await page.locator(f".leaf, {CLICKED}").first.click()
+    await expect(editor).to_be_visible()
+    await keys(tab, "-3 Gap.\n", 9)
+
+    for sentence, focused in zip(random.sample(SENTENCES, 3), random.sample(FOCUSED, 3), strict=True):
+        await page.locator(focused).first.focus()
+        await type_with_breaks(tab, sentence, random)
+        await page.keyboard.press("Enter")
+        await is_idle_at(tab, "S1")
+        assert await saved_parts(course) == [], (sentence, focused)
+        if await editor.count():
+            await tab.button("Discard").click()
+
+    await page.locator("#desk-total").fill("7")
+    await page.keyboard.press("Control+Enter")
+    await is_idle_at(tab, "S2")
+    assert await saved_parts(course) == [[7]]
+    await page.keyboard.press("Enter")
+    await expect(page.locator(".desk-end")).to_be_visible()
+    assert (await saved_parts(course), await points(site.client)) == ([[7], [12]], {})
+
+
+async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_points(site: Site) -> None:
+    await pile(site)
+    tab = await at_desk(site, permissions=["clipboard-read", "clipboard-write"])
+    page, words = tab.page, tab.page.get_by_role("textbox", name="Comment")
+    await keys(tab, "-2 units\n", 18)
+    for sentence in SENTENCES[2:]:
+        await page.locator(".desk-save").focus()
+        await keys(tab, sentence, 18)
+        await expect(words).to_have_value(sentence)
+        await tab.button("Discard").click()
+    await page.evaluate("navigator.clipboard.writeText('-1 Pasted.')")
+    await page.keyboard.press("ControlOrMeta+v")
+    await keys(tab, "\n", 17)
+
+    requests = await tab.hold("api/actions/leave_piece")
+    await tab.type("⌥s1 too early")
+    await (await requests.get()).continue_()
+    await expect(words).to_have_value("1 too early")
+    await expect(comment(tab, "units")).not_to_be_checked()
+    await tab.button("Discard").click()
+
+    for field in (tab.box, page.locator("#desk-feedback")):
+        await field.fill("Half a")
+        await page.reload()
+        await tab.desk_shows("S2")
+        await page.keyboard.type(" thought")
+        await expect(field).to_have_value("Half a thought")
+    assert await points(site.client) == {}
+
+
+@pytest.mark.parametrize(("option", "saved"), [("", [8, 12]), ("part=proof", [12])])
+async def test_a_correct_answer_takes_one_key(site: Site, option: str, saved: list[int]) -> None:
+    course, tab = await pile(site, rubric=RUBRIC), await site.open("grace")
+    await tab.send(f"/gradenext A1 {option}")
+    for submission in ("S1", "S2", "S3"):
+        await tab.desk_shows(submission)
+        await tab.page.keyboard.press("Enter")
+    await expect(tab.page.locator(".desk-end")).to_be_visible()
+    assert await saved_parts(course) == [saved] * 3
+
+
+async def test_any_device_resumes_the_question_and_the_whole_asks_about_unread_parts(site: Site) -> None:
+    course = await pile(site, rubric=RUBRIC)
+    laptop = await at_desk(site, viewport={"width": 1366, "height": 768})
+    await laptop.button("proof 12 / 12").click()
+    await laptop.button("Save 12 / 12").click()
+    await laptop.desk_shows("S2")
+    await laptop.button("Stop").click()
+    await laptop.page.locator(".desk-end").get_by_role("button", name="Back to the chat").click()
+
+    phone = await site.open("grace", **PHONE | {"viewport": {"width": 390, "height": 750}})
+    await phone.send("/gradenext")
+    await laptop.button("Continue grading").click()
+    for tab in (phone, laptop):
+        await tab.desk_shows("S2")
+        await expect(tab.button("Save 12 / 12")).to_be_visible()
+
+    for name, tab in (("phone", phone), ("laptop", laptop)):
+        await tab.send("/gradenext submission=S1")
+        await tab.desk_shows("S1")
+        await expect(tab.button("clarity not graded")).to_be_attached()
+        await tab.check_screen(f"desk-undecided-{name}")
+        await tab.button("Save all parts…").click()
+        await expect(tab.page.get_by_role("dialog")).to_contain_text("nobody has graded them: clarity.")
+        await tab.page.keyboard.type("ok \n")
+        await tab.screenshot(f"desk-undecided-question-{name}")
+    assert await saved_parts(course) == [[12]]
+    await laptop.button("Confirm").click()
+    await laptop.desk_shows("S2")
+    assert await points(site.client) == {"ada": 20}
