@@ -263,9 +263,8 @@ def _assumptions(needed: NeededScores, total: CourseTotal, parts: dict[str, Tota
             if total.percent_hundredths is None
             else _("This assumes {percent}, your average so far, on other open work: {assignments}", **values)
         )
-        if (percent := total.percent_hundredths) and min(
-            percent, 100 * 100
-        ) != needed.others_percent_hundredths:
+        so_far = min(total.percent_hundredths or 0, 100 * 100)
+        if so_far and so_far != needed.others_percent_hundredths:
             lines.append(_("That average leaves out the course's rules and extra credit."))
     if missing:
         labels = phrases.item_labels(missing)

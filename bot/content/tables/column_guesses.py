@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 
 from bot.client import Assignment
 from protos.shared.name_search import plain_words
@@ -40,7 +40,8 @@ def _fits(of_column: Sequence[str], of_title: Sequence[str]) -> bool:
         if any(first != second for first, second in zip(*numbers, strict=False)):
             return False
         short, long = sorted(map(_before_number, (of_column, of_title)), key=len)
-        if short and _abbreviates(short, long):
+        fewer, more = sorted(map(_after_number, (of_column, of_title)), key=len)  # "Lab 1a" is not "Lab 1b"
+        if short and _abbreviates(short, long) and fewer <= more:
             return True
     shared = set(of_column) & set(of_title)
     if all(map(str.isdecimal, shared)):
@@ -50,6 +51,10 @@ def _fits(of_column: Sequence[str], of_title: Sequence[str]) -> bool:
 
 def _before_number(words: Sequence[str]) -> str:
     return "".join(takewhile(lambda word: not word.isdecimal(), words))
+
+
+def _after_number(words: Sequence[str]) -> set[str]:
+    return set(filter(str.isalpha, dropwhile(lambda word: not word.isdecimal(), words)))
 
 
 def _abbreviates(short: str, long: str) -> bool:

@@ -55,6 +55,10 @@ _AFTER_TITLE = re.compile(
     re.IGNORECASE,
 )
 _BEFORE_TITLE = re.compile(r"^[^\W\d_]+:\s+")
+_AROUND_TITLE = re.compile(
+    r"^[^:]+: (?=.*\((?:real|punkte)\)$)| points grade <.*| [(\[][\d.,]+ \w+[)\]]$", re.IGNORECASE
+)
+"""No evidence for a guess: Moodle's kind of activity, Brightspace's details, and "(10 pts)"."""
 _TOTAL = re.compile(
     r".*\b(?:current|final) (?:score|points|grade)|.*\b(?:total|gesamt)\b(?! pts).*", re.I | re.S
 )
@@ -242,7 +246,9 @@ def guess_columns(
         known_titles = {id_: _title_in(name) for id_, name in known.items()}
         grades = guesses_for_script({name: _title_in(name) for name in named}, unmatched, known_titles)
     else:
-        grades = guesses({name: _MAXIMUM_IN_NAME.sub("", _title_in(name)) for name in named}, unmatched)
+        grades = guesses(
+            {name: _title_in(_AROUND_TITLE.sub("", _shortened(name))) for name in named}, unmatched
+        )
     student = ""
     if not columns.student:
         free = (place for place in columns.others if sheet.columns[place] not in grades)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from decimal import Decimal
 from difflib import get_close_matches
@@ -19,11 +20,11 @@ _ROWS_MAX = 30
 """With more rows that belong to no student, the file is probably that of another class."""
 _SIMILARITY_MIN = 0.65
 """One wrong letter in a name of three still counts as similar."""
-_LABEL_WORDS = frozenset(
-    {
-        *("total", "totals", "sum", "average", "averages", "avg", "mean", "median", "min", "max", "minimum"),
-        *("maximum", "class", "overall", "grand", "score", "summe", "gesamt", "durchschnitt", "mittelwert"),
-    }
+_IDENTIFIER = re.compile(r"@|\d{4}")
+_SUMMARY_LABEL = re.compile(
+    r"\b(?:totals?|averages?|avg|mean|median|minimum|maximum|std? ?dev|deviation"
+    r"|summe|gesamt|durchschnitt|mittelwert)\b"
+    r"|^(?:sum|min|max)(?: score| points)?$"  # With another word, these are names.
 )
 """For rows whose numbers prove nothing: a median is also a student's score, and an average is out of date
 after somebody has edited an export."""
@@ -32,8 +33,8 @@ after somebody has edited an export."""
 def summary_rows(
     rows: Sequence[Row], places: Collection[int], people: StudentRows, book: Gradebook
 ) -> dict[int, str]:
-    """Returns their labels by line. `places` are the columns with points. A row whose label resembles a
-    student without a row is never among them, so a mistyped name remains an error."""
+    """Returns their labels by line. `places` are the columns with points. A row that may belong to a
+    student without a row is not among them, so a mistyped name remains an error."""
     known = {name for each in book.students for name in (each.username, *each.former_usernames)}
     known.update(book.disabled)
     owners = {row.line: _username(row, people) for row in rows}
@@ -48,12 +49,18 @@ def summary_rows(
     for row in others:
         label = _label(row, places, people)
         words = plain_words(label)
-        has_identifier = "@" in label or any(map(str.isdigit, label))
-        if has_identifier or any(get_close_matches(word, names, 1, _SIMILARITY_MIN) for word in words):
+        if _IDENTIFIER.search(label) or any(word in names for word in words if word.isalpha()):
             continue
-        if (words and _LABEL_WORDS.issuperset(words)) or _is_calculated(row, of_students, places):
+        # In a large class, each usual label resembles some name: "Average" and Avery, "Mean" and Megan.
+        is_labelled = _SUMMARY_LABEL.search(" ".join(words))
+        if is_labelled or (not _may_be_mistyped(words, names) and _is_calculated(row, of_students, places)):
             labels[row.line] = label
     return labels
+
+
+def _may_be_mistyped(words: Sequence[str], names: Collection[str]) -> bool:
+    has_digit = any(map(str.isdigit, "".join(words)))
+    return has_digit or any(get_close_matches(word, names, 1, _SIMILARITY_MIN) for word in words)
 
 
 def _username(row: Row, people: StudentRows) -> str:

@@ -35,6 +35,9 @@ def proposed(columns: str, titles: str, *, for_script: bool = False) -> list[str
         ("1", "Lab 1"),
         ("Final project", "Final exam"),
         ("Reading quiz 1", "Lab quiz 1"),
+        ("Lab 1b", "Lab 1a"),
+        ("Project 1 report", "Project 1 proposal"),
+        ("Assignment: Lab 1 (Real)", "Assignment 1"),
         ("Lab", "Lab 1,Lab 2"),
         ("Quiz 1,Quiz 2", "Quiz"),
     ],
@@ -50,6 +53,10 @@ def test_no_assignment_is_proposed_without_evidence(columns: str, titles: str) -
         ("Problem set 3", "PS 3"),
         ("Midterm exam", "Midterm"),
         ("Lab 2 Points Grade <Numeric MaxPoints:5>", "Lab 2"),
+        ("Lab 2 Points Grade <Numeric MaxPoints:5 Weight:10>", "Lab 2: Clocks"),
+        ("Assignment: HW 1 (Real)", "Homework 1"),
+        ("External tool: WeBWorK 1 (Real)", "WW 1"),
+        ("HW 1 (10 pts)", "Homework 1: Clocks"),
     ],
 )
 def test_a_shorter_or_longer_title_is_proposed(column: str, title: str) -> None:
@@ -76,14 +83,27 @@ def test_totals_and_averages_are_skipped_and_named(content: str, skipped: dict[i
 
 
 @pytest.mark.parametrize(
+    "label", ["Average", "Mean", "Median", "Total", "Summe", "Min", "Section 1 average", "Std dev"]
+)
+def test_similar_names_in_other_sections_do_not_refuse_a_total(label: str) -> None:
+    names = "avery", "megan", "medina", "tal", "summer", "mina", "max"
+    book = replace(BOOK, students=(ADA, LINUS, *(User(username=f"{each}.lee") for each in names)))
+    assert read(f"{WIDE}{label},6,9", book).summaries == {4: label}
+    with pytest.raises(BadSheet):
+        read(f"{WIDE}Max,6,9", book)
+
+
+@pytest.mark.parametrize(
     "content",
     [
         WIDE + "saen,6,8.5",
         WIDE + "spark,12,17",
-        WIDE + "mean,3,4",
+        WIDE + "Mean Park,3,4",
+        WIDE + "Max Weber,3,4",
         WIDE + "zoe,6,9",
         WIDE + "zoe@uni.example,6,8.5",
         WIDE + "4711,6,8.5",
+        WIDE + "std-017,6,8.5",
         WIDE + ",3,4",
         LONG + "saen,A1,6",
         "username,A1\nada,7\nzoe,6\nlinus,5",

@@ -69,3 +69,19 @@ def test_a_draft_changes_nothing_for_the_student(course: Course, draft: dict[str
     before = progress(course)
     record(course, before.missing[0].assignment_id, "ann", **draft)
     assert progress(course) == before
+
+
+def test_work_is_missing_after_the_date_of_the_section_and_its_zero_can_be_dropped(course: Course) -> None:
+    course.accepted("grace", set_sections={"usernames": ["ann"], "sections": ["B"]})
+    graded, first, second = tasks = [course.assignment(points) for points in (10, 20, 30)]
+    later = {"assignment_id": second, "sections": ["B"], "due": at(course.now_ms + 3 * DAY_MS)}
+    course.accepted("grace", set_section_due=later)
+    give(course, graded, 800)
+    group = {"name": "Labs", "weight": 100, "assignment_ids": tasks, "drop_lowest": 1}
+    course.accepted("grace", set_grade_weights={"groups": [group]})
+    for expected, percent in (([first], 8000), ([first, second], 2667)):
+        course.now_ms += 2 * DAY_MS
+        assert missing(course) == expected
+        assert progress(course).total_with_missing.percent_hundredths == percent
+        warned = course.get("grace", lms.KIND_ASSIGNMENT, filter={"lacks_zeros": True, "sections": ["B"]})
+        assert [item.id for item in warned.items] == expected
