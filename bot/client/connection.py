@@ -86,7 +86,7 @@ Attempt = Callable[["LmsServiceAsyncStub", float], Awaitable[T]]
 """One attempt: takes a node's stub and a timeout in seconds."""
 RETRY_SECONDS = 10.0
 WORKING_SECONDS = 45.0
-"""Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds."""
+"""Replaces RETRY_SECONDS while a node extracts the text of a file: up to 25 seconds of CPU time."""
 CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 1.0
 READ_SECONDS = 3.0

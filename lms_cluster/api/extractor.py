@@ -15,11 +15,14 @@ from documents.extraction import Extracted, extracted, format_named
 from documents.formats import reader_of
 from documents.large_files import Content
 from documents.model import Section
-from documents.worker.limits import USUAL_LIMITS, Limits
+from documents.worker.limits import Limits
 
 PROCESSES_MAX = 2
 WAITING_MAX = 8
 RESULTS_KEPT = 4
+LIMITS = Limits(wall_seconds=600)
+"""A file that exceeds them is published without its text. Its CPU time should decide that, and not the load
+of the machine."""
 
 
 class ExtractorBusy(Exception):
@@ -29,7 +32,7 @@ class ExtractorBusy(Exception):
 class Extractor:
     """Belongs to one event loop."""
 
-    def __init__(self, limits: Limits = USUAL_LIMITS) -> None:
+    def __init__(self, limits: Limits = LIMITS) -> None:
         self._limits = limits
         self._slots = asyncio.Semaphore(PROCESSES_MAX)
         self._readings: dict[tuple[str, str], asyncio.Task[Extracted]] = {}

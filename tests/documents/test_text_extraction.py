@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import time
 from collections.abc import AsyncIterator
 from hashlib import sha256
 from pathlib import Path
@@ -13,8 +14,9 @@ import pytest
 from documents import worker
 from documents.errors import ExtractionError
 from documents.extraction import format_named
+from documents.large_files import LargeFile
 from documents.model import Section
-from documents.worker.limits import Limits
+from documents.worker.limits import USUAL_LIMITS, Limits
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from tests.documents.reading import extract, markdown_sections
 from tests.lms_cluster import course_files
@@ -22,7 +24,7 @@ from tests.lms_cluster import course_files
 
 @pytest.fixture
 async def extractor() -> AsyncIterator[Extractor]:
-    extractor = Extractor(Limits(wall_seconds=300))  # a busy machine is no reason for a refusal
+    extractor = Extractor()
     yield extractor
     await extractor.close()
 
@@ -227,6 +229,21 @@ async def test_a_file_that_exceeds_a_limit_is_refused_with_the_reason(limits: Li
     with pytest.raises(ExtractionError, match=why):
         await read(extractor, "long.pdf", course_files.pdf(["words " * 10] * 50_000))
     await extractor.close()
+
+
+@pytest.mark.long
+async def test_a_material_keeps_its_text_if_the_machine_holds_up_its_reading(extractor: Extractor) -> None:
+    pdf, delays = course_files.pdf(["A majority decides."]), [USUAL_LIMITS.wall_seconds + 1]
+
+    def read_late(offset: int, length: int) -> bytes:
+        time.sleep(delays.pop() if delays else 0)
+        return pdf[offset : offset + length]
+
+    async def fetched() -> LargeFile:
+        return LargeFile(len(pdf), read_late)
+
+    (page,) = await extractor.sections("notes.pdf", sha256(pdf).hexdigest(), fetched)
+    assert page.text == "A majority decides."
 
 
 REFUSING_SYSTEM = """
