@@ -21,7 +21,7 @@ SILENCE_SECONDS = 4.0
 """For each of two attempts."""
 PAGE_OBJECTS = 1000
 NO_ANSWER: Final = "no answer"
-_REFUSALS: Final = frozenset({400, 401, 403, 405, 501})
+_REFUSALS: Final = frozenset({400, 401, 403, 404, 405, 501})
 
 
 class BucketFailed(Exception):

@@ -6,6 +6,8 @@ import json
 from pathlib import Path
 
 import pytest
+from botocore.client import BaseClient
+from botocore.exceptions import ClientError
 
 from lms_cluster.bucket import client, upkeep
 from lms_cluster.bucket.client import BucketClient
@@ -129,3 +131,22 @@ async def test_a_course_can_leave_but_not_enter_a_bucket_that_keeps_versions(
     assert f"Delete all versions below {prefix}" in await course.lmsctl("move-files", "--to", "nodes")
     with pytest.raises(CommandFailed, match=r"old versions.*AccessDenied.*nothing was changed"):
         await course.move("bucket")
+
+
+@pytest.mark.parametrize("status", [404, pytest.param(501, marks=pytest.mark.long)])
+async def test_an_erasure_works_on_a_server_that_cannot_list_versions(
+    course: Course, bucket: BucketClient, monkeypatch: pytest.MonkeyPatch, status: int
+) -> None:
+    call = BaseClient._make_api_call
+
+    def call_if_known(s3: BaseClient, operation: str, arguments: dict[str, object]) -> object:
+        if operation == "ListObjectVersions":
+            raise ClientError({"ResponseMetadata": {"HTTPStatusCode": status}}, operation)
+        return call(s3, operation, arguments)
+
+    await course.move("bucket")
+    await course.hand_in("ada")
+    monkeypatch.setattr(BaseClient, "_make_api_call", call_if_known)
+    await course.erase("ada")
+    await until(lambda: not course.in_bucket(bucket))
+    await course.alerts("versions_kept", expected=False)
