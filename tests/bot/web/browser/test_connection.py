@@ -7,8 +7,12 @@ import asyncio
 import pytest
 from playwright.async_api import Route, expect
 
+from bot.client import long_work
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.richtext import plain
+from lms_cluster.api.writes import Writes
+from lms_cluster.errors import lms_error
+from tests.bot.course_folder.test_contents import zipped
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course
 from tests.bot.web.room import announce
@@ -318,3 +322,26 @@ async def test_only_staff_are_told_how_to_sync_a_zip_that_is_too_large(site, use
         }"""
     )
     assert (await tab.page.locator(".problem", has_text="too large").inner_text()).endswith(end)
+
+
+async def test_long_work_shows_its_wait_also_after_a_reload_and_then_finishes(site, monkeypatch) -> None:
+    grace, post = await site.open("grace", viewport={"width": 390, "height": 844}), Writes.post
+
+    async def only_preview(writes: Writes, request, *more: object) -> object:
+        if not (request.preview or request.preview_effects):
+            raise lms_error("OUTCOME_UNKNOWN")
+        return await post(writes, request, *more)
+
+    monkeypatch.setattr(long_work, "QUIET_SECONDS", 0.0)
+    await grace.attach("course.zip", zipped({"a.md": "# Input\nRead.", "b.md": "# Loops\nRepeat."}))
+    await grace.say("/sync", "Make 2 changes?")
+    monkeypatch.setattr(Writes, "post", only_preview)
+    await grace.send("yes")
+    waiting = grace.page.locator("[data-id=writing]").get_by_text("The course servers are slow")
+    await expect(waiting).to_be_visible()
+    await grace.page.reload()
+    await expect(waiting).to_be_visible()
+    await grace.check_screen("slow-servers")
+    monkeypatch.setattr(Writes, "post", post)
+    await expect(grace.replies("Made 2 changes")).to_have_count(1)
+    await expect(waiting).to_be_hidden()
