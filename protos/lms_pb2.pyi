@@ -2986,6 +2986,7 @@ class Quiz(_message.Message):
     STAFF_PLACES_FIELD_NUMBER: _builtins.int
     ENDED_AT_FIELD_NUMBER: _builtins.int
     PREVIOUS_ENDED_AT_FIELD_NUMBER: _builtins.int
+    HAS_JUST_ENDED_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -3016,6 +3017,8 @@ class Quiz(_message.Message):
     """With `needs_start`: the time that they get if they start now. It is less than the limit if their close comes first."""
     score_waits: _builtins.bool
     """For a student: their score is held back until the close."""
+    has_just_ended: _builtins.bool
+    """One of these two times is at most five minutes ago, by the node's clock."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
@@ -3089,10 +3092,11 @@ class Quiz(_message.Message):
         staff_places: _abc.Iterable[_builtins.int] | None = ...,
         ended_at: _timestamp_pb2.Timestamp | None = ...,
         previous_ended_at: _timestamp_pb2.Timestamp | None = ...,
+        has_just_ended: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["ended_at", b"ended_at", "open_question", b"open_question", "previous_ended_at", b"previous_ended_at", "settings", b"settings", "timed_attempt", b"timed_attempt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "ended_at", b"ended_at", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "previous_ended_at", b"previous_ended_at", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "staff_places", b"staff_places", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "ended_at", b"ended_at", "finished", b"finished", "groups", b"groups", "has_just_ended", b"has_just_ended", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "previous_ended_at", b"previous_ended_at", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "staff_places", b"staff_places", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1360,6 +1360,7 @@ class QuizFields:
     staff_places: tuple[int, ...] = ()
     ended_at: datetime | None = None
     previous_ended_at: datetime | None = None
+    has_just_ended: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

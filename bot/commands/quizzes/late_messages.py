@@ -30,6 +30,17 @@ def end_before_message(chat: Chat, quiz: Quiz, attempt: int) -> float | None:
     return end.timestamp() if end and end.timestamp() < _sent_at(chat) else None
 
 
+def has_long_ended(chat: Chat, quiz: Quiz, attempt: int) -> bool:
+    """Whether the message was sent too long after the attempt's end to have been on its way."""
+    end = end_before_message(chat, quiz, attempt)
+    return end is not None and not _is_recent(chat, quiz, end)
+
+
+def _is_recent(chat: Chat, quiz: Quiz, end: float) -> bool:
+    """The nodes' clock counts too, because the bot's can be ahead."""
+    return quiz.has_just_ended or _sent_at(chat) <= end + LAST_MESSAGE_MS / 1000
+
+
 async def purpose_of(
     chat: Chat, quiz: Quiz, attempt: int, text: str, *, takes_text: bool = True, sent_again: bool = False
 ) -> Purpose:
@@ -39,13 +50,14 @@ async def purpose_of(
     end = asked_at if sent_again else end_before_message(chat, quiz, attempt)
     if end is None or chat.incoming.reply_to:
         return Purpose.ANSWER
-    is_recent = sent_at <= end + LAST_MESSAGE_MS / 1000
+    is_recent = _is_recent(chat, quiz, end)
     # Messages that have waited for the bot were all sent before its first reply.
     has_moved_on = max(end, asked_at) < chat.previous_message_at <= sent_at
     if not takes_text:
         return Purpose.ANSWER if is_recent and not has_moved_on else Purpose.OTHER
     is_request = await _is_request(chat, text)
-    if not (is_request or has_moved_on):
+    is_late_paragraph = not is_recent and len(text) >= ESSAY_CHARACTERS_MIN  # the tutor must not get it
+    if not is_request and (is_late_paragraph or not has_moved_on):
         return Purpose.UNCLEAR if sent_again and not is_recent else Purpose.ANSWER
     if not is_recent or (is_request and has_moved_on):
         return Purpose.OTHER
@@ -62,7 +74,7 @@ def _sent_at(chat: Chat) -> float:
 async def _is_request(chat: Chat, text: str) -> bool:
     """Whether the text reads as a question, a command or small talk."""
     if len(text) >= ESSAY_CHARACTERS_MIN:
-        return False
+        return ends_with_question_mark(text)
     if ends_with_question_mark(text) or begins_as_question(text):
         return True
     understanding = chat.registry.understanding

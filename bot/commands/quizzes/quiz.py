@@ -24,7 +24,7 @@ from bot.commands.quizzes import (
     undecided_texts,
     writers,
 )
-from bot.commands.quizzes.late_messages import Purpose, purpose_of
+from bot.commands.quizzes.late_messages import Purpose, has_long_ended, purpose_of
 from bot.commands.quizzes.marks import answer_remark, result_card
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
@@ -276,18 +276,33 @@ async def _for_question(
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
     if values["ask"] or values.get(PREPARED) == text_answers.SAVE:
         return await _plain_message(chat, assignment, quiz, asked, values)
+    if confirmation := _confirm_if_late(chat, assignment, quiz, asked, values["answer"], values["replaces"]):
+        return confirmation
+    takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
+    # What looks like a password can be the right answer, so the student must be able to correct the text.
+    store = _keep_text if takes_text and was_masked(chat, values["answer"]) else _answer
+    return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
+
+
+def _confirm_if_late(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str, replaces: int | None
+) -> Reply | None:
+    if assignment.limit_minutes and has_long_ended(chat, quiz, asked[1]) and not chat.incoming.may_be_program:
+        # Telegram drops presses while the bot is away, so a student must be able to repeat one.
+        return card(
+            _("Your time for {quiz} is up", quiz=assignment.label),
+            _("This answer is not saved. Send it only if you gave it in time and it did not arrive."),
+            buttons=chat.choices({text_answers.SAVE: _("Send it as a late answer")}, {}),
+        )
     is_new = all(each.question != asked[0] for each in quiz.answers)
-    if (is_new or values["replaces"]) and _would_make_late(chat, assignment, quiz, asked, values["answer"]):
+    if (is_new or replaces) and _would_make_late(chat, assignment, quiz, asked, words):
         save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})
         return card(
             _("Not saved yet"),
             _("The due date has passed. A further answer makes the whole quiz late."),
             buttons=[*save, *([review.review_button(assignment, quiz)] if quiz.can_change else [])],
         )
-    takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
-    # What looks like a password can be the right answer, so the student must be able to correct the text.
-    store = _keep_text if takes_text and was_masked(chat, values["answer"]) else _answer
-    return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
+    return None
 
 
 def _would_make_late(

@@ -12,7 +12,7 @@ from hashlib import sha256
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, OpenQuestion, Quiz
 from bot.commands.assignments import sent_earlier
-from bot.commands.quizzes.late_messages import Purpose, end_before_message, purpose_of
+from bot.commands.quizzes.late_messages import Purpose, end_before_message, has_long_ended, purpose_of
 from bot.commands.quizzes.text_answers import (
     AGAIN,
     LETTER_COMMANDS,
@@ -87,6 +87,8 @@ async def _open_questions(
         quiz = await chat.lms.quiz(assignment.id)
         shown = quiz.open_question
         if shown is None or not (is_delayed or shown.attempt == quiz.attempt):
+            continue
+        if has_long_ended(chat, quiz, shown.attempt):
             continue
         if await purpose_of(chat, quiz, shown.attempt, chat.incoming.text.strip()) is not Purpose.OTHER:
             found.append((assignment, quiz, shown))

@@ -39,6 +39,7 @@ from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission, waiting_scores
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
+from protos.limits import LAST_MESSAGE_MS
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
@@ -132,6 +133,8 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
     describe_clock(data, assignment, student, answers, now_ms)
     _describe_ends(data, assignment, student, extensions, now_ms)
+    last_end_ms = max(data.ended_at.ToMilliseconds(), data.previous_ended_at.ToMilliseconds())
+    data.has_just_ended = last_end_ms > 0 and now_ms <= last_end_ms + LAST_MESSAGE_MS
     if data.needs_start and attempt == 1:
         data.right_answers = False
         return data

@@ -8,7 +8,7 @@ import pytest
 
 from bot.client import QuizQuestion
 from lms_cluster.node.replication import Proposer
-from tests.bot.web.timed_quizzes import publish
+from tests.bot.web.timed_quizzes import QUESTIONS, publish
 
 pytestmark = pytest.mark.slow
 in_chats = pytest.mark.parametrize("service", ["console", "telegram"])
@@ -17,6 +17,10 @@ ESSAY = QuizQuestion(text="Why one leader?", points=5, essay=True)
 NUMBER = QuizQuestion(text="How many can fail?", points=1, number="2")
 FIRST, SECOND = "Two majorities share a server.", "That server votes only once in a term."
 REQUEST, ITS_ANSWER = "what do I need on the final for a B", "have not defined a course total"
+LONG_QUESTION = (
+    "That went much worse than I had hoped, although I read the chapter on elections twice and did all the "
+    "exercises of the last three weeks. If I get half the points here, what do I need on the final for a B?"
+)
 
 
 @pytest.fixture
@@ -52,10 +56,48 @@ async def test_a_question_after_another_command_is_answered(ada, staff, run_out,
 
 
 @in_chats
-async def test_a_paragraph_that_is_too_late_does_not_go_to_the_tutor(ada, run_out, classroom):
-    await run_out(3600, is_timed=False)
-    assert "I have not used this message" in await ada.say(FIRST)
+@pytest.mark.parametrize("is_timed", [False, True])
+async def test_paragraphs_that_are_too_late_do_not_go_to_the_tutor(ada, run_out, classroom, is_timed):
+    await run_out(3600, is_timed=is_timed)
+    for paragraph in (FIRST, f"{FIRST} {SECOND} " * 3):
+        assert "I have not used this message" in await ada.say(paragraph)
     assert not classroom.kinds["ask"]
+
+
+@in_chats
+async def test_a_hand_in_on_another_device_ends_the_essay(ada, staff, run_out, clock, classroom):
+    await run_out(-900)
+    await ada.say(FIRST)
+    laptop = classroom.client.as_user(classroom.open_session("ada"))
+    await laptop.hand_in_quiz("handed-in-on-the-laptop", "A1", 1, (await laptop.quiz("A1")).revisions)
+    clock.skip(minutes=16)
+    assert "I have not used this message" in await ada.say(SECOND)
+    assert not await late_texts(staff)
+
+
+@in_chats
+@pytest.mark.parametrize("seconds", [10, 3600])
+async def test_an_old_choice_becomes_a_late_answer_only_on_purpose(ada, staff, run_out, seconds):
+    await run_out(seconds, QUESTIONS[0])
+    reply = await ada.say("/quiz A1 question=1/1 b")  # the call of a button, a vote or a reply
+    if seconds > 300:
+        assert not await late_texts(staff)
+        reply = await ada.press("Send it as a late answer")
+    assert "counts only if an instructor accepts it" in reply
+    assert len(await late_texts(staff)) == 1
+
+
+@pytest.mark.parametrize("service", ["page"])
+async def test_a_sentence_an_hour_later_is_not_offered_to_the_quiz(ada, run_out):
+    await run_out(3600)
+    assert "Use it for the quiz" not in await ada.say(FIRST)
+
+
+@pytest.mark.parametrize("service", ["telegram"])
+async def test_a_number_is_kept_although_its_date_is_ahead(ada, staff, run_out, clock):
+    await run_out(10, NUMBER)
+    await ada.say("4711", sent=clock() + timedelta(minutes=10))
+    assert await late_texts(staff)
 
 
 async def test_a_question_an_hour_later_is_answered(ada, run_out):
@@ -64,7 +106,12 @@ async def test_a_question_an_hour_later_is_answered(ada, run_out):
 
 
 @pytest.mark.parametrize(
-    "text", ["What is a quorum?", "I am in hospital for my chemotherapy, can I get more time"]
+    "text",
+    [
+        "What is a quorum?",
+        "I am in hospital for my chemotherapy, can I get more time",
+        pytest.param(LONG_QUESTION, id="long"),
+    ],
 )
 async def test_graders_get_nothing_of_a_request_right_after_the_end(ada, staff, run_out, text):
     await run_out(10)
