@@ -199,7 +199,10 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Cont
     parts = {part.assignment_id: part for part in answer.parts}
     if assignment_id and not needed.scores:
         return [_not_open(assignment_id, parts.get(assignment_id)), *so_far]
-    lines: list[Content] = [_verdict(needed, goal.label), *_assumptions(needed, total, parts)]
+    verdict = _verdict(needed, goal.label)
+    if not needed.reachable and any(parts[each.assignment_id].missing for each in needed.others):
+        verdict = _("{verdict} That is without your missing work.", verdict=verdict)
+    lines: list[Content] = [verdict, *_assumptions(needed, total, parts)]
     if not needed.reachable and any(each.score < each.maximum for each in needed.others):
         lines.append(_("With more points than assumed, the answer can change."))
     if needed.reachable and any(each.score for each in needed.scores):
