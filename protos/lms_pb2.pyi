@@ -8563,7 +8563,7 @@ class Piece(_message.Message):
     @_builtins.property
     def undecided_parts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The parts that nobody has saved or marked, if this is the whole piece although it or its grader goes by parts.
-        Saving it with NewPieceGrade.earned then has a further effect, which `effects_digest` does not cover.
+        See NewPieceGrade.check_parts.
         """
 
     def __init__(
@@ -8613,19 +8613,25 @@ class GraderPosition(_message.Message):
 
     LATEST_ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     latest_assignment_id: _builtins.str
     """The assignment that they have last graded in a row, if any."""
     part: _builtins.str
     """Their part of the claim's assignment, or the next one that has work for them. Empty for whole pieces."""
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The sections that they had chosen, while these have ungraded work. Preview a claim with them to learn their part."""
+
     def __init__(
         self,
         *,
         latest_assignment_id: _builtins.str = ...,
         part: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["latest_assignment_id", b"latest_assignment_id", "part", b"part"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["latest_assignment_id", b"latest_assignment_id", "part", b"part", "sections", b"sections"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9270,6 +9276,7 @@ class NewPieceGrade(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     REGRADE_REPLY_FIELD_NUMBER: _builtins.int
     STOP_FIELD_NUMBER: _builtins.int
+    CHECK_PARTS_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     earned: _builtins.int
     """Piece.earned as the grader has seen it. Fails with ABORTED if it has changed."""
@@ -9279,6 +9286,8 @@ class NewPieceGrade(_message.Message):
     """Piece.version. Fails with ABORTED if there is a newer one, unless only a part is saved. An unchanged grade keeps its version."""
     stop: _builtins.bool
     """No next piece is claimed."""
+    check_parts: _builtins.bool
+    """With `earned`: points for Piece.undecided_parts are a further effect, which Piece.effects_digest does not cover."""
     @_builtins.property
     def grade(self) -> Global___NewGrade:
         """Other points, in `points`, `hundredths`, `rubric`, `bonus` and `excused`. Its feedback becomes a comment with the missing points."""
@@ -9297,10 +9306,11 @@ class NewPieceGrade(_message.Message):
         version: _builtins.int = ...,
         regrade_reply: Global___NewRegradeReply | None = ...,
         stop: _builtins.bool = ...,
+        check_parts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "points", b"points", "regrade_reply", b"regrade_reply"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "stop", b"stop", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["check_parts", b"check_parts", "earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "stop", b"stop", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_points: _TypeAlias = _typing.Literal["earned", "grade"]  # noqa: Y015
     _WhichOneofArgType_points: _TypeAlias = _typing.Literal["points", b"points"]  # noqa: Y015

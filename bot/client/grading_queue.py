@@ -117,6 +117,7 @@ class GradingQueueCalls(Calls):
         answer: RegradeAnswer | None = None,
         *,
         stop: bool = False,
+        check_parts: bool = False,
     ) -> Receipt[GradedPiece]:
         """`given`: typed points, or Piece.earned as the user has seen it. `stop` claims no next piece."""
         new = lms_pb2.NewPieceGrade(
@@ -125,7 +126,7 @@ class GradingQueueCalls(Calls):
         if answer:
             new.regrade_reply.CopyFrom(to_message(lms_pb2.NewRegradeReply, answer, resolve=True))
         if isinstance(given, int):
-            new.earned = given
+            new.earned, new.check_parts = given, check_parts
         else:
             new.grade.points, new.grade.hundredths = divmod(given.earned, 100)
             new.grade.rubric.extend(to_scores(given.scores))

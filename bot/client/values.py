@@ -854,6 +854,7 @@ class GraderFigure:
 class GraderPosition:
     latest_assignment_id: str = ""
     part: str = ""
+    sections: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

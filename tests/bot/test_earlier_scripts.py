@@ -277,3 +277,10 @@ async def test_columns_are_guessed_as_before_unless_that_was_wrong(run, tmp_path
     created = " | ".join(f'/newassignment "{title}" 10 +7d Do. | yes' for title in ("Test 1", "Sheet 4"))
     replies = await run(f"{created} | :file {sheet} /importgrades | yes | yes")
     assert "HW 4: Sheet 4" in replies and "Imported 1 grade" in replies
+
+
+async def test_work_opens_whole_after_a_part_and_is_saved_without_a_question(run):
+    handed_in = HANDED_IN.replace("+7d", "+7d rubric=clarity:8,proof:12")
+    by_part = "/gradenext A1 part=proof | -3 Gap. | :press Save 9 / 12"
+    replies = await run(f"{handed_in} | {by_part} | /gradenext A1 | :press Save 17 / 20 | /submissions S1")
+    assert "17 / 20, by Grace, draft" in replies

@@ -41,10 +41,9 @@ async def _result(chat: Chat, outcome: Outcome) -> DeskResult:
 @router.action("open_pile", STAFF, adapt=without_names)
 async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
     assignment = await chat.lms.assignment(request.assignment)
-    part = request.part
-    if request.resumes:
-        part = (await chat.lms.grader_position(chat.request_id, assignment.id)).part
-    piece = await chat.lms.claim_next(chat.request_id, assignment.id, part)
+    last_part, sections = await opening.where_to_resume(chat, assignment.id)
+    part = last_part if request.resumes else request.part
+    piece = await chat.lms.claim_next(chat.request_id, assignment.id, part, sections=sections)
     return await _result(chat, await other_work(chat, piece, assignment))
 
 

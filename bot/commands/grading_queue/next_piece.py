@@ -107,9 +107,9 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
     if values["request"]:
         return await opening.open_request(chat, values["request"])
     part = values["part"] or (values["of"].part if values["of"] else None)
-    if part is None and released_desk.has_sent(chat):
-        part = 0  # That desk names no part when its grader chooses all of them.
-    sections = await chosen_sections(chat, values["section"]) if values["section"] else ()
+    if part is None and (chat.incoming.may_be_program or released_desk.has_sent(chat)):
+        part = 0  # For scripts and for that desk, no part means whole submissions.
+    sections = await chosen_sections(chat, values["section"]) if values["section"] else None
     opened = await opening.begin(
         chat, values["assignment"], part, others=bool(values["others"]), sections=sections
     )

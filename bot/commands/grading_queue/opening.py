@@ -29,14 +29,14 @@ async def begin(
     named_part: str | int | None,
     *,
     others: bool,
-    sections: Sequence[str],
+    sections: Sequence[str] | None,
 ) -> Outcome | Reply:
     """Claims a piece. By default, the grader continues where they were, or else with the assignment whose
     work has waited longest. The part is as typed, or a button's number."""
     if assignment_id:
         wanted = [assignment_id]
     else:
-        with only_sections(sections):
+        with only_sections(sections or ()):
             wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
     if not wanted:
         return card(_("Nothing to grade."), buttons=[menu_button("pending")])
@@ -44,20 +44,31 @@ async def begin(
         latest = (await chat.lms.grader_position(chat.request_id, wanted[0])).latest_assignment_id
         wanted.sort(key=lambda id_: id_ != latest)
     for id_ in wanted:
-        assignment = await chat.lms.assignment(id_)
+        assignment, chosen = await chat.lms.assignment(id_), sections or ()
         if named_part is None:
-            position = await chat.lms.grader_position(chat.request_id, id_, others=others, sections=sections)
-            part = position.part
+            part, chosen = await where_to_resume(chat, id_, others=others, sections=sections)
         elif isinstance(named_part, int):
             part = part_name(named_part, assignment)
         elif (part := part_called(named_part, assignment)) not in await parts_of(chat, assignment):
             return await _ask_for_part(chat, assignment)
         piece = await chat.lms.claim_next(
-            f"{chat.request_id}-{id_}", id_, part, others=others, sections=sections
+            f"{chat.request_id}-{id_}", id_, part, others=others, sections=chosen
         )
         if piece.submission_id or part:
             break
     return await other_work(chat, piece, assignment)
+
+
+async def where_to_resume(
+    chat: Chat, assignment_id: str, *, others: bool = False, sections: Sequence[str] | None = None
+) -> tuple[str, Sequence[str]]:
+    """Returns the part and the sections. By default, these are the sections from before the break."""
+    position = await chat.lms.grader_position(
+        chat.request_id, assignment_id, others=others, sections=sections or ()
+    )
+    if sections is None and position.sections:
+        return await where_to_resume(chat, assignment_id, others=others, sections=position.sections)
+    return position.part, sections or ()
 
 
 async def _ask_for_part(chat: Chat, assignment: Assignment) -> Reply:

@@ -107,8 +107,9 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         return work.button(label, f"{change}={comment.id}", f"page={page}")
 
     save = work.button(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
+    asks_first = piece.undecided_parts and not chat.incoming.may_be_program
     # Without a digest, the button leads to a card with all effects.
-    actions = [with_digest(save, 0 if piece.undecided_parts else piece.effects_digest).primary]
+    actions = [with_digest(save, 0 if asks_first else piece.effects_digest).primary]
     leaving = [work.button(_("Skip"), "then=skip"), work.button(_("Stop"), "then=stop")]
     if work.scope.is_regrade:
         actions, leaving = [work.button(_("Close without an answer"), "close=yes")], leaving[1:]

@@ -87,7 +87,13 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
 async def save(
     chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "", *, stops: bool = False
 ) -> Outcome:
-    saved = await chat.lms.grade_piece(request_id or chat.request_id, work.key, given, stop=stops)
+    saved = await chat.lms.grade_piece(
+        request_id or chat.request_id,
+        work.key,
+        given,
+        stop=stops,
+        check_parts=not chat.incoming.may_be_program,
+    )
     note_left(chat, work)
     receipt = await _receipt(chat, work, saved)
     if work.scope.is_regrade:  # The request still needs its answer.

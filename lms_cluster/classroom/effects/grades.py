@@ -108,7 +108,7 @@ def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Iterator[Effect]:
     if (piece := piece_to_save(data)) is None:
         return
     yield piece.effect_of_saving()
-    if not data.HasField("grade") and (undecided := undecided_parts(piece, context)):
+    if data.check_parts and data.HasField("earned") and (undecided := undecided_parts(piece, context)):
         yield Effect("SAVES_UNDECIDED_PARTS", parts=", ".join(undecided))
     if data.HasField("regrade_reply"):
         yield from effects_of_release(data, piece)

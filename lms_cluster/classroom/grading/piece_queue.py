@@ -64,13 +64,14 @@ class Queue:
             self._choose([])
 
     def _choose(self, sections: Sequence[str]) -> None:
-        self._sections, self._in_sections = sections, set[int]()
-        if sections:
-            theirs = (Submission.assignment == self.assignment) & Submission.student.in_(members(sections))
-            self._in_sections.update(values(Submission.select(claims.PIECE).where(theirs)))
+        self.sections, self._in_sections = sections, self.pieces_in(sections) if sections else set()
+
+    def pieces_in(self, sections: Sequence[str]) -> set[int]:
+        theirs = (Submission.assignment == self.assignment) & Submission.student.in_(members(sections))
+        return set(values(Submission.select(claims.PIECE).where(theirs)))
 
     def is_own(self, piece: int) -> bool:
-        return piece in self._in_sections if self._sections else self._shares.is_for(self._grader, piece)
+        return piece in self._in_sections if self.sections else self._shares.is_for(self._grader, piece)
 
     def take(self, submission: Submission, *, graded: bool = False) -> int:
         """Returns the piece. Raises LmsError PIECE_CLAIMED, PIECE_GRADED, and as `require_newest_attempt`."""
@@ -86,7 +87,7 @@ class Queue:
     def take_next(self, *, others: bool) -> int | None:
         """Claims and returns the piece that the grader already has, or else the next one."""
         held = [each.submission_id for each in self._own if not each.skipped and each.part == self.part]
-        held = [each for each in held if not self._sections or self.is_own(each)]
+        held = [each for each in held if not self.sections or self.is_own(each)]
         piece = min(self._free() & set(held), default=None) or self._first(others, None)
         if piece is not None:
             self._claim(piece)
@@ -120,7 +121,7 @@ class Queue:
             following = self._first(not self.is_own(piece), piece)
             self._next = None if following in self._next_of_others else following
         row = Claim(submission=piece, grader=self._grader, renewed_ms=self.context.now_ms, part=self.part)
-        row.next_piece, row.sections = self._next or 0, ",".join(self._sections)
+        row.next_piece, row.sections = self._next or 0, ",".join(self.sections)
         Claim.insert(**row.__data__).on_conflict_replace().execute()
         self._own = [*(each for each in self._own if each.skipped and each.submission_id != piece), row]
 
@@ -153,7 +154,7 @@ class Queue:
             left=own,
             left_of_others=len(free) - own,
             claimed=len(self._of_others & self._waiting),
-            sections=self._sections,
+            sections=self.sections,
         )
 
     def next_id(self) -> str:

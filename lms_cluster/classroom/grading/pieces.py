@@ -13,7 +13,7 @@ from lms_cluster.classroom.grading.piece_messages import describe
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_regrades import release_and_answer
 from lms_cluster.classroom.grading.piece_saving import save_piece
-from lms_cluster.classroom.grading.positions import position_to_resume, store_position
+from lms_cluster.classroom.grading.positions import goes_by_parts, position_to_resume, store_position
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
@@ -107,7 +107,9 @@ def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
         "NewPieceGrade.regrade_reply": 12,
         "NewPieceGrade.stop": 13,
         "NewGrade.keep_scores": 13,
+        "NewPieceGrade.check_parts": 14,
     },
+    optional="check_parts",
 )
 def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:
     """Replaces a grade only with `version`. Otherwise members of a team who have one keep it."""
@@ -124,7 +126,8 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
         released = release_and_answer(data.regrade_reply, piece, items, context)
         details += [data.regrade_reply.regrade_id, f"{released} released"]
     elif not data.stop:
-        if not piece.grade:  # A correction does not change how its author grades the others.
+        # Neither a correction nor one whole submission ends its author's grading by parts.
+        if not piece.grade and (piece.part or not goes_by_parts(queue.assignment, context)):
             store_position(queue, context)
         following = queue.take_next(others=not queue.is_own(number))
     context.object, context.detail = piece.id, ", ".join(details)

@@ -20,7 +20,13 @@ def store_position(queue: Queue, context: ApplyContext) -> None:
         return
     grader = context.author.username
     GraderPosition.update(is_latest=False).where(GraderPosition.grader == grader).execute()
-    row = GraderPosition.insert(grader=grader, assignment=queue.assignment, part=queue.part, is_latest=True)
+    row = GraderPosition.insert(
+        grader=grader,
+        assignment=queue.assignment,
+        part=queue.part,
+        sections=",".join(queue.sections),
+        is_latest=True,
+    )
     row.on_conflict_replace().execute()
 
 
@@ -29,15 +35,25 @@ def position_to_resume(queue: Queue, context: ApplyContext, *, others: bool) -> 
     if queue.part or context.version < UNREAD_PARTS_VERSION:
         return None
     latest = GraderPosition.get_or_none(grader=context.author.username, is_latest=True)
+    last = _last_position(queue.assignment, context)
     return lms.GraderPosition(
         latest_assignment_id=ids.ASSIGNMENT.id(latest.assignment_id) if latest else "",
-        part=_part_to_resume(queue, _last_part(queue.assignment, context), others=others),
+        part=_part_to_resume(queue, last.part if last else None, others=others),
+        sections=_sections_with_work(queue, last.sections.split(",")) if last and last.sections else [],
     )
 
 
-def _last_part(assignment: Assignment, context: ApplyContext) -> str | None:
-    position = GraderPosition.get_or_none(grader=context.author.username, assignment=assignment)
-    return position.part if position else None
+def _last_position(assignment: Assignment, context: ApplyContext) -> GraderPosition | None:
+    return GraderPosition.get_or_none(grader=context.author.username, assignment=assignment)
+
+
+def goes_by_parts(assignment: Assignment, context: ApplyContext) -> bool:
+    last = _last_position(assignment, context)
+    return last is not None and last.part != WHOLE
+
+
+def _sections_with_work(queue: Queue, sections: list[str]) -> list[str]:
+    return [section for section in sections if queue.pieces_in([section]) & queue.ungraded.keys()]
 
 
 def _part_to_resume(queue: Queue, last_part: str | None, *, others: bool) -> str:
@@ -65,7 +81,7 @@ def undecided_parts(piece: OpenPiece, context: ApplyContext) -> list[str]:
     by_hand = [name for name in piece.start.parts if name not in piece.tested]
     if piece.part or piece.grade or len(by_hand) < 2 or context.version < UNREAD_PARTS_VERSION:
         return []
-    if not (piece.graded_parts or _last_part(piece.assignment, context)):
+    if not (piece.graded_parts or goes_by_parts(piece.assignment, context)):
         return []
     decided = {*piece.graded_parts, *(entry.part for entry in piece.current.entries())}
     return [name for name in by_hand if name not in decided]

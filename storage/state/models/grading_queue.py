@@ -77,6 +77,8 @@ class GraderPosition(BaseModel):
     assignment_id: int
     part = written(TextField())
     """Empty for whole pieces."""
+    sections = impersonal(TextField())
+    """As in Claim."""
     is_latest = BooleanField()
     """The grader has not turned to another assignment since."""
 

@@ -40,6 +40,7 @@ SENTENCES = (
     *("-2 units", "+1 neat", "- see 1", "1 unit is missing", "11 is odd", "1st step?", "15", "2 or 3"),
     *("ok", "sort", "is it so?", "s", "b is 1", "p 3", "Just risk it", "(why)"),
 )
+HAS_FIRST_SCRIPT = "() => performance.getEntries().some(({ name }) => name.endsWith('early_keys.js'))"
 CLICKED = ".desk-essays h2, .work-file > :last-child:not(.work-file)"
 FOCUSED = (
     *(".desk-work [tabindex='0']", ".desk-save", ".desk-comments input", ".desk-parts button"),
@@ -153,6 +154,25 @@ async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_poin
     assert await points(site.client) == {}
 
 
+@pytest.mark.parametrize("late", ["static/app.js", "static/desk/screen.js", "api/actions/open_piece"])
+async def test_a_sentence_stays_whole_while_the_page_loads(site: Site, late: str) -> None:
+    await pile(site)
+    tab = await at_desk(site)
+    await keys(tab, "-2 units\n", 18)
+    await keys(tab, "1", 20)
+    requests = await tab.hold(late)
+    await tab.page.reload(wait_until="commit")
+    request = await requests.get()
+    await tab.page.wait_for_function(HAS_FIRST_SCRIPT)
+    await tab.page.evaluate("import('./static/desk/early_keys.js').then(() => {})")
+    await tab.type("st step? See 1")
+    await request.continue_()
+    await is_idle_at(tab, "S1")
+    await keys(tab, "\n", 18)
+    await expect(tab.page.get_by_role("textbox", name="Comment")).to_have_value("1st step? See 1")
+    assert await points(site.client) == {}
+
+
 @pytest.mark.parametrize(("option", "saved"), [("", [8, 12]), ("part=proof", [12])])
 async def test_a_correct_answer_takes_one_key(site: Site, option: str, saved: list[int]) -> None:
     course, tab = await pile(site, rubric=RUBRIC), await site.open("grace")
@@ -193,3 +213,21 @@ async def test_any_device_resumes_the_question_and_the_whole_asks_about_unread_p
     await laptop.button("Confirm").click()
     await laptop.desk_shows("S2")
     assert await points(site.client) == {"ada": 20}
+    await expect(laptop.button("Save all parts…")).to_be_visible()
+    await laptop.page.get_by_role("button", name="All parts", exact=True).click()
+    await expect(laptop.button("Save 20 / 20")).to_be_visible()
+
+
+async def test_a_break_keeps_the_section_and_the_hidden_names(site: Site) -> None:
+    await pile(site)
+    tab = await site.open("grace")
+    await tab.say("/sections Lab add=linus", "Lab")
+    await tab.send("yes")
+    await tab.send("/gradenext A1 section=Lab names=hidden")
+    await tab.desk_shows("S2")
+    await tab.button("Stop").click()
+    await tab.page.locator(".desk-end").get_by_role("button", name="Back to the chat").click()
+    await tab.page.reload()
+    await tab.button("Continue grading").click()
+    await tab.desk_shows("S2")
+    await expect(tab.button("Show names")).to_be_visible()

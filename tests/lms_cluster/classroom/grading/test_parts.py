@@ -74,7 +74,7 @@ def test_a_grader_changes_nothing_of_another_part(begun: Course) -> None:
 def test_only_the_last_part_makes_a_grade(begun: Course) -> None:
     assert grade_all(begun, "tom", part="proof") == ["S2", "S3", "S4", "S5"]
     assert (begun.release("A1").released, partly_graded(begun)) == (0, 5)
-    assert save(begun, "uma", claim(begun, "uma", part="clarity")).item.grade.points == 17
+    assert save(begun, "uma", claim(begun, "uma")).item.grade.points == 17
     assert (begun.release("A1").released, partly_graded(begun)) == (1, 4)
     with begun.classroom.reading():
         rows = GradedPart.select().where(GradedPart.in_grade)

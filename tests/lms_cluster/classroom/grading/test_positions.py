@@ -57,6 +57,17 @@ def test_neither_a_correction_nor_another_assignment_loses_the_part(paused: Cour
     assert (position.latest_assignment_id, position.part) == ("A2", "proof")
 
 
+def test_one_whole_submission_does_not_end_grading_by_parts(paused: Course) -> None:
+    following = save(paused, "tom", edit(paused, "tom")).piece
+    assert following.undecided_parts == ["clarity", "proof"]
+    assert position_before_claim(paused, "tom").part == "proof"
+
+
+def test_a_renamed_grader_resumes_their_part(paused: Course) -> None:
+    paused.accepted("root", rename_user={"username": "tom", "new_username": "thomas"})
+    assert position_before_claim(paused, "tom").part == "proof"
+
+
 @pytest.mark.parametrize(
     ("grader", "submission", "undecided"), [("uma", "S1", ["clarity"]), ("tom", "S3", ["clarity", "proof"])]
 )
@@ -66,12 +77,12 @@ def test_the_whole_is_saved_unasked_only_when_each_part_is_decided(
     piece = edit(paused, grader, submission)
     assert piece.undecided_parts == undecided
     for part in undecided:
-        assert paused.refused(grader, **saving(piece)).reason == "EFFECTS_CHANGED"
+        assert paused.refused(grader, **saving(piece, check_parts=True)).reason == "EFFECTS_CHANGED"
         piece = edit(paused, grader, submission, mark=note("Gap.", **{part: 100}))
-    assert save(paused, grader, piece).item.grade.points == 20 - len(undecided)
+    assert save(paused, grader, piece, check_parts=True).item.grade.points == 20 - len(undecided)
 
 
 def test_typed_scores_and_a_grader_of_whole_pieces_decide_all_parts(paused: Course) -> None:
-    assert save(paused, "uma", edit(paused, "uma", "S3")).item.grade.points == 20
+    assert save(paused, "uma", edit(paused, "uma", "S3"), check_parts=True).item.grade.points == 20
     typed = {"points": 19, "rubric": scores(7, 12)}
-    assert save(paused, "uma", edit(paused, "uma"), grade=typed).item.grade.points == 19
+    assert save(paused, "uma", edit(paused, "uma"), grade=typed, check_parts=True).item.grade.points == 19

@@ -139,10 +139,12 @@ function Request({ regrade }) {
 /** @param {{desk: Desk, work: DeskWork}} props */
 function Parts({ desk, work }) {
   const isChoice = !work.regrade && followsPile();
+  // A grader who goes by parts can open a whole submission without having chosen all parts.
+  const isChosen = (/** @type {string} */ name) => desk.part === name && !work.undecidedParts?.length;
   /** @type {(name: string, canBeChosen: boolean, content: unknown) => unknown} */
   const choice = (name, canBeChosen, content) =>
     canBeChosen && isChoice
-      ? html`<button type="button" aria-pressed=${desk.part === name} onClick=${() => desk.part === name || goToPile({ assignment: desk.assignment, part: name })}>${content}</button>`
+      ? html`<button type="button" aria-pressed=${isChosen(name)} onClick=${() => isChosen(name) || goToPile({ assignment: desk.assignment, part: name })}>${content}</button>`
       : name && html`<div>${content}</div>`;
   return html`
     <div role="group" aria-labelledby="desk-parts">

@@ -20,8 +20,9 @@ import { dropTyped } from "./typed.js";
  * @property {Pile} pile
  * @property {Check | null} check while the grader goes through graded work
  * @property {string} origin the address to return to after this one submission
- * @property {{piece: string, editor: string, field: string} | null} typing where the grader was before a reload
+ * @property {Typing | null} typing where the grader was before a reload
  *
+ * @typedef {{piece: string, editor: string, field: string, beginning: import("./prose.js").Beginning}} Typing
  * @typedef {{part: string, grader: string, comment: string, at: string}} Check `at` is a submission
  */
 

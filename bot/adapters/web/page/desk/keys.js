@@ -16,7 +16,8 @@ import {
   toggle,
 } from "./actions.js";
 import { commentNumbered, numbered, toNextQuestion } from "./digits.js";
-import { extendBeginning, forgetBeginning, hasBeginning, isTextWaiting, writeText } from "./prose.js";
+import { earlyKeys } from "./early_keys.js";
+import { beginning, extendBeginning, forgetBeginning, isTextWaiting, writeText } from "./prose.js";
 import { expectedWork, followsPile, isLeaving, shownDesk } from "./steps.js";
 
 /**
@@ -92,7 +93,8 @@ function pressDigit(digit, { key, timeStamp }) {
 function pressCharacter(character, event) {
   const name = nameOf(event);
   if (character === " " && !isTextWaiting()) {
-    if (!hasBeginning()) return;
+    // While the desk loads, a space can follow the digits from before a reload.
+    if (beginning.length === 0 && shownDesk()) return;
     // It scrolls the work, but the space in "2 units" must not press a button.
     if (isIn(event, `input, ${TAKES_ENTER}`)) event.preventDefault();
     return extendBeginning(character);
@@ -100,6 +102,13 @@ function pressCharacter(character, event) {
   if (character) event.preventDefault();
   if (isTextWaiting() || !/^\d$/.test(name)) writeText(character);
   else if (!event.repeat) pressDigit(name, event);
+}
+
+export function typeEarlyKeys() {
+  for (const event of earlyKeys.splice(0)) {
+    const character = characterOf(event);
+    if (character && takesText()) pressCharacter(character, event);
+  }
 }
 
 /** @param {ClipboardEvent} event */
@@ -117,8 +126,8 @@ export function onPaste(event) {
 export function onKey(event, surroundings) {
   if (event.defaultPrevented || event.isComposing || MODIFIERS.includes(event.key) || hasDialog()) return;
   const [shortcut, character] = [shortcutOf(event, surroundings), characterOf(event)];
-  if (!shortcut && character !== null && !isIn(event, FIELDS) && takesText())
-    return pressCharacter(character, event);
+  const isText = character !== null && (!shortcut || isTextWaiting());
+  if (isText && !isIn(event, FIELDS) && takesText()) return pressCharacter(character, event);
   forgetBeginning();
   if (!shortcut) return;
   event.preventDefault();

@@ -4,17 +4,18 @@ import { beginComment, editing, isReady, keyOf, missedDigits, toggle } from "./a
 import { expectedWork } from "./steps.js";
 import { keepTyped, typedAt } from "./typed.js";
 
+/** @typedef {{character: string, commentKey?: string}[]} Beginning */
+
 /**
  * The digits and spaces since the last click or other key, with the comments that they have switched.
  * Only the next character tells whether they begin a sentence.
- * @type {{character: string, commentKey?: string}[]}
+ * @type {Beginning}
  */
-let beginning = [];
+export let beginning = [];
 
 /** The text that was typed before the work was visible. */
 let waiting = "";
 
-export const hasBeginning = () => beginning.length > 0;
 export const isTextWaiting = () => waiting !== "";
 
 /**
@@ -25,12 +26,17 @@ export function extendBeginning(character, commentId) {
   beginning.push({ character, commentKey: commentId && keyOf(commentId) });
 }
 
+/** @param {Beginning} beforeReload */
+export function restoreBeginning(beforeReload) {
+  beginning = [...beforeReload, ...beginning];
+}
+
 export function forgetBeginning() {
-  beginning = [];
+  if (!isTextWaiting()) beginning = [];
 }
 
 export function forgetText() {
-  forgetBeginning();
+  beginning = [];
   waiting = "";
 }
 
@@ -39,19 +45,18 @@ export function forgetText() {
  * @param {string} text
  */
 export function writeText(text) {
+  waiting += text;
+  if (!isReady()) return;
+  const words = beginning.map(({ character }) => character).join("") + waiting;
   for (const { character, commentKey } of beginning) {
     const switched = expectedWork()?.comments.find(({ id }) => keyOf(id) === commentKey);
     if (switched) toggle(switched);
     missedDigits.delete(character);
-    waiting += character;
   }
-  forgetBeginning();
-  waiting += text;
-  if (!isReady()) return;
+  forgetText();
   beginComment(null);
   const entry = typedAt(editing.state.key);
-  if (entry) keepTyped({ ...entry, words: entry.words + waiting });
-  waiting = "";
+  if (entry) keepTyped({ ...entry, words: entry.words + words });
 }
 
 export function showWaitingText() {

@@ -38,9 +38,9 @@ import { Dialog, Interruption } from "./dialogs.js";
 import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
 import { entrance, setBookmark } from "./entrance.js";
-import { ignoreHeldEnter, KeyTable, onKey, onPaste } from "./keys.js";
+import { ignoreHeldEnter, KeyTable, onKey, onPaste, typeEarlyKeys } from "./keys.js";
 import { shownScore, textOf } from "./points.js";
-import { forgetBeginning, forgetText, showWaitingText } from "./prose.js";
+import { beginning, forgetBeginning, forgetText, restoreBeginning, showWaitingText } from "./prose.js";
 import { Regions } from "./regions.js";
 import {
   bringBack,
@@ -100,7 +100,7 @@ function focusWork() {
 
 function noteTyping() {
   const [piece, field] = [pieceOf(shownDesk()), document.activeElement?.id ?? ""];
-  if (piece) setBookmark({ typing: { piece, field, editor: editing.state.key } });
+  if (piece) setBookmark({ typing: { piece, field, editor: editing.state.key, beginning } });
 }
 
 /** After a reload, the rest of a sentence and its Enter go to the same field. */
@@ -109,6 +109,7 @@ function resumeTyping() {
   if (!typing) return;
   setBookmark({ typing: null });
   if (typing.piece !== pieceOf(shownDesk())) return;
+  restoreBeginning(typing.beginning);
   const entry = typedAt(typing.editor);
   if (entry) resumeComment(entry);
   else document.getElementById(typing.field)?.focus();
@@ -174,6 +175,7 @@ export function Screen() {
     missedDigits.clear();
     forgetText();
   }, [pieceOf(desk)]);
+  useLayoutEffect(typeEarlyKeys, []);
   useLayoutEffect(showWaitingText);
   useLayoutEffect(bringBack);
   useLayoutEffect(() => {
