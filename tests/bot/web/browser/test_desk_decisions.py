@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
+import time
 from random import Random
 from uuid import uuid4
 
@@ -40,6 +40,7 @@ SENTENCES = (
     *("-2 units", "+1 neat", "- see 1", "1 unit is missing", "11 is odd", "1st step?", "15", "2 or 3"),
     *("ok", "sort", "is it so?", "s", "b is 1", "p 3", "Just risk it", "(why)"),
 )
+PRICES = {"-2 units": -2, "+1 neat": 1}
 HAS_FIRST_SCRIPT = "() => performance.getEntries().some(({ name }) => name.endsWith('early_keys.js'))"
 CLICKED = ".desk-essays h2, .work-file > :last-child:not(.work-file)"
 FOCUSED = (
@@ -78,15 +79,34 @@ async def is_idle_at(tab: Tab, submission: str) -> None:
     await expect(save).to_be_visible()
 
 
-async def type_with_breaks(tab: Tab, sentence: str, random: Random) -> None:
-    pause_at, reload_at = random.randrange(len(sentence)), random.randrange(2 * len(sentence))
-    for at, character in enumerate(sentence):
-        await tab.page.keyboard.type(character)
-        if at == pause_at:
-            await asyncio.sleep(random.choice((0, 0.1, 1.2)))
-        if at == reload_at:
+async def type_in_rhythm(tab: Tab, text: str, start: float | None = None) -> None:
+    """Gives each key its time stamp, so that only … is a pause, however slow the machine is. ↻ reloads."""
+    session, now = await tab.page.context.new_cdp_session(tab.page), start or after_the_test()
+    for key in text:
+        now += 4 if key == "…" else 0.1
+        if key == "↻":
+            await is_idle_at(tab, "S1")
             await tab.page.reload()
             await is_idle_at(tab, "S1")
+        elif key != "…":
+            for event in ({"type": "keyDown", "text": key}, {"type": "keyUp"}):
+                await session.send("Input.dispatchKeyEvent", {**event, "key": key, "timestamp": now})
+    await session.detach()
+
+
+def after_the_test() -> float:
+    """A key cannot have a time before its page was loaded."""
+    return time.time() + 3600
+
+
+def with_breaks(sentence: str, random: Random) -> str:
+    """No pause splits the first number or "1st", since it would make the digit a decision."""
+    typed = list(sentence)
+    places = [at for at in range(len(typed) + 1) if not sentence[:at].isdigit() or sentence[at:][:1] == " "]
+    typed.insert(random.choice(places), "…")
+    if random.random() < 0.5:
+        typed.insert(random.randint(1, len(typed)), "↻")
+    return "".join(typed)
 
 
 @pytest.mark.parametrize("seed", seeds(4))
@@ -106,14 +126,21 @@ async def test_sentences_pauses_and_reloads_save_nothing(
     await expect(editor).to_be_visible()
     await keys(tab, "-3 Gap.\n", 9)
 
+    has_gap, remarks = True, 0
     for sentence, focused in zip(random.sample(SENTENCES, 3), random.sample(FOCUSED, 3), strict=True):
         await page.locator(focused).first.focus()
-        await type_with_breaks(tab, sentence, random)
+        is_in_field = focused == "#desk-feedback"
+        digits = 0 if is_in_field else random.randrange(3)
+        typed = "1…" * digits + with_breaks(sentence, random)
+        await type_in_rhythm(tab, typed)
         await page.keyboard.press("Enter")
         await is_idle_at(tab, "S1")
-        assert await saved_parts(course) == [], (sentence, focused)
+        assert await saved_parts(course) == [], (typed, focused)
         if await editor.count():
             await tab.button("Discard").click()
+        has_gap ^= digits == 1
+        remarks += 0 if is_in_field else PRICES.get(sentence, 0)
+        await keys(tab, "", 12 - 3 * has_gap + remarks)
 
     await page.locator("#desk-total").fill("7")
     await page.keyboard.press("Control+Enter")
@@ -124,6 +151,37 @@ async def test_sentences_pauses_and_reloads_save_nothing(
     assert (await saved_parts(course), await points(site.client)) == ([[7], [12]], {})
 
 
+async def test_a_remark_undoes_only_the_digits_that_it_continues(site: Site) -> None:
+    await pile(site)
+    tab = await at_desk(site)
+    await keys(tab, "-2 units\n", 18)
+    await keys(tab, "1", 20)
+    for typed, words in {
+        "1…-1 sloppy": "sloppy",
+        "1-1 sloppy": "sloppy",
+        "1 +1 neat": "neat",
+        "1…sloppy": "sloppy",
+        "1…↻sloppy": "sloppy",
+        "1… …sloppy": "sloppy",
+        "1  …sloppy": "sloppy",
+        "1…1st step": "1st step",
+        "1 …11 …is odd": "11 is odd",
+        "1…1… unit": "1 unit",
+        "1…5 more": "5 more",
+    }.items():
+        await tab.page.keyboard.press("Escape")
+        await type_in_rhythm(tab, typed)
+        await expect(tab.page.get_by_role("textbox", name="Comment"), typed).to_have_value(words)
+        await tab.button("Discard").click()
+        await keys(tab, "", 18)
+        await keys(tab, "1", 20)
+    await type_in_rhythm(tab, "1…-1 sloppy")
+    await keys(tab, "\n", 17)
+    await tab.type("\n")
+    await is_idle_at(tab, "S2")
+    assert await points(site.client) == {"ada": 17}
+
+
 async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_points(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site, permissions=["clipboard-read", "clipboard-write"])
@@ -131,7 +189,8 @@ async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_poin
     await keys(tab, "-2 units\n", 18)
     for sentence in SENTENCES[2:]:
         await page.locator(".desk-save").focus()
-        await keys(tab, sentence, 18)
+        await type_in_rhythm(tab, sentence)
+        await keys(tab, "", 18)
         await expect(words).to_have_value(sentence)
         await tab.button("Discard").click()
     await page.evaluate("navigator.clipboard.writeText('-1 Pasted.')")
@@ -139,7 +198,8 @@ async def test_text_outside_a_field_reaches_the_editor_whole_and_changes_no_poin
     await keys(tab, "\n", 17)
 
     requests = await tab.hold("api/actions/leave_piece")
-    await tab.type("⌥s1 too early")
+    await tab.type("⌥s")
+    await type_in_rhythm(tab, "1 too early")
     await (await requests.get()).continue_()
     await expect(words).to_have_value("1 too early")
     await expect(comment(tab, "units")).not_to_be_checked()
@@ -159,13 +219,15 @@ async def test_a_sentence_stays_whole_while_the_page_loads(site: Site, late: str
     await pile(site)
     tab = await at_desk(site)
     await keys(tab, "-2 units\n", 18)
-    await keys(tab, "1", 20)
+    start = after_the_test()
+    await type_in_rhythm(tab, "1", start)
+    await keys(tab, "", 20)
     requests = await tab.hold(late)
     await tab.page.reload(wait_until="commit")
     request = await requests.get()
     await tab.page.wait_for_function(HAS_FIRST_SCRIPT)
     await tab.page.evaluate("import('./static/desk/early_keys.js').then(() => {})")
-    await tab.type("st step? See 1")
+    await type_in_rhythm(tab, "st step? See 1", start)
     await request.continue_()
     await is_idle_at(tab, "S1")
     await keys(tab, "\n", 18)

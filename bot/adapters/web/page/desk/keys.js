@@ -66,19 +66,19 @@ function characterOf({ key = "", altKey, ctrlKey, metaKey }) {
  * @param {string} digit
  * @param {KeyboardEvent} event
  */
-function pressDigit(digit, { key, timeStamp }) {
+function pressDigit(digit, event) {
   const desk = shownDesk();
-  if (!desk?.work || !isReady(timeStamp)) {
+  if (!desk?.work || !isReady(event.timeStamp)) {
     missedDigits.add(digit);
-    return extendBeginning(key);
+    return extendBeginning(event);
   }
   if (missedDigits.delete(digit)) forgetBeginning();
   const comment = commentNumbered(numbered(desk, desk.work.comments), digit);
-  if (!comment) return writeText(key);
+  if (!comment) return writeText(event.key, event);
   if (!editing.state.comment && document.activeElement?.closest(".desk-known")) chooseInEditor(comment);
   else {
     toggle(comment);
-    extendBeginning(key, comment.id);
+    extendBeginning(event, comment.id);
   }
   document
     .querySelector(`[aria-keyshortcuts="${digit}"]`)
@@ -97,10 +97,10 @@ function pressCharacter(character, event) {
     if (beginning.length === 0 && shownDesk()) return;
     // It scrolls the work, but the space in "2 units" must not press a button.
     if (isIn(event, `input, ${TAKES_ENTER}`)) event.preventDefault();
-    return extendBeginning(character);
+    return extendBeginning(event);
   }
   if (character) event.preventDefault();
-  if (isTextWaiting() || !/^\d$/.test(name)) writeText(character);
+  if (isTextWaiting() || !/^\d$/.test(name)) writeText(character, event);
   else if (!event.repeat) pressDigit(name, event);
 }
 
@@ -116,7 +116,7 @@ export function onPaste(event) {
   const text = event.clipboardData?.getData("text/plain");
   if (!text || hasDialog() || isIn(event, FIELDS) || !takesText()) return;
   event.preventDefault();
-  writeText(text);
+  writeText(text, event);
 }
 
 /**

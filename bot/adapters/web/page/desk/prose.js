@@ -4,7 +4,9 @@ import { beginComment, editing, isReady, keyOf, missedDigits, toggle } from "./a
 import { expectedWork } from "./steps.js";
 import { keepTyped, typedAt } from "./typed.js";
 
-/** @typedef {{character: string, commentKey?: string}[]} Beginning */
+/** @typedef {{character: string, time: number, commentKey?: string}[]} Beginning */
+
+const PAUSE_MS = 1000;
 
 /**
  * The digits and spaces since the last click or other key, with the comments that they have switched.
@@ -15,15 +17,19 @@ export let beginning = [];
 
 /** The text that was typed before the work was visible. */
 let waiting = "";
+let waitingSince = 0;
+
+/** @type {(event: Event) => number} on a clock that a reload does not reset */
+const timeOf = ({ timeStamp }) => performance.timeOrigin + timeStamp;
 
 export const isTextWaiting = () => waiting !== "";
 
 /**
- * @param {string} character
+ * @param {KeyboardEvent} event
  * @param {string} [commentId]
  */
-export function extendBeginning(character, commentId) {
-  beginning.push({ character, commentKey: commentId && keyOf(commentId) });
+export function extendBeginning(event, commentId) {
+  beginning.push({ character: event.key, time: timeOf(event), commentKey: commentId && keyOf(commentId) });
 }
 
 /** @param {Beginning} beforeReload */
@@ -40,15 +46,38 @@ export function forgetText() {
   waiting = "";
 }
 
+/** Returns the last keys of the beginning, which the text continues. The digits before them were decisions. */
+function continuedKeys() {
+  if (/^[-−–+]/.test(waiting) && beginning.some(({ commentKey }) => commentKey)) return [];
+  const times = [...beginning.map(({ time }) => time), waitingSince];
+  const pausesAfter = (/** @type {number} */ at) => Math.abs(times[at + 1] - times[at]) > PAUSE_MS;
+  const isSpace = (/** @type {number} */ at) => beginning[at]?.character === " ";
+  let start = beginning.length;
+  if (isSpace(start - 1)) {
+    // A writer may think before a space or after it. Several spaces, or one between pauses, have scrolled.
+    if (start < 2 || isSpace(start - 2) || (pausesAfter(start - 2) && pausesAfter(start - 1))) return [];
+    start -= 2;
+  }
+  while (start > 0 && !pausesAfter(start - 1)) start -= 1;
+  return beginning.slice(start);
+}
+
 /**
- * Adds the text to a new comment, and undoes what its first digits have done.
  * @param {string} text
+ * @param {Event} event
  */
-export function writeText(text) {
+export function writeText(text, event) {
+  if (!isTextWaiting()) waitingSince = timeOf(event);
   waiting += text;
+  moveToEditor();
+}
+
+/** Adds the text to a new comment, and undoes what its first digits have done. */
+function moveToEditor() {
   if (!isReady()) return;
-  const words = beginning.map(({ character }) => character).join("") + waiting;
-  for (const { character, commentKey } of beginning) {
+  const firstKeys = continuedKeys();
+  const words = firstKeys.map(({ character }) => character).join("") + waiting;
+  for (const { character, commentKey } of firstKeys) {
     const switched = expectedWork()?.comments.find(({ id }) => keyOf(id) === commentKey);
     if (switched) toggle(switched);
     missedDigits.delete(character);
@@ -60,5 +89,5 @@ export function writeText(text) {
 }
 
 export function showWaitingText() {
-  if (isTextWaiting()) writeText("");
+  if (isTextWaiting()) moveToEditor();
 }
