@@ -8497,6 +8497,7 @@ class Piece(_message.Message):
     SECTIONS_FIELD_NUMBER: _builtins.int
     EARLIER_FIELD_NUMBER: _builtins.int
     UNDECIDED_PARTS_FIELD_NUMBER: _builtins.int
+    HIDES_NAMES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     """Empty if the grader has no piece."""
@@ -8530,6 +8531,8 @@ class Piece(_message.Message):
     """The student is excused, and stays so unless the grader types points."""
     earlier_feedback: _builtins.str
     """What graders had written for an earlier attempt that got no grade. It is not saved."""
+    hides_names: _builtins.bool
+    """Only for NewClaim.assignment_id: the grader's last NewClaim.hides_names."""
     @_builtins.property
     def comments(self) -> _containers.RepeatedCompositeFieldContainer[Global___Comment]:
         """The comments that the grader has chosen for it."""
@@ -8596,10 +8599,11 @@ class Piece(_message.Message):
         sections: _abc.Iterable[_builtins.str] | None = ...,
         earlier: Global___EarlierGrading | None = ...,
         undecided_parts: _abc.Iterable[_builtins.str] | None = ...,
+        hides_names: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "hides_names", b"hides_names", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9185,6 +9189,7 @@ class NewClaim(_message.Message):
     REOPEN_FIELD_NUMBER: _builtins.int
     SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    HIDES_NAMES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     """The piece that the grader has, or else the next one of their share."""
     others: _builtins.bool
@@ -9216,6 +9221,8 @@ class NewClaim(_message.Message):
     """With `submission_id`: also if it is graded. The piece then begins with the marks of its grade."""
     shown_digest: _builtins.int
     """With `own_feedback`: the Piece.effects_digest that its writer has seen. If the piece has another one, its feedback stays, and the text is appended."""
+    hides_names: _builtins.bool
+    """Stores with the grader's position whether they grade without names. The nodes hide nothing themselves."""
     @_builtins.property
     def new_comment(self) -> Global___Comment:
         """A comment to choose, without `id` and `uses`."""
@@ -9247,15 +9254,20 @@ class NewClaim(_message.Message):
         reopen: _builtins.bool = ...,
         shown_digest: _builtins.int | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        hides_names: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__hides_names: _TypeAlias = _typing.Literal["hides_names"]  # noqa: Y015
+    _WhichOneofArgType__hides_names: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names"]  # noqa: Y015
     _WhichOneofReturnType__shown_digest: _TypeAlias = _typing.Literal["shown_digest"]  # noqa: Y015
     _WhichOneofArgType__shown_digest: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest"]  # noqa: Y015
     _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard", "take_over"]  # noqa: Y015
     _WhichOneofArgType_change: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__hides_names) -> _WhichOneofReturnType__hides_names | None: ...
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__shown_digest) -> _WhichOneofReturnType__shown_digest | None: ...
     @_typing.overload

@@ -56,9 +56,12 @@ class GradingQueueCalls(Calls):
         *,
         others: bool = False,
         sections: Sequence[str] = (),
+        hides_names: bool | None = None,
     ) -> Piece:
         """`others`: after the user's share, also those of others. `sections` replace that share."""
-        new = lms_pb2.NewClaim(assignment_id=assignment_id, part=part, others=others, sections=sections)
+        new = lms_pb2.NewClaim(
+            assignment_id=assignment_id, part=part, others=others, sections=sections, hides_names=hides_names
+        )
         return await self._claim(request_id, new)
 
     async def grader_position(
@@ -69,10 +72,14 @@ class GradingQueueCalls(Calls):
         response = await self.previewing._post(post_request(f"{request_id}-at", new))
         return from_message(GraderPosition, response.resume)
 
-    async def claim(self, request_id: str, key: PieceKey, **change: Any) -> Piece:
+    async def claim(
+        self, request_id: str, key: PieceKey, *, hides_names: bool | None = None, **change: Any
+    ) -> Piece:
         """`change` is at most one field of NewClaim.change, and with feedback its `shown_digest`."""
         reopen = key.version is not None
-        new = lms_pb2.NewClaim(submission_id=key.submission_id, part=key.part, reopen=reopen, **change)
+        new = lms_pb2.NewClaim(
+            submission_id=key.submission_id, part=key.part, reopen=reopen, hides_names=hides_names, **change
+        )
         return await self._claim(request_id, new)
 
     async def put_mark(

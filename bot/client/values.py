@@ -1217,6 +1217,7 @@ class Piece:
     sections: tuple[str, ...] = ()
     earlier: EarlierGrading | None = None
     undecided_parts: tuple[str, ...] = ()
+    hides_names: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -43,7 +43,7 @@ async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
     assignment = await chat.lms.assignment(request.assignment)
     last_part, sections = await opening.where_to_resume(chat, assignment.id)
     part = last_part if request.resumes else request.part
-    piece = await chat.lms.claim_next(chat.request_id, assignment.id, part, sections=sections)
+    piece = await opening.claim_next(chat, assignment.id, part, sections)
     return await _result(chat, await other_work(chat, piece, assignment))
 
 
@@ -52,7 +52,8 @@ async def open_piece(chat: Chat, request: requests.OpenPiece) -> DeskResult:
     if request.hides_names is not None:
         chat.hides_names = request.hides_names
     work = await work_at(chat, request.piece)
-    return await _result(chat, await saving.attempt(chat, work, opening.open_work(chat, work)))
+    step = opening.open_work(chat, work, hides_names=request.hides_names)
+    return await _result(chat, await saving.attempt(chat, work, step))
 
 
 @router.query("piece_ahead", STAFF, adapt=without_names)

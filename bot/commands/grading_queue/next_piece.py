@@ -92,6 +92,7 @@ async def grade_next(chat: Chat, values: GradeNextArgs) -> Reply:
 async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
     calls.check_options(values)
     steps, submission_id = calls.steps_in(values), values["submission"]
+    hides_names = chat.hides_names if values["names"] else None
     names_work = submission_id or values["assignment"] or values["request"] or values["part"]
     if values["names"] and not (names_work or steps):
         submission_id = submission_in(chat.expected)
@@ -99,7 +100,7 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
         work = await _work(chat, values, submission_id)
         if steps or values["page"]:
             return await saving.attempt(chat, work, calls.take_step(chat, work, values))
-        return await opening.open_in_chat(chat, work, values["file"])
+        return await opening.open_in_chat(chat, work, values["file"], hides_names=hides_names)
     if steps - {"forget"}:
         raise BadValue(_("Type /gradenext and an assignment, such as /gradenext “Clocks”."))
     if values["check"] and values["assignment"]:
@@ -111,7 +112,12 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
         part = 0  # For scripts and for that desk, no part means whole submissions.
     sections = await chosen_sections(chat, values["section"]) if values["section"] else None
     opened = await opening.begin(
-        chat, values["assignment"], part, others=bool(values["others"]), sections=sections
+        chat,
+        values["assignment"],
+        part,
+        others=bool(values["others"]),
+        sections=sections,
+        hides_names=hides_names,
     )
     if values["forget"] and isinstance(opened, ShownPiece):
         return await marking.forget_comment(chat, opened.work, values["forget"])

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.arguments.piece_scope import part_name
 from bot.arguments.sections import only_sections
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, PieceKey
+from bot.client import Assignment, LmsError, Piece, PieceKey
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grades import regrade_thread
 from bot.commands.grading.grading import ungraded_submissions
@@ -30,6 +30,7 @@ async def begin(
     *,
     others: bool,
     sections: Sequence[str] | None,
+    hides_names: bool | None,
 ) -> Outcome | Reply:
     """Claims a piece. By default, the grader continues where they were, or else with the assignment whose
     work has waited longest. The part is as typed, or a button's number."""
@@ -51,12 +52,33 @@ async def begin(
             part = part_name(named_part, assignment)
         elif (part := part_called(named_part, assignment)) not in await parts_of(chat, assignment):
             return await _ask_for_part(chat, assignment)
-        piece = await chat.lms.claim_next(
-            f"{chat.request_id}-{id_}", id_, part, others=others, sections=chosen
-        )
+        piece = await claim_next(chat, id_, part, chosen, others=others, hides_names=hides_names)
         if piece.submission_id or part:
             break
     return await other_work(chat, piece, assignment)
+
+
+async def claim_next(
+    chat: Chat,
+    assignment_id: str,
+    part: str,
+    sections: Sequence[str],
+    *,
+    others: bool = False,
+    hides_names: bool | None = None,
+) -> Piece:
+    """Unless the grader has just chosen otherwise, names that they have hidden on any device stay hidden."""
+    piece = await chat.lms.claim_next(
+        f"{chat.request_id}-{assignment_id}",
+        assignment_id,
+        part,
+        others=others,
+        sections=sections,
+        hides_names=chat.hides_names or hides_names,
+    )
+    if piece.hides_names and not chat.incoming.may_be_program:
+        chat.hides_names = True
+    return piece
 
 
 async def where_to_resume(
@@ -85,13 +107,16 @@ async def _ask_for_part(chat: Chat, assignment: Assignment) -> Reply:
     return card(headline, buttons=[*parts, whole])
 
 
-async def open_work(chat: Chat, work: Work) -> Outcome:
+async def open_work(chat: Chat, work: Work, *, hides_names: bool | None) -> Outcome:
     """Opens it also if it is graded."""
     key = replace(work.key, version=0) if work.submission.graded or work.part else work.key
-    return await other_work(chat, await chat.lms.claim(chat.request_id, key), work.assignment)
+    piece = await chat.lms.claim(chat.request_id, key, hides_names=hides_names)
+    return await other_work(chat, piece, work.assignment)
 
 
-async def open_in_chat(chat: Chat, work: Work, file_number: int | None) -> Outcome | Reply:
+async def open_in_chat(
+    chat: Chat, work: Work, file_number: int | None, *, hides_names: bool | None
+) -> Outcome | Reply:
     """Where the nodes refuse to open the work, /grade may still work."""
     submission = work.submission
     if file_number:
@@ -99,7 +124,7 @@ async def open_in_chat(chat: Chat, work: Work, file_number: int | None) -> Outco
         reply = await file_card(chat, submission.id, files, file_number, work.button(_("Continue")))
         return replace(reply, files=tuple(await with_cover(chat, submission, reply.files)))
     try:
-        return await open_work(chat, work)
+        return await open_work(chat, work, hides_names=hides_names)
     except LmsError as error:
         if error.reason not in GONE:
             raise

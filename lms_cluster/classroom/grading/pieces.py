@@ -13,7 +13,13 @@ from lms_cluster.classroom.grading.piece_messages import describe
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_regrades import release_and_answer
 from lms_cluster.classroom.grading.piece_saving import save_piece
-from lms_cluster.classroom.grading.positions import goes_by_parts, position_to_resume, store_position
+from lms_cluster.classroom.grading.positions import (
+    goes_by_parts,
+    hides_names,
+    position_to_resume,
+    store_choice_of_names,
+    store_position,
+)
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
@@ -45,7 +51,9 @@ from storage.state.models.submissions import Submission
         "NewClaim.take_over": 13,
         "Deduction.remainder": 13,
         "Deduction.divisor": 13,
+        "NewClaim.hides_names": 14,
     },
+    optional="hides_names",
 )
 def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
     change = data.WhichOneof("change")
@@ -57,12 +65,16 @@ def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
         resume = position_to_resume(queue, context, others=data.others)
         if (first := queue.take_next(others=data.others)) is not None:
             store_position(queue, context)
-        return context.accepted(piece=_ungraded(queue, first), resume=resume)
+        store_choice_of_names(data, context)
+        shown = _ungraded(queue, first)
+        shown.hides_names = hides_names(context)
+        return context.accepted(piece=shown, resume=resume)
     if data.assignment_id or data.sections:
         raise invalid_field("assignment_id" if data.assignment_id else "sections", "NOT_WITH_SUBMISSION_ID")
     submission = existing_submission(data.submission_id)
     queue = Queue(submission.assignment, context, data.part)
     piece = _open(submission, queue, reopen=data.reopen)
+    store_choice_of_names(data, context)
     if data.skip or data.stop:
         following = queue.leave(piece_of(submission), skip=data.skip)
         return context.accepted(piece=_ungraded(queue, following))

@@ -26,8 +26,21 @@ def store_position(queue: Queue, context: ApplyContext) -> None:
         part=queue.part,
         sections=",".join(queue.sections),
         is_latest=True,
+        hides_names=hides_names(context),
     )
     row.on_conflict_replace().execute()
+
+
+def store_choice_of_names(data: lms.NewClaim, context: ApplyContext) -> None:
+    if data.HasField("hides_names"):
+        own = GraderPosition.grader == context.author.username
+        GraderPosition.update(hides_names=data.hides_names).where(own).execute()
+
+
+def hides_names(context: ApplyContext) -> bool:
+    if context.version < UNREAD_PARTS_VERSION:
+        return False
+    return GraderPosition.get_or_none(grader=context.author.username, hides_names=True) is not None
 
 
 def position_to_resume(queue: Queue, context: ApplyContext, *, others: bool) -> lms.GraderPosition | None:
@@ -58,11 +71,12 @@ def _sections_with_work(queue: Queue, sections: list[str]) -> list[str]:
 
 def _part_to_resume(queue: Queue, last_part: str | None, *, others: bool) -> str:
     """Returns the first part with free work, beginning at the last one. A new grader gets a part only if
-    some of their work is partly graded."""
+    the work is on paper, or some of theirs is partly graded."""
     if last_part == WHOLE:
         return WHOLE
     share = {piece: members for piece, members in queue.ungraded.items() if others or queue.is_own(piece)}
-    if last_part is None:
+    is_paper_exam = queue.assignment.on_paper and len(queue.parts) > 1
+    if last_part is None and not is_paper_exam:
         submissions = [number for members in share.values() for number in members]
         saved = GradedPart.select().where(among(GradedPart.submission, submissions), ~GradedPart.in_grade)
         if not saved.exists():

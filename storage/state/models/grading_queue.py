@@ -81,6 +81,8 @@ class GraderPosition(BaseModel):
     """As in Claim."""
     is_latest = BooleanField()
     """The grader has not turned to another assignment since."""
+    hides_names = BooleanField()
+    """The same in all rows of a grader."""
 
     class Meta:
         since = 13

@@ -293,3 +293,13 @@ async def test_a_break_keeps_the_section_and_the_hidden_names(site: Site) -> Non
     await tab.button("Continue grading").click()
     await tab.desk_shows("S2")
     await expect(tab.button("Show names")).to_be_visible()
+
+
+async def test_a_new_device_hides_the_names_until_the_grader_shows_them(site: Site) -> None:
+    await pile(site)
+    tab = await at_desk(site)
+    for pressed, offered in (("Hide names", "Show names"), ("Show names", "Hide names")):
+        await tab.button(pressed).click()
+        await expect(tab.button(offered)).to_be_visible()
+        tab = await at_desk(site)
+        await expect(tab.button(offered)).to_be_visible()

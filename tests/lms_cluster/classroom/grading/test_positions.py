@@ -63,6 +63,13 @@ def test_one_whole_submission_does_not_end_grading_by_parts(paused: Course) -> N
     assert position_before_claim(paused, "tom").part == "proof"
 
 
+def test_each_grader_keeps_their_choice_of_names(paused: Course) -> None:
+    save(paused, "tom", claim(paused, "tom", part="proof", hides_names=True))
+    assert [claim(paused, grader).hides_names for grader in ("tom", "uma")] == [True, False]
+    claim(paused, "tom", hides_names=False)
+    assert not claim(paused, "tom").hides_names
+
+
 def test_a_renamed_grader_resumes_their_part(paused: Course) -> None:
     paused.accepted("root", rename_user={"username": "tom", "new_username": "thomas"})
     assert position_before_claim(paused, "tom").part == "proof"

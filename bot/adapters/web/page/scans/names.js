@@ -68,21 +68,27 @@ function NameField({ exam, onDone }) {
   const paper = exam.papers.find(({ pages }) => pages.every(({ scan }) => scan)) ?? exam.papers[0];
   const [page, setPage] = useState(nameField?.page ?? 1);
   const [picture] = usePictures(exam, paper, page);
-  const save = (/** @type {Box} */ box) =>
+  const [isTicked, setTicked] = useState(exam.state.nameOnEveryPage);
+  /** @type {(region: typeof nameField, onEveryPage: boolean) => Promise<void>} */
+  const send = (region, onEveryPage) =>
     exam
-      .write("set_region", {
-        assignment: exam.assignment,
-        criterion: "",
-        region: { ...box, page },
-        onEveryPage: exam.state.nameOnEveryPage,
-      })
+      .write("set_region", { assignment: exam.assignment, criterion: "", region, onEveryPage })
       .then(onDone);
+  const save = (/** @type {Box} */ box) => send({ ...box, page }, isTicked);
+  function toggleEveryPage() {
+    setTicked(!isTicked);
+    if (nameField) void send(nameField, !isTicked);
+  }
   return html`<div class="scans-card name-field">
     <div class="scans-row">
       <h3>${_("Where do students write their name?")}</h3>
       ${paper.pages.length > 1 && button(_("Next page"), () => setPage((page % paper.pages.length) + 1))}
       ${nameField && button(_("Cancel"), onDone)}
     </div>
+    <label>
+      <input type="checkbox" checked=${isTicked} onChange=${toggleEveryPage} />
+      ${_("The name field is on every page")}
+    </label>
     ${page > 1 && html`<p class="scans-warning">${_("If the name should be on the first page, the split is wrong. Remove the file under Upload, and upload it again with the blank exam.")}</p>`}
     ${picture && html`<${RegionPicker} src=${picture} label=${_("Name field")} box=${nameField?.page === page ? nameField : null} onBox=${save} />`}
   </div>`;
