@@ -29,6 +29,9 @@ from protos.limits import (
 
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
+_RUBRIC_NEEDS_WHOLE_POINTS = N_(
+    "A criterion needs whole points. Round each one up or down, so that they add up to your total."
+)
 
 HOUR = timedelta(hours=1)
 
@@ -62,6 +65,8 @@ def rubric(words: str) -> tuple[RubricLine, ...]:
     for name, part in named_items(words, ",", ":", needing=':,"'):
         plain, colon, points = (piece.strip() for piece in part.rpartition(":"))
         criterion = name.strip() or plain
+        if colon and re.fullmatch(r"\d*\.\d+", points, re.ASCII):
+            raise BadValue(_RUBRIC_NEEDS_WHOLE_POINTS)
         well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in plain
         if not (
             well_formed and 0 < len(criterion) <= CRITERION_CHARACTERS_MAX and 1 <= int(points) <= POINTS_MAX
