@@ -158,6 +158,6 @@ STUDY_VERSION: Final = 13
 the staff only on request. The text extraction has version 6."""
 
 EXACT_ADJUSTMENTS_VERSION: Final = 14
-"""A scaled adjustment keeps its exact fraction."""
+"""A scaled adjustment keeps its exact fraction, and the total of scaled work is rounded once."""
 UNREAD_PARTS_VERSION: Final = 14
 """A grader's position is stored. Points for undecided parts are an effect of saving the whole."""

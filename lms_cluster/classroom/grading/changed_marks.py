@@ -15,7 +15,13 @@ from lms_cluster.classroom.standing.grade_versions import (
     is_newest,
     is_superseded,
 )
-from lms_cluster.classroom.standing.mark_points import Tally, amounts
+from lms_cluster.classroom.standing.mark_points import (
+    Exact,
+    amounts,
+    exact_tally,
+    rounded,
+    rounded_together,
+)
 from lms_cluster.classroom.standing.markings import Marking, markings
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.recalculation import with_penalty
@@ -99,14 +105,13 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
         before, after = old.tally(), old._replace(marks=marks).tally()
         scores: Scores = given[key]
         new_shares = {}
-        if not grade.excused and (before.earned, before.parts) != (after.earned, after.parts):
+        if not grade.excused and _marked(old) != _marked(old._replace(marks=marks)):
             adjustment, typed = grade.earned - before.earned, dict(scores)
             shares = {name: own for name, own, whole in adjusted[grade.submission] if whole == adjustment}
             for place, (name, points) in enumerate(before.parts.items()):
                 if place in typed:
                     shares[name] = typed[place] - points
-            rounding = _rounding(old, shares, marks, scaled.get(grade.submission, ()))
-            earned, parts = _points(old, shares, before, after, rounding)
+            earned, parts = _points(old, marks, shares, scaled.get(grade.submission, ()))
             has_scores = old.start.automatic is None and sum(parts.values()) == earned
             has_typed_total = bool(typed) and sum(typed.values()) != grade.earned
             scores = list(enumerate(parts.values())) if has_scores or has_typed_total else []
@@ -130,42 +135,45 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
     return sorted(changes, key=lambda each: (each.old.student, each.old.submission))
 
 
-def _rounding(
-    old: Marking, shares: Mapping[str, int], marks: Sequence[lms.Mark], scaled: Sequence[SheetEntry]
-) -> dict[str, int]:
-    """Returns what each scaled adjustment gains when it is rounded together with the new marks."""
-    if not scaled:
-        return {}
+def _marked(marking: Marking) -> dict[str, Exact]:
+    """Returns the points that the marks give to the whole and to each part."""
+    if not marking.start.rounds_once:
+        counted = marking.tally()
+        return {WHOLE: counted.earned, **counted.parts}
+    earned, parts = exact_tally((mark.comment for mark in marking.marks), marking.start)
+    return {WHOLE: earned, **parts}
+
+
+def _given(
+    old: Marking, shares: Mapping[str, int], scaled: Sequence[SheetEntry]
+) -> tuple[Exact, Mapping[str, Exact]]:
+    """Returns the points of the whole and of each part. `shares` are the adjustments of the parts."""
     sheet = Sheet({(WHOLE, mark.id): mark for mark in old.marks}, dict(shares))
-    sheet.fit(old.start, {}, old.grade.earned)
-    sheet.restore_scaled(old.start, scaled)
-    before = sheet.shown_adjustments(old.start)
-    sheet.marks = {(WHOLE, mark.id): mark for mark in marks}
-    after = sheet.shown_adjustments(old.start)
-    return {part: after.get(part, 0) - before.get(part, 0) for part in before | after}
+    if not old.start.rounds_once:
+        return old.grade.earned, sheet.points(old.start).parts
+    sheet.restore(old.start, {}, old.grade.earned, scaled)
+    return sheet.exact_points(old.start)
 
 
-def _moved(given: int, before: int, after: int, maximum: int, rounding: int) -> int:
+def _moved(given: Exact, before: Exact, after: Exact, maximum: int) -> Exact:
     """Returns the new points of a part or of the whole, whose marks give `after` instead of `before`. The
     adjustment stays, but creates no extra credit: it may have made up for this very deduction."""
     extra_credit = max(0, given - max(maximum, before))
-    return max(
-        0, min(given + after - before + rounding, max(maximum, after) + extra_credit, 100 * POINTS_MAX)
-    )
+    return max(0, min(given + after - before, max(maximum, after) + extra_credit, 100 * POINTS_MAX))
 
 
 def _points(
-    old: Marking, shares: Mapping[str, int], before: Tally, after: Tally, rounding: Mapping[str, int]
+    old: Marking, marks: Sequence[lms.Mark], shares: Mapping[str, int], scaled: Sequence[SheetEntry]
 ) -> tuple[int, dict[str, int]]:
-    """Returns the new points of the whole and of each part. `shares` are the adjustments of the parts."""
-    earned, parts = old.grade.earned, {}
+    """Returns the points of the whole and of each part with the new marks."""
+    earned, given = _given(old, shares, scaled)
+    before, after, parts = _marked(old), _marked(old._replace(marks=marks)), {}
     for name, most in old.start.parts.items():
-        given = max(0, before.parts[name] + shares.get(name, 0))
-        parts[name] = _moved(given, before.parts[name], after.parts[name], most, rounding.get(name, 0))
-        earned += (parts[name] - after.parts[name]) - (given - before.parts[name])
+        parts[name] = _moved(given[name], before[name], after[name], most)
+        earned += (parts[name] - after[name]) - (given[name] - before[name])
     least = min(old.start.automatic or 0, old.grade.earned)
-    earned = _moved(earned, before.earned, after.earned, old.start.maximum, rounding.get(WHOLE, 0))
-    return max(least, earned), parts
+    earned = _moved(earned, before[WHOLE], after[WHOLE], old.start.maximum)
+    return max(least, rounded(earned)), rounded_together(parts)
 
 
 def write_drafts(grades: Sequence[ChangedGrade], now_ms: int) -> None:

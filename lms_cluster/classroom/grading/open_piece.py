@@ -100,14 +100,13 @@ class OpenPiece:
         self._scaled = list(stored.scaled)
         if self.grade:
             self._add_points_and_feedback(newest, self.grade)
-            newest.restore_scaled(self.start, self._scaled)
         if self.grade or had_grade:
             self.saved, self.current = newest, rebased(before if had_grade else Sheet(), after, newest)
         if self.grade and self.current != newest:
             points = newest.points(self.start)
             is_first_by_hand = not had_grade and (not self.grade.by_tests or bool(self.tested))
             # A scaled adjustment can be rounded differently after a comment has changed.
-            is_same_scaled = newest.scaled_entries() and newest.adjustments == before.adjustments
+            is_same_scaled = self.start.rounds_once and newest.adjustments == before.adjustments
             if is_first_by_hand or not (is_same_scaled or stored.grade_adjustment == points.adjustment):
                 # Somebody has set the points after these changes were made, so those points stand.
                 self.current.fit(self.start, points.parts, points.earned)
@@ -125,7 +124,7 @@ class OpenPiece:
             if name in self.start.parts and row.whole_adjustment == adjustment:
                 sheet.adjust(name, row.adjustment)
         by_name = {name: scores[place] for place, name in enumerate(self.start.parts) if place in scores}
-        sheet.fit(self.start, by_name, grade.earned)
+        sheet.restore(self.start, by_name, grade.earned, self._scaled)
 
     def store(self, *, is_graded: bool = False) -> None:
         """`is_graded` says that `saved` has just become the first grade."""
@@ -174,6 +173,17 @@ class OpenPiece:
         """Returns the points of the grader's part, or of the whole."""
         points = self.to_save().points(self.start)
         return 0 if self.is_excused else points.parts.get(self.part, points.earned)
+
+    def part_adjustment(self) -> int:
+        if self.start.rounds_once:
+            return self.earned() - self.to_save().unadjusted(self.start, self.part)
+        return nearest(self.current.adjustments.get(self.part, 0))
+
+    def set_part_points(self, points: int) -> None:
+        """The unsaved changes of other parts' graders have no say in how this part is rounded."""
+        sheet = self.to_save()
+        sheet.fit(self.start, {self.part: points})
+        self.current.set_adjustment(self.part, sheet.adjustments.get(self.part, 0))
 
     def feedback(self, sheet: Sheet) -> str:
         return joined_feedback(sheet.feedback, self.start.parts)

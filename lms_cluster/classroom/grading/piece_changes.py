@@ -140,7 +140,7 @@ def _reword(key: tuple[str, str], comment: lms.Comment, piece: OpenPiece) -> tup
 
 def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
     marked = Sheet(piece.to_save().marks).points(piece.start)
-    earned = marked.parts.get(piece.part, marked.earned)
+    earned = piece.to_save().unadjusted(piece.start, piece.part) if piece.part else marked.earned
     lowest = (0 if piece.part else piece.start.automatic or 0) - earned
     if not lowest <= adjustment <= piece.maximum:
         least, sent = ("-" * (each < 0) + points_text(abs(each)) for each in (lowest, adjustment))
@@ -148,7 +148,7 @@ def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
             "adjustment", "OUT_OF_RANGE", min=least, max=points_text(piece.maximum), sent=sent
         )
     if piece.part:
-        piece.current.show_adjustment(piece.start, piece.part, adjustment)
+        piece.set_part_points(earned + adjustment)
     else:
         # A grade shows one adjustment. Those of its parts would change the new one when a part reaches 0.
         replaces = piece.grade is not None and adjustment != piece.current.points(piece.start).adjustment

@@ -55,8 +55,7 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
     )
     if not piece.is_excused:
         shown.total = points.earned
-        adjustments = own.shown_adjustments(piece.start)
-        shown.adjustment = adjustments.get(piece.part, 0) if piece.part else points.adjustment
+        shown.adjustment = piece.part_adjustment() if piece.part else points.adjustment
         shown.rubric.extend(rubric_scores(points.scores))
     return shown
 

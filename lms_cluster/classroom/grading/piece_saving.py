@@ -77,7 +77,11 @@ def require_shown_points(data: lms.NewPieceGrade, earned: int) -> None:
 
 def _graders(piece: OpenPiece, sheet: Sheet, author: str) -> dict[str, str]:
     """Returns who has graded each saved part. It keeps its grader unless the author changes its points."""
-    graders, old, new = {}, piece.saved.points(piece.start).parts, sheet.points(piece.start).parts
+    graders, start = {}, piece.start
+    old, new = (
+        each.exact_points(start)[1] if start.rounds_once else each.points(start).parts
+        for each in (piece.saved, sheet)
+    )
     for name in piece.start.parts:
         row = piece.graded_parts.get(name)
         grader = row.grader_id if row else piece.grade.grader if piece.grade else ""
@@ -166,7 +170,7 @@ def _enter_typed(typed: lms.NewGrade, piece: OpenPiece, context: ApplyContext) -
         piece.current.add_feedback(piece.part, typed.feedback)
     check_size(piece, before)
     if piece.part:
-        piece.current.fit(piece.start, {piece.part: hundredths_of(typed)})
+        piece.set_part_points(hundredths_of(typed))
     else:
         earned, scores = typed_points(typed, piece)
         piece.current.fit(piece.start, scores, earned)

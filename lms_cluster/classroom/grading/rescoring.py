@@ -189,7 +189,7 @@ class Rescoring:
         self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
         self._shares: dict[tuple[int, int], Mapping[str, int]] = {}
         """The new adjustments of a grade's parts, by its submission and its old adjustment."""
-        self._scaled_before = load_copies(self._work) if self.method == lms.RESCORING_SCALE else {}
+        self._scaled_before = load_copies(self._work) if assignment.rounds_once else {}
         self._scaled: dict[int, list[SheetEntry]] = {}
         """The exact new adjustments of all versions, by submission."""
         self.submissions: set[int] = set()
@@ -205,9 +205,12 @@ class Rescoring:
         scale = Scale(self._maximums, _maximums(assignment), is_exact=is_exact)
         if not scale.changes:
             return lms.AssignmentEffects()
+        if is_exact and self.method == lms.RESCORING_SCALE:
+            assignment.rounds_once = True
+            assignment.save(only=[Assignment.rounds_once])
         start_of = starts(dict.fromkeys(self._work, assignment.number))
         scale = scale._replace(whole_comments=self._usual_factor(start_of))
-        self._follow_in_ungraded_work(scale)
+        self._follow_in_ungraded_work(assignment, scale)
         if self.method == lms.RESCORING_SCALE:
             self._scale_comments(scale)
         if not self._has_work:
@@ -242,10 +245,14 @@ class Rescoring:
         ]
         return max(sorted(set(factors)), key=factors.count, default=None)
 
-    def _follow_in_ungraded_work(self, scale: Scale) -> None:
+    def _follow_in_ungraded_work(self, assignment: Assignment, scale: Scale) -> None:
         old, new = (
-            Start(each[WHOLE], {name: most for name, most in each.items() if name != WHOLE})
-            for each in (scale.old, scale.new)
+            Start(
+                each[WHOLE],
+                {name: most for name, most in each.items() if name != WHOLE},
+                rounds_once=row.rounds_once,
+            )
+            for each, row in ((scale.old, self._before), (scale.new, assignment))
         )
         voided = _voided(old, scale) if self._is_quiz else {}
         copies = {key: copy for key, copy in self._copies().items() if not copy.HasField("grade_adjustment")}
@@ -381,9 +388,8 @@ class Rescoring:
                 sheet.adjust(row.part, row.adjustment)
         scores = dict(self._scores[grade.submission, grade.version])
         by_name = {name: scores[place] for place, name in enumerate(old.start.parts) if place in scores}
-        sheet.fit(old.start, by_name, grade.earned)
-        if copy := self._scaled_before.get(grade.submission):
-            sheet.restore_scaled(old.start, copy.scaled)
+        copy = self._scaled_before.get(grade.submission, StoredSheets())
+        sheet.restore(old.start, by_name, grade.earned, copy.scaled)
         return sheet
 
     def _write_parts(self, scale: Scale, adjustments: Mapping[tuple[int, int], int]) -> None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from fractions import Fraction
-from math import ceil
 from typing import NamedTuple
 
 from lms_cluster.classroom.standing.mark_points import (
@@ -16,9 +15,10 @@ from lms_cluster.classroom.standing.mark_points import (
     Exact,
     Start,
     amounts,
-    exact_changes,
     exact_tally,
     nearest,
+    rounded,
+    rounded_together,
     tally,
 )
 from protos import lms_pb2 as lms
@@ -108,60 +108,83 @@ class Sheet:
         return earned + sum(parts.values()) - sum(marked.values()) + self.adjustments.get(WHOLE, 0), parts
 
     def shown_adjustments(self, start: Start) -> dict[str, int]:
-        """Returns the hundredths that lead from the rounded points of the marks to the rounded result."""
-        shown = {part: amount for part, amount in self.adjustments.items() if isinstance(amount, int)}
-        if not (scaled := self.adjustments.keys() - shown.keys()):
-            return shown
-        comments = self._comments()
-        marked, (_, exact) = tally(comments, start), exact_tally(comments, start)
-        for name, points in marked.parts.items():
-            if name in scaled:
-                shown[name] = _rounded(exact[name] + self.adjustments[name]) - points
-        # Otherwise, the whole is the sum of its rounded parts.
-        if WHOLE in scaled or not exact_changes(comments).keys() <= start.parts.keys():
-            in_parts = sum(max(-points, shown.get(name, 0)) for name, points in marked.parts.items())
-            earned, _ = self.exact_points(start)
-            shown[WHOLE] = _rounded(earned) - marked.earned - in_parts
+        """Returns the adjustments in hundredths. That of a part leads from its tally to its points."""
+        shown = {part: nearest(amount) for part, amount in self.adjustments.items()}
+        if start.rounds_once:
+            marked = tally(self._comments(), start)
+            for name, points in self.points(start).parts.items():
+                if isinstance(self.adjustments.get(name), Fraction):
+                    shown[name] = points - marked.parts[name]
         return shown
 
-    def show_adjustment(self, start: Start, part: str, amount: int, scaled: Iterable[Exact] = ()) -> None:
-        """Sets an adjustment that is shown as `amount`: one of `scaled` or the present one, if it fits."""
-        for candidate in (*scaled, self.adjustments.get(part, 0), 0):
-            self.set_adjustment(part, candidate)
-            if not (difference := amount - self.shown_adjustments(start).get(part, 0)):
-                return
-        self.set_adjustment(part, difference)
-
-    def restore_scaled(self, start: Start, scaled: Collection[SheetEntry]) -> None:
-        """A grade stores rounded points. This brings back the exact adjustments that still explain them."""
-        if not scaled:
-            return
-        shown = self.shown_adjustments(start)
-        marked, (_, exact) = tally(self._comments(), start), exact_tally(self._comments(), start)
-        for entry in reversed([each for each in scaled if each.part in exact]):
-            part, amount = entry.part, adjustment_in(entry)
-            if _rounded(exact[part] + amount) == marked.parts[part] + shown.get(part, 0):
-                self.set_adjustment(part, amount)
-        of_whole = [adjustment_in(each) for each in scaled if each.part == WHOLE]
-        self.show_adjustment(start, WHOLE, shown.get(WHOLE, 0), of_whole)
+    def unadjusted(self, start: Start, part: str) -> int:
+        """Returns the points that a part would show without its adjustment."""
+        return Sheet(self.marks, self.adjustments | {part: 0}).points(start).parts[part]
 
     def points(self, start: Start) -> Points:
-        marked, adjustments = tally(self._comments(), start), self.shown_adjustments(start)
-        parts = {name: max(0, each + adjustments.get(name, 0)) for name, each in marked.parts.items()}
-        change = sum(parts.values()) - sum(marked.parts.values()) + adjustments.get(WHOLE, 0)
-        earned = max(0, marked.earned + change)
+        marked = tally(self._comments(), start)
+        if start.rounds_once:
+            total, exact = self.exact_points(start)
+            earned, parts = max(0, rounded(total)), rounded_together(exact)
+        else:
+            adjustments = self.shown_adjustments(start)
+            parts = {name: max(0, each + adjustments.get(name, 0)) for name, each in marked.parts.items()}
+            change = sum(parts.values()) - sum(marked.parts.values()) + adjustments.get(WHOLE, 0)
+            earned = max(0, marked.earned + change)
         has_scores = start.automatic is None and sum(parts.values()) == earned
         return Points(earned, parts, parts if has_scores else {}, earned - marked.earned)
 
+    def restore(
+        self, start: Start, scores: Mapping[str, int], earned: int, scaled: Collection[SheetEntry]
+    ) -> None:
+        """Fits the sheet to a stored grade, whose points and adjustments are rounded. Those of the exact
+        adjustments in `scaled` that still explain the points come back."""
+        if not start.rounds_once:
+            self.fit(start, scores, earned)
+            return
+        marked, shares = tally(self._comments(), start).parts, self.adjustments
+        parts = {name: points + nearest(shares[name]) for name, points in marked.items() if name in shares}
+        self.adjustments = {}
+        self._fit_scaled_parts(start, {**parts, **scores}, scaled)
+        self._fit_scaled_whole(start, earned, scaled)
+
     def fit(self, start: Start, parts: Mapping[str, int], earned: int | None = None) -> None:
         """Sets the adjustments that give these points to these parts, and `earned` to the whole."""
+        if start.rounds_once:
+            self._fit_scaled_parts(start, parts, self.scaled_entries())
+            if earned is not None:
+                self._fit_scaled_whole(start, earned, self.scaled_entries())
+            return
         marked = tally(self._comments(), start)
         for name, points in marked.parts.items():
             if name in parts:
-                self.show_adjustment(start, name, parts[name] - points)
+                self.set_adjustment(name, parts[name] - points)
         if earned is not None:
             in_parts = sum(self.points(start).parts.values()) - sum(marked.parts.values())
-            self.show_adjustment(start, WHOLE, earned - marked.earned - in_parts)
+            self.set_adjustment(WHOLE, earned - marked.earned - in_parts)
+
+    def _fit_scaled_parts(
+        self, start: Start, parts: Mapping[str, int], scaled: Collection[SheetEntry]
+    ) -> None:
+        """A part keeps its exact points if they are shown as the wanted ones."""
+        marked, (_, exact) = tally(self._comments(), start), exact_tally(self._comments(), start)
+        typed: dict[str, Exact] = {}
+        for name in (name for name in exact if name in parts):
+            needed = parts[name] - exact[name]
+            typed[name] = parts[name] - marked.parts[name] or _storable(needed)
+            close = (amount for amount in _candidates(scaled, name) if -1 < amount - needed < 1)
+            self.set_adjustment(name, next(close, typed[name]))
+        while typed:  # One part's new points can change how the others are rounded.
+            shown = self.points(start).parts
+            if not (wrong := [name for name in typed if shown[name] != parts[name]]):
+                return
+            self.set_adjustment(wrong[0], typed.pop(wrong[0]))
+
+    def _fit_scaled_whole(self, start: Start, earned: int, scaled: Collection[SheetEntry]) -> None:
+        self.set_adjustment(WHOLE, 0)
+        total, _ = self.exact_points(start)
+        fitting = (amount for amount in _candidates(scaled, WHOLE) if rounded(total + amount) == earned)
+        self.set_adjustment(WHOLE, next(fitting, earned - rounded(total)))
 
     def fit_exactly(self, start: Start, parts: Mapping[str, Exact], earned: Exact | None) -> None:
         """Sets the scaled adjustments that give these points before any rounding."""
@@ -174,9 +197,8 @@ class Sheet:
             self.set_adjustment(WHOLE, _storable(earned - unadjusted))
 
 
-def _rounded(points: Exact) -> int:
-    """Rounds halves down, as the points after a deduction are."""
-    return ceil(points - Fraction(1, 2))
+def _candidates(scaled: Iterable[SheetEntry], part: str) -> list[Exact]:
+    return [*(adjustment_in(entry) for entry in scaled if entry.part == part), 0]
 
 
 def _storable(amount: Exact) -> Fraction:

@@ -30,12 +30,14 @@ class Start(NamedTuple):
     missed: Missed = Missed()
     automatic: int | None = None
     """The automatic points of a quiz with essays. No comment deducts from them."""
+    rounds_once: bool = False
+    """See `Assignment.rounds_once`. Without it, no adjustment is a Fraction."""
 
 
 class Tally(NamedTuple):
     earned: int
     parts: Mapping[str, int]
-    """The points of each part. Comments about the total are in none of them."""
+    """The points of each part, rounded by itself. Comments about the total are in none of them."""
     scores: Mapping[str, int]
     """The scores of the rubric. There are none unless they add up to `earned`."""
     waived: int
@@ -58,6 +60,20 @@ def nearest(amount: int | Fraction) -> int:
     """Rounds halves away from 0, so a deduction and an equal bonus cancel each other."""
     size = (2 * abs(amount.numerator) + amount.denominator) // (2 * amount.denominator)
     return size if amount > 0 else -size
+
+
+def rounded(points: Exact) -> int:
+    """Rounds halves up, in the student's favour."""
+    return (2 * points + 1) // 2
+
+
+def rounded_together(parts: Mapping[str, Exact]) -> dict[str, int]:
+    """Rounds the parts so that they add up to their rounded sum. The largest remainders are rounded up."""
+    shown = {name: points // 1 for name, points in parts.items()}
+    missing = rounded(sum(parts.values())) - sum(shown.values())
+    for name in sorted(parts, key=lambda name: shown[name] - parts[name])[:missing]:
+        shown[name] += 1
+    return shown
 
 
 def exact_changes(comments: Iterable[lms.Comment]) -> dict[str, int | Fraction]:
@@ -89,16 +105,18 @@ def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
     comments, missed = list(comments), start.missed
     changes = exact_changes(comments)
     full = _full_points(start)
-    sums = {name: most + nearest(changes.get(name, 0)) for name, most in full.items()}
+    to_hundredths = rounded if start.rounds_once else nearest
+    sums = {name: most + to_hundredths(changes.get(name, 0)) for name, most in full.items()}
     parts = {name: max(0, points) for name, points in sums.items()}
-    if changes.keys() <= parts.keys():
+    if changes.keys() <= parts.keys() and not start.rounds_once:
         change = sum(parts.values()) - sum(full.values())
     else:
         in_parts = {name: max(changes.get(name, 0), -most) for name, most in full.items()}
-        change = nearest(sum((changes | in_parts).values()))
+        change = to_hundredths(sum((changes | in_parts).values()))
     total = start.maximum - missed.amount + change
     earned = max(start.automatic or 0, total)
     waived = earned - total + sum(parts.values()) - sum(sums.values())
     shown = start.maximum - missed.amount + sum(each for comment in comments for _, each in amounts(comment))
-    has_scores = start.automatic is None and sum(parts.values()) == earned
-    return Tally(earned, parts, parts if has_scores else {}, waived, earned - waived - shown)
+    scores = rounded_together(exact_tally(comments, start)[1]) if start.rounds_once else parts
+    has_scores = start.automatic is None and sum(scores.values()) == earned
+    return Tally(earned, parts, scores if has_scores else {}, waived, earned - waived - shown)

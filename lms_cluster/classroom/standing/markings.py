@@ -57,12 +57,12 @@ def maximums(assignment: Assignment) -> dict[str, int]:
 def starts(assignments: Mapping[int, int]) -> dict[int, Start]:
     """`assignments` maps the numbers of submissions to those of their assignments. Tests are left out."""
     rows = rows_by_key(Assignment, set(assignments.values())).values()
-    whole = {row.number: Start(row.maximum, maximums(row)) for row in rows}
+    whole = {row.number: Start(row.maximum, maximums(row), rounds_once=row.rounds_once) for row in rows}
     result = {submission: whole[number] for submission, number in assignments.items()}
     for submission, (attempt, essays) in essays_of(assignments).items():
         most = result[submission].maximum
         missed = Missed(most - attempt.automatic - attempt.essays_max)
-        result[submission] = Start(most, essays, missed, attempt.automatic)
+        result[submission] = Start(most, essays, missed, attempt.automatic, result[submission].rounds_once)
     return result
 
 

@@ -57,6 +57,8 @@ class Assignment(BaseModel):
     """The time limit of a quiz, copied from its settings because students' dates depend on it."""
     final_grade = since(12, BooleanField(default=False))
     """A released grade ends its student's attempts."""
+    rounds_once = since(13, BooleanField(default=False))
+    """Its work was scaled, and each total is the exact sum of its parts. Earlier rules rounded each part."""
 
     @property
     def maximum(self) -> int:
