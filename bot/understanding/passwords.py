@@ -22,8 +22,8 @@ _CODE = re.compile(r"\w\(.*\)|\w\[.*\]|(?i:error|exception)|^https?://|^[A-Z_.]+
 _ASCII_WORD = re.compile("[!-~]+")
 _SIGN = re.compile(r"[\d@#$%^&*+~]|!\w")
 _ADDED_SIGNS = re.compile(r"(?:\d\d|[!@$%^&*~])$")
-_NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+")
-"""Such as a mistyped date."""
+_NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+|\w+:[\d.]+(?:,\w+:[\d.]+)+")
+"""Such as a mistyped date or rubric."""
 
 
 def has_form_of_password(sentence: Sentence) -> bool:
