@@ -9185,6 +9185,7 @@ class NewClaim(_message.Message):
     OWN_FEEDBACK_FIELD_NUMBER: _builtins.int
     DISCARD_FIELD_NUMBER: _builtins.int
     TAKE_OVER_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
     REOPEN_FIELD_NUMBER: _builtins.int
     SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
@@ -9230,6 +9231,10 @@ class NewClaim(_message.Message):
     @_builtins.property
     def mark(self) -> Global___NewMark: ...
     @_builtins.property
+    def score(self) -> Global___RubricScore:
+        """New points for one part, by its name in Piece.parts. The total changes by the same amount."""
+
+    @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With `assignment_id`: the work of these sections counts as the grader's share, until they stop or begin again with the same part."""
 
@@ -9250,21 +9255,22 @@ class NewClaim(_message.Message):
         own_feedback: _builtins.str = ...,
         discard: _builtins.bool = ...,
         take_over: _builtins.bool = ...,
+        score: Global___RubricScore | None = ...,
         part: _builtins.str = ...,
         reopen: _builtins.bool = ...,
         shown_digest: _builtins.int | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
         hides_names: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "score", b"score", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "score", b"score", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__hides_names: _TypeAlias = _typing.Literal["hides_names"]  # noqa: Y015
     _WhichOneofArgType__hides_names: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names"]  # noqa: Y015
     _WhichOneofReturnType__shown_digest: _TypeAlias = _typing.Literal["shown_digest"]  # noqa: Y015
     _WhichOneofArgType__shown_digest: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest"]  # noqa: Y015
-    _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard", "take_over"]  # noqa: Y015
+    _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard", "take_over", "score"]  # noqa: Y015
     _WhichOneofArgType_change: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__hides_names) -> _WhichOneofReturnType__hides_names | None: ...

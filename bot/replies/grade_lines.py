@@ -22,7 +22,7 @@ from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button
 from bot.core.richtext import Content, join, quote
 from bot.replies import button
-from bot.replies.mark_lines import comment_line, place_texts, price, signed
+from bot.replies.mark_lines import amounts, comment_line, place_texts, price, signed
 
 MARK_BUTTONS_MAX = 80
 """A message in Telegram has at most 100 buttons."""
@@ -96,13 +96,24 @@ def grade_details(
             )
             for number, mark in enumerate(grade.marks, start=1)
         ]
-        details += [Listing(rows), facts(*other_points(grade))]
-    elif grade.rubric and (rest := grade.earned - sum(each.earned for each in grade.rubric)):
+        details.append(Listing(rows))
+    if rest := _beyond_scores(grade):
         details.append(facts((_("Adjustment"), signed(rest))))
+    elif grade.marks:
+        details.append(facts(*other_points(grade)))
     if grade.written_feedback:
         details.append(join((f"{FEEDBACK_LABEL} ", quote(grade.written_feedback))))
     files = grade.files if with_files else ()
     return [*details, *(phrases.file_line(file.name, file.size) for file in files)]
+
+
+def _beyond_scores(grade: Grade) -> int:
+    """Returns the points that neither the table of scores nor a comment on the whole explains."""
+    is_only_rounded = grade.rounding != 0 and grade.adjustment == grade.rounding
+    if not grade.rubric or is_only_rounded:
+        return 0
+    of_whole = [amount for mark in grade.marks for part, amount in amounts(mark.comment) if not part]
+    return grade.earned - max(0, sum(score.earned for score in grade.rubric) + sum(of_whole))
 
 
 def other_points(grade: Grade) -> list[tuple[str, str]]:

@@ -159,5 +159,7 @@ the staff only on request. The text extraction has version 6."""
 
 EXACT_ADJUSTMENTS_VERSION: Final = 14
 """A scaled adjustment keeps its exact fraction, and the total of scaled work is rounded once."""
+KEPT_PARTS_VERSION: Final = 14
+"""A new total for a piece keeps the points of its parts."""
 UNREAD_PARTS_VERSION: Final = 14
 """A grader's position is stored. Points for undecided parts are an effect of saving the whole."""

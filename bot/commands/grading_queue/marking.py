@@ -79,6 +79,11 @@ async def forget_comment(chat: Chat, work: Work, words: str) -> Outcome:
 
 async def adjust_points(chat: Chat, work: Work, request: AdjustPoints) -> Outcome:
     points = request.points
+    if request.part:
+        if points < 0:
+            raise BadValue(_("Type the points as a number, such as 7.5."))
+        score = {"criterion": request.part, "points": points // 100, "hundredths": points % 100}
+        return same_work(await chat.lms.claim(chat.request_id, work.key, score=score), work)
     if request.is_total:
         piece = await current_piece(chat, work)
         points += piece.adjustment - piece.earned

@@ -127,6 +127,8 @@ class AdjustPoints(PieceRequest):
     points: Points
     is_total: bool = False
     """The points are those of the piece, and the difference becomes the adjustment."""
+    part: str = ""
+    """Instead of `is_total`: the points are those of this part of the piece."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -83,6 +83,7 @@ class OpenPiece:
         # A member who was out of the class for a while lacks the parts that were saved meanwhile.
         source = max(members, key=lambda each: (0 if self.grade else len(saved[each]), each in copies))
         self.graded_parts = {row.part: row for row in saved[source]}
+        self.has_scores = False
         self.has_typed_total = False
         """The grade has scores of the rubric that do not add up to its points."""
         self._read(copies.get(source, StoredSheets()))
@@ -118,6 +119,7 @@ class OpenPiece:
         scores = dict(
             parts_by_version([self.number], RubricScore.place, LINE_SCORE)[self.number, grade.version]
         )
+        self.has_scores = bool(scores)
         self.has_typed_total = bool(scores) and sum(scores.values()) != grade.earned
         adjustment = grade.earned - sheet.points(self.start).earned
         for name, row in self.graded_parts.items():

@@ -9,7 +9,8 @@ from lms_cluster.classroom.grading.earlier_grading import take_over
 from lms_cluster.classroom.grading.mark_places import checked_place
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, appended, part_for, split_feedback, with_places
-from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import amounts
 from lms_cluster.classroom.validation import Fields, require_text
@@ -43,7 +44,9 @@ def _apply(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
     elif data.add:
         put_mark(lms.NewMark(id=data.add), piece, context)
     elif data.HasField("adjustment"):
-        _set_adjustment(data.adjustment, piece)
+        _set_adjustment(data.adjustment, piece, context)
+    elif data.HasField("score"):
+        _set_score(data.score, piece)
     elif data.HasField("own_feedback"):
         _set_feedback(data, piece)
     elif data.take_over:
@@ -138,7 +141,19 @@ def _reword(key: tuple[str, str], comment: lms.Comment, piece: OpenPiece) -> tup
     return new_key
 
 
-def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
+def _set_score(score: lms.RubricScore, piece: OpenPiece) -> None:
+    part, points = score.criterion, hundredths_of(score)
+    if part not in piece.start.parts or part not in piece.scope:
+        raise lms_error("PART_NOT_ANSWERED", submission=piece.id, part=part)
+    most = max(piece.start.parts[part], piece.saved.points(piece.start).parts[part])
+    if points > most:
+        raise invalid_field("points", "OUT_OF_RANGE", min=0, max=points_text(most), sent=points_text(points))
+    # Scaled parts are rounded together, so another one could move by a hundredth.
+    kept = {} if piece.part else piece.current.points(piece.start).parts
+    piece.current.fit(piece.start, {**kept, part: points})
+
+
+def _set_adjustment(adjustment: int, piece: OpenPiece, context: ApplyContext) -> None:
     marked = Sheet(piece.to_save().marks).points(piece.start)
     earned = piece.to_save().unadjusted(piece.start, piece.part) if piece.part else marked.earned
     lowest = (0 if piece.part else piece.start.automatic or 0) - earned
@@ -149,8 +164,9 @@ def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
         )
     if piece.part:
         piece.set_part_points(earned + adjustment)
+    elif context.version >= KEPT_PARTS_VERSION:
+        piece.current.fit(piece.start, {}, earned + adjustment)
     else:
-        # A grade shows one adjustment. Those of its parts would change the new one when a part reaches 0.
         replaces = piece.grade is not None and adjustment != piece.current.points(piece.start).adjustment
         piece.current.fit(
             piece.start, marked.parts if replaces or not adjustment else {}, earned + adjustment

@@ -12,6 +12,7 @@ from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_changes import check_size, checked_comment, put_mark
 from lms_cluster.classroom.grading.sheets import Sheet
 from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -38,7 +39,8 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
     elif is_whole:
         new = only_points(data.grade) if is_typed else _points_of(sheet, piece)
         new.feedback = piece.feedback(sheet)
-        keeps_scores = piece.has_typed_total and not (new.excused or new.rubric)
+        had_scores = piece.has_scores if context.version >= KEPT_PARTS_VERSION else piece.has_typed_total
+        keeps_scores = had_scores and not (new.excused or new.rubric)
         scores = list(enumerate(sheet.points(piece.start).parts.values())) if keeps_scores else []
         for number in piece.members:
             new.submission_id = ids.SUBMISSION.id(number)

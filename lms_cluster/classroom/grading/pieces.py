@@ -49,6 +49,7 @@ from storage.state.models.submissions import Submission
         "NewClaim.shown_digest": 12,
         "NewClaim.sections": 13,
         "NewClaim.take_over": 13,
+        "NewClaim.score": 14,
         "Deduction.remainder": 13,
         "Deduction.divisor": 13,
         "NewClaim.hides_names": 14,

@@ -84,6 +84,7 @@ export interface AdjustPoints {
   piece: PieceKeyData;
   points: number;
   isTotal?: boolean;
+  part?: string;
 }
 
 export interface AnswerRegrade {

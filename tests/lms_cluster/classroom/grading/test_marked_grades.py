@@ -71,7 +71,8 @@ def test_the_lines_for_marks_do_not_count_for_the_length_of_imported_feedback(es
     assert essay.refused("grace", import_grades={"grades": [longer]}).reason == "INVALID_FIELD"
 
 
-def test_a_new_adjustment_replaces_those_of_the_criteria(essay: Course) -> None:
+def test_under_rules_13_a_new_adjustment_replaces_those_of_the_criteria(essay: Course, monkeypatch) -> None:
+    monkeypatch.setattr("tests.lms_cluster.course.RULES_VERSION", 13)
     scores = [{"criterion": "clarity", "points": 8}, {"criterion": "proof", "points": 1}]
     essay.accepted("grace", grade={"submission_id": "S1", "points": 9, "rubric": scores})
     grade = mark(essay, "S1", {"adjustment": -100}, WHY)

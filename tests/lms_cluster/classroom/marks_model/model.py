@@ -29,6 +29,8 @@ class Work:
     time: int
     released: Version | None = None
     draft: Version | None = None
+    has_own_total: bool = False
+    """A grader has changed the total of its grade, which leaves the scores of the rubric as they are."""
 
     @property
     def newest(self) -> Version | None:

@@ -153,6 +153,8 @@ class Run:
         self.course.accepted("alan", grade_piece=save)
         new = self.model.version(sheet)
         new = new._replace(points=None) if old.points is None else new
+        for id_ in piece.submission_ids:
+            self.model.works[id_].has_own_total |= piece.earned != sum(part.earned for part in piece.parts)
         for id_ in piece.submission_ids if new != old else ():
             assert self.model.works[id_].newest == old, "a teammate's own grade is replaced"
             self.model.works[id_].draft = new

@@ -66,7 +66,7 @@ def _check_grade(run: Run, grade: lms.Grade, expected: Version, work: Work, due:
             points == maximum + sum(note.amount for note in expected.notes) + grade.waived + grade.adjustment
         )
         assert points == maximum + written
-    if grade.rubric:
+    if grade.rubric and not work.has_own_total:
         assert points == sum(100 * each.points + each.hundredths for each in grade.rubric)
     days = max(0, -((due - work.time) // DAY_MS))
     assert grade.deducted_hundredths == min(points, min(days, 10) * maximum // 10)

@@ -27,7 +27,7 @@ import { dropTyped, isSameEntry, keepTyped, typed, typedAt } from "./typed.js";
 /** @import { Place } from "../viewer/view.js" */
 /** @import { DeskComment, DeskWork, MarkPlaceData, Pile, SeenMarks } from "../action_types.js" */
 /** @import { Choice, Typed } from "./typed.js" */
-/** @typedef {"feedback" | "adjustment" | "total" | "answer"} FieldName */
+/** @typedef {"feedback" | "adjustment" | "total" | "answer" | `part/${string}`} FieldName */
 
 /** `key` names what the open editor has in `typed`. `comment` is the one that it changes, if it is not new. */
 export const editing = new Store({ key: "", comment: /** @type {DeskComment | null} */ (null) });
@@ -213,7 +213,8 @@ export function sendField(name) {
     take("set_feedback", { piece, words, replaces: entry.replaces ?? [""] }, { typed: entry });
     return true;
   }
-  const isTotal = name === "total" && words !== "";
+  const part = name.startsWith("part/") ? name.slice("part/".length) : "";
+  const isTotal = part !== "" || (name === "total" && words !== "");
   const points = readPoints(words, isTotal ? 1 : NaN);
   if (Number.isNaN(points) || (isTotal && !/^[\d.,]/.test(words))) {
     const problem = isTotal
@@ -222,18 +223,24 @@ export function sendField(name) {
     sitting.set({ problem });
     return false;
   }
-  take("adjust_points", { piece, points, isTotal }, { typed: entry });
+  take("adjust_points", { piece, points, isTotal, part }, { typed: entry });
   return true;
 }
+
+/** @type {(part: {name: string}) => FieldName} */
+export const fieldOfPart = ({ name }) => `part/${name}`;
+
+/** @type {() => FieldName[]} */
+const pointFields = () => [...(expectedWork()?.parts ?? []).map(fieldOfPart), "adjustment", "total"];
 
 /** Only the nodes calculate points, so they are unknown until the nodes have every change. */
 export function arePointsKnown() {
   const isChanging = stepsFor(shownDesk()).some(({ name, note }) => !note.leaves && name !== "set_feedback");
-  return !isChanging && !typedAt(keyOf("adjustment")) && !typedAt(keyOf("total"));
+  return !isChanging && !pointFields().some((name) => typedAt(keyOf(name)));
 }
 
 export function sendFields() {
-  return sendField("feedback") && sendField("adjustment") && sendField("total");
+  return sendField("feedback") && pointFields().every(sendField);
 }
 
 /**

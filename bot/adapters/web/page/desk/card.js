@@ -10,6 +10,7 @@ import {
   choose,
   editComment,
   editing,
+  fieldOfPart,
   giveBack,
   goBack,
   goToPile,
@@ -44,6 +45,7 @@ const isUndecided = ({ work }, { name }) => Boolean(work?.undecidedParts?.includ
 /** @param {{desk: Desk, work: DeskWork, comments: Numbered[], onShow: OnShow}} props */
 export function Card({ desk, work, comments, onShow }) {
   const disputed = work.regrade?.messages.map(({ markId }) => markId) ?? [];
+  const hasPartFields = work.parts.length > 1 && work.isGraded && !work.isExcused && !desk.part;
   const unfinished = unfinishedComments().filter(({ key }) => key !== editing.state.key);
   return html`
     ${work.regrade && html`<${Request} key=${work.submission} regrade=${work.regrade} />`}
@@ -78,6 +80,7 @@ export function Card({ desk, work, comments, onShow }) {
         ${icon("more")}${_("New comment")}${keyCap("Alt+C")}
       </button>
     </div>
+    ${hasPartFields && html`<${PartFields} work=${work} />`}
     <div class="desk-row">
       <${Field} name="adjustment" label=${_("Adjustment")} shortcut="Alt+A" stored=${shownChange(work.adjustment)} />
       <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} />
@@ -134,6 +137,14 @@ function Request({ regrade }) {
           <${Spans} spans=${content} />`,
       )}
     </div>`;
+}
+
+/** @param {{work: DeskWork}} props */
+function PartFields({ work }) {
+  const byHand = work.parts.filter((part) => !part.isFilledByTests);
+  return html`<div class="desk-part-fields">
+    ${byHand.map((part) => html`<${Field} key=${part.name} name=${fieldOfPart(part)} label="${part.name} (0–${shownPoints(part.maximum)})" stored=${shownPoints(part.earned)} />`)}
+  </div>`;
 }
 
 /** @param {{desk: Desk, work: DeskWork}} props */
@@ -211,7 +222,7 @@ function CommentRow({ comment, isDisputed, onShow }) {
 /** @param {{name: FieldName, label: string, shortcut?: string, stored: string}} props */
 function Field({ name, label, shortcut, stored }) {
   const key = keyOf(name);
-  const isNumber = name === "adjustment" || name === "total";
+  const isNumber = name !== "feedback" && name !== "answer";
   const field = useRef(/** @type {HTMLInputElement | null} */ (null));
   // A result that arrives must not end the selection, or the typed number would be appended.
   useLayoutEffect(() => {
@@ -225,7 +236,7 @@ function Field({ name, label, shortcut, stored }) {
     <label class="field">
       <span class="field-label">${label}${shortcut && keyCap(shortcut)}</span>
       <${isNumber ? "input" : "textarea"} key=${key} ref=${field} id="desk-${name}" class="input" dir="auto" autocomplete="off"
-        inputmode=${name === "total" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : undefined}
+        inputmode=${isNumber && name !== "adjustment" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : undefined}
         aria-keyshortcuts=${shortcut} readOnly=${!isReady()} value=${typedAt(key)?.words ?? stored}
         onInput=${() => typeInField(name, field.current?.value ?? "", stored)} onKeyDown=${onKeyDown}
         onFocus=${() => isNumber && field.current?.select()}

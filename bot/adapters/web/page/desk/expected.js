@@ -12,7 +12,18 @@ function shown({ words, points = 0, criterion = "" }) {
 }
 
 /**
- * The points stay as they are, because only the nodes calculate them.
+ * @param {DeskWork} work
+ * @param {string} name
+ * @param {number} earned
+ */
+function withPartPoints(work, name, earned) {
+  const change = earned - (work.parts.find((part) => part.name === name)?.earned ?? earned);
+  const parts = work.parts.map((part) => (part.name === name ? { ...part, earned } : part));
+  return { ...work, parts, earned: work.earned + change, adjustment: work.adjustment + change };
+}
+
+/**
+ * A comment leaves the points as they are, because only the nodes calculate them.
  * @param {DeskWork} work
  * @param {Request} request
  * @returns {DeskWork}
@@ -33,6 +44,7 @@ export function workAfter(work, { name, data }) {
       return { ...work, comments: [...work.comments, { ...added, ...shown(data.wording) }] };
     }
     case "adjust_points":
+      if (data.part) return withPartPoints(work, data.part, data.points);
       return { ...work, adjustment: data.points + (data.isTotal ? work.adjustment - work.earned : 0) };
     case "set_feedback":
       return { ...work, ownFeedback: data.words };

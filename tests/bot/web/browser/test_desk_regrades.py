@@ -1,0 +1,52 @@
+"""A regrade at the desk changes only the points that the grader types."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.test_desk import RUBRIC, keys, pile
+from tests.bot.web.browser.test_desk_decisions import saved_parts
+from tests.bot.work_to_grade import points
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+@pytest.mark.parametrize("width", [1366, 390])
+async def test_a_regrade_changes_the_total_or_one_question(site: Site, width: int) -> None:
+    course = await pile(site, rubric=RUBRIC)
+    tab = await site.open("grace", viewport={"width": width, "height": 768})
+    total, proof = tab.page.locator("#desk-total"), tab.page.get_by_label("proof (0–12)")
+    await tab.send("/gradenext A1 part=clarity")
+    await tab.desk_shows("S1")
+    await keys(tab, "⌥c-1 Messy.\n", 7)
+    await tab.button("Save 7 / 8").click()
+    await tab.desk_shows("S2")
+    await tab.button("proof not graded").click()
+    await tab.desk_shows("S1")
+    await total.fill("0")
+    await total.press("Control+Enter")
+    await tab.desk_shows("S2")
+    await (await course.of("grace")).release(uuid4().hex, "A1")
+    await (await course.of("ada")).request_regrade(uuid4().hex, "A1", "It is on page 2.")
+
+    await tab.send("/gradenext request=R1")
+    await tab.desk_shows("S1")
+    await total.fill("9")
+    await total.press("Enter")
+    await expect(tab.page.locator(".desk-outcome")).to_contain_text("gets 9 / 20")
+    await expect(proof).to_have_value("0")
+    await proof.fill("3")
+    await tab.check_screen(f"desk-regrade-{width}")
+    await proof.press("Control+Enter")
+    await expect(tab.page.locator(".desk-request")).to_have_count(0)
+    assert (await saved_parts(course), await points(site.client)) == ([[7, 3]], {"ada": 12})
+
+    student = await site.open("ada", viewport={"width": width, "height": 768})
+    await student.send("/grades A1")
+    await expect(student.page.get_by_role("row").filter(has_text="proof").last).to_contain_text("3")
+    await expect(student.page.get_by_text("+2", exact=True).last).to_be_visible()
+    await student.screenshot(f"regraded-{width}")
