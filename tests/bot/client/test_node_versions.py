@@ -16,7 +16,7 @@ from tests.bot.client.test_rotation import ID, client, impatient, nodes, refusal
 __all__ = ["client", "impatient", "nodes"]
 
 OLD = RULES_VERSION_MIN - 1
-ADVICE = "runs a release that is too old for this bot: upgrade it to 0.7.0 or later"
+ADVICE = "runs a release that is too old for this bot: upgrade it to 0.8.0 or later"
 
 
 async def unimplemented(context: Context) -> None:
