@@ -12,7 +12,7 @@ from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, appended, part_fo
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
-from lms_cluster.classroom.standing.mark_points import amounts
+from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -148,9 +148,19 @@ def _set_score(score: lms.RubricScore, piece: OpenPiece) -> None:
     most = max(piece.start.parts[part], piece.saved.points(piece.start).parts[part])
     if points > most:
         raise invalid_field("points", "OUT_OF_RANGE", min=0, max=points_text(most), sent=points_text(points))
-    # Scaled parts are rounded together, so another one could move by a hundredth.
-    kept = {} if piece.part else piece.current.points(piece.start).parts
-    piece.current.fit(piece.start, {**kept, part: points})
+    if piece.part:
+        piece.set_part_points(points)
+        return
+    before = piece.current.points(piece.start)
+    parts, change = {**before.parts, part: points}, points - before.parts[part]
+    if change < 0 and not piece.has_scores:
+        # A total that was typed without its parts already includes what they have lost.
+        already_deducted = max(0, -nearest(piece.current.adjustments.get(WHOLE, 0)))
+        change = min(0, change + already_deducted)
+    # A raised total may have made up for this very part, so it creates no extra credit.
+    earned_max = max(before.earned, piece.maximum, sum(parts.values()))
+    earned = max(piece.start.automatic or 0, min(before.earned + change, earned_max))
+    piece.current.fit(piece.start, parts, earned)
 
 
 def _set_adjustment(adjustment: int, piece: OpenPiece, context: ApplyContext) -> None:

@@ -365,6 +365,8 @@ class Rescoring:
         if grade.excused or grade.earned < (old.start.automatic or 0):
             return stored, scores
         if not grade.earned and (old.tally().earned or not old.marks):
+            if scale.is_exact and any(score for _place, score in scores):
+                scores = list(enumerate(sheet.points(start).parts.values()))
             return stored._replace(grade=grade._replace(earned=start.automatic or 0)), scores
         sheet.fit(start, voided)
         self._shares[grade.submission, grade.earned - old.tally().earned] = sheet.shown_adjustments(start)

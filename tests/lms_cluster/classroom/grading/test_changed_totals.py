@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from random import Random
+
 import pytest
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.graders import edit, five_pieces, refusal, save
 from tests.lms_cluster.classroom.grading.marking import task
+from tests.lms_cluster.classroom.grading.test_rescoring import scale_to
 from tests.lms_cluster.course import Course
 
 
@@ -29,7 +32,7 @@ def test_a_new_total_keeps_the_points_of_each_part(graded: Course, total: int) -
     piece = edit(graded, adjustment=100 * (total - 20))
     assert saved_points(graded, piece) == (total, {"clarity": 7, "proof": 0})
     piece = edit(graded, score={"criterion": "proof", "points": 2})
-    assert saved_points(graded, piece) == (total + 2, {"clarity": 7, "proof": 2})
+    assert saved_points(graded, piece) == (min(20, total + 2), {"clarity": 7, "proof": 2})
 
 
 def test_a_full_total_keeps_a_part_that_was_saved_before_the_grade(course: Course) -> None:
@@ -55,3 +58,28 @@ def test_a_new_total_keeps_scaled_parts(graded: Course) -> None:
     assert grade.rubric == before.rubric
     after = edit(graded, score={"criterion": "proof", "points": 2})
     assert after.earned == before.earned + 400
+
+
+def test_points_for_parts_explain_a_total_that_had_no_parts_and_do_not_lower_it_again(course: Course) -> None:
+    five_pieces(course)
+    save(course, "tom", edit(course, adjustment=-500))
+    assert edit(course, score={"criterion": "clarity", "points": 6}).earned == 1500
+    piece = edit(course, score={"criterion": "proof", "points": 8})
+    assert saved_points(course, piece) == (14, {"clarity": 6, "proof": 8})
+
+
+def test_the_parts_of_a_total_of_zero_are_scaled(graded: Course) -> None:
+    save(graded, "tom", edit(graded, adjustment=-2000))
+    save(graded, "tom", edit(graded, submission_id="S2"))
+    scale_to(graded, task({"clarity": 16, "proof": 24}))
+    assert saved_points(graded, edit(graded)) == (0, {"clarity": 14, "proof": 0})
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_scaled_total_moves_exactly_as_far_as_the_changed_part(graded: Course, seed: int) -> None:
+    random = Random(seed)
+    save(graded, "tom", edit(graded, adjustment=-random.randrange(1000, 1300)))
+    scale_to(graded, task({"clarity": random.choice([3, 5, 7]), "proof": 4}))
+    before = edit(graded)
+    after = edit(graded, score={"criterion": "clarity", "points": 1})
+    assert after.earned - before.earned == 100 - before.parts[0].earned
