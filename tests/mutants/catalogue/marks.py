@@ -16,7 +16,7 @@ MARKS = (
     ),
     Mutant(
         "lms_cluster/classroom/grading/changed_marks.py",
-        "min(given + after - before + rounding,",
+        "min(given + after - before,",
         "min(after,",
         "repricing drops the adjustment",
         _MODEL,
