@@ -49,8 +49,6 @@ from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
 STORY: Final = Path(__file__).with_name("story.toml")
 WORK: Final = STORY.with_name("work")
 _TIME_TO_HAND_IN: Final = timedelta(seconds=30)
-_SLOW_TIME_TO_HAND_IN: Final = timedelta(minutes=4)
-"""Longer than one call of long work."""
 _MEDIA_TYPES: Final = {".pdf": "application/pdf", ".jpg": "image/jpeg"}
 _REFUSALS: Final = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ALREADY_EXISTS", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
@@ -150,13 +148,16 @@ class _Loader:
             await lms.set_course_rules(_request_id("add", "letters"), letters=scale)
 
     async def _add_pile(self, pile: Table) -> None:
-        try:
-            await self._add_assignment(pile, self.now() + _TIME_TO_HAND_IN)
-        except LmsError as error:
-            # On a slow machine the date can pass on the way, also in an interrupted load.
-            if "due" not in error.violations and error.reason != "REQUEST_ID_REUSED":
-                raise
-            await self._add_assignment(pile, self.now() + _SLOW_TIME_TO_HAND_IN, "add-later")
+        """It is due as soon as possible. On a slow machine, or in an interrupted load, a date can pass before
+        its request arrives, so later dates follow."""
+        for step, time_left in (("add", _TIME_TO_HAND_IN), ("add-later", timedelta(minutes=4))):
+            try:
+                await self._add_assignment(pile, self.now() + time_left, step)
+                return
+            except LmsError as error:
+                if "due" not in error.violations and error.reason != "REQUEST_ID_REUSED":
+                    raise
+        await self._add_assignment(pile, self._day(1), "add-tomorrow")
 
     async def _add_assignment(self, task: Table, due: datetime, step: str = "add") -> None:
         title = task["title"]
