@@ -342,7 +342,7 @@ async def test_without_libreoffice_math_only_formulas_are_affected(room: Room, m
         "c.pptx": zipped(deck),
         "d.rtf": rb"{\rtf1 So:{\mmath{\*\moMath{\mr p}}}}",
     }
-    work = await room.handed_in({"all.zip": zipped(files)})
+    work = await room.course.hand_in("linus", await room.course.assign(), {"all.zip": zipped(files)})
 
     async def shown(member: int) -> tuple[str, str, bool]:
         view = (await read(room.grace, work, member=member))["view"]
