@@ -114,9 +114,14 @@ async def test_a_node_has_room_for_so_many_watchers_and_no_more(
                 return bool(await anext(events))
         return False
 
-    await eventually(room)  # those of other tests are leaving
-    async with watching(ada, "n1") as events:
-        await eventually(lambda: anext(events))
+    async def take_the_place(streams: AsyncExitStack) -> bool:
+        events = await streams.enter_async_context(watching(ada, "n1"))
+        with suppress(grpc.aio.AioRpcError):
+            return bool(await anext(events))
+        return False
+
+    async with AsyncExitStack() as streams:
+        await eventually(lambda: take_the_place(streams))  # those of other tests are leaving
         async with watching(ada, "n1") as more:
             refused = await refusal(anext(more))
     assert (refused.code, refused.reason) == ("RESOURCE_EXHAUSTED", "TOO_MANY_WATCHERS")
