@@ -97,6 +97,7 @@ class Options(TypedDict, total=False):
     begun_by_question: bool
     lists: tuple[str, ...]
     label: LazyText
+    title: LazyText
     present: Callable[[Chat, Declared], Awaitable[Present | None]]
 
 

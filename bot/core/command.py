@@ -370,7 +370,7 @@ class Command:
     only_shows: Callable[[Any, Any], bool] | None = None
     """Whether it changes nothing with these values, so that a plain message needs no card."""
     recipient: RecipientName | None = None
-    """Says who gets its text (bot.core.recipients). Default: the subject, or the summary and the item."""
+    """Says who gets its text (bot.core.recipients). Default: the subject, or the title and the item."""
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
     """Called before a plain message is followed. If it may be for this command, returns the call that gets
     it, in the form of Reply.on_reply."""
@@ -389,11 +389,17 @@ class Command:
     """Commands that list the ids which this one takes. They are offered after an unknown id."""
     label: LazyText | None = None
     """The label of a button that starts it."""
+    title: LazyText | None = None
+    """The heading of its form and its steps, such as "Letter grades". Default: the label."""
     topic: str = ""
     """Where the help lists it."""
     present: Callable[[Conversation[Any], Declared], Awaitable[Present | None]] | None = None
     """For a command that changes only what it is given. It gets the required values, and returns None if
     the user gets no form."""
+
+    @property
+    def page_title(self) -> str:
+        return str(self.title or self.label or self.name.capitalize())
 
     @property
     def args_for_people(self) -> list[Arg]:

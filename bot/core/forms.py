@@ -259,7 +259,7 @@ class Forms:
             tag=_tag(dialog),
             cancel=f"cancel:{steps.tag(dialog)}",
             stage=stage,
-            title=capitalize(command.summary),
+            title=command.page_title,
             fields=fields,
             kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in sent],
             last=next((arg.name for arg in command.args if arg.rest), ""),

@@ -78,11 +78,7 @@ async def name_of(conversation: ChatConversation, command: Command, words: Mappi
     item = item_label(word)
     if command.recipient and (name := command.recipient(words, item if item != word else "")):
         return name
-    return f"{task_of(command)}: {item}" if item != word else task_of(command)
-
-
-def task_of(command: Command) -> str:
-    return capitalize(command.summary).partition(";")[0]
+    return f"{command.page_title}: {item}" if item != word else command.page_title
 
 
 async def subject_of(conversation: ChatConversation, command: Command, words: Mapping[str, str]) -> str:

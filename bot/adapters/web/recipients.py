@@ -12,7 +12,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.i18n import current_language
 from bot.core.last_message import RecentValues
 from bot.core.messages import Incoming, Reply
-from bot.core.recipients import Recipient, name_of, open_recipient, task_of
+from bot.core.recipients import Recipient, name_of, open_recipient
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.history import Json
@@ -51,4 +51,4 @@ class Recipients:
                 async with asyncio.timeout(NAME_SECONDS):
                     name = await name_of(chat, recipient.command, recipient.words)
                     self._names[key] = (await chat.with_titles(Reply(plain(name)))).text.plain
-        return self._names.get(key) or task_of(recipient.command)
+        return self._names.get(key) or recipient.command.page_title

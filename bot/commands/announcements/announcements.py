@@ -210,6 +210,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
     ),
     confirm=preview_announcement,
     recipient=lambda words, item: _("Announcement"),
+    title=N_("Announcement"),
 )
 @by_section("announce")
 async def announce(chat: Chat, values: AnnounceArgs) -> Reply:

@@ -44,6 +44,7 @@ class NewsArgs(TypedDict):
     STUDENTS | STAFF,
     since_arg,
     aside=True,
+    title=N_("News"),
 )
 async def show_news(chat: Chat, values: NewsArgs) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY

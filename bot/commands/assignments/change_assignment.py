@@ -291,6 +291,7 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
     confirm=preview_change,
     amend=choose_rescoring,
     amends_by_buttons=True,
+    title=N_("Assignment settings"),
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")
@@ -328,6 +329,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Repl
     confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),
     is_dangerous=True,
+    title=N_("Withdraw an assignment"),
 )
 async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Reply:
     receipt = await chat.lms.withdraw_assignment(chat.request_id, values["assignment"])

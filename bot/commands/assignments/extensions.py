@@ -159,6 +159,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         date_arg(calendar, "due", due_question(calendar), label=N_("New due date")), parse=calendar.parse_any
     ),
     confirm=preview_extension,
+    title=N_("Extension"),
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     if section := await section_called(chat, values["student"]):
@@ -282,6 +283,7 @@ async def _keep_due_date(chat: Chat, values: AllowAttemptArgs) -> list[Choice]:
     ),
     confirm=preview_attempt,
     confirm_label=N_("Allow"),
+    title=N_("Another attempt"),
 )
 async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     student = await student_name(chat, values["student"])

@@ -222,6 +222,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     due_arg,
     opens_arg,
     confirm=preview_copy,
+    title=N_("Copy an assignment"),
 )
 async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     template = await find_assignment(chat, values["assignment"])

@@ -151,7 +151,12 @@ async def preview_backup(chat: Chat, values: object) -> Reply:
 
 
 @router.command(
-    "backup", N_("save a backup on a course server"), "/backup", ADMINISTRATORS, confirm=preview_backup
+    "backup",
+    N_("save a backup on a course server"),
+    "/backup",
+    ADMINISTRATORS,
+    confirm=preview_backup,
+    title=N_("Backup"),
 )
 async def backup(chat: Chat, values: object) -> Reply:
     saved = await chat.lms.save_backup()

@@ -160,6 +160,7 @@ async def _session_has_ended(chat: Chat) -> bool:
     confirm=_ask_before_link,
     confirms=N_("In Telegram, a sign-in link asks first if you are signed in."),
     confirm_label=N_("Sign in with this link"),
+    title=N_("Welcome"),
 )
 async def start(chat: Chat, values: StartArgs) -> Reply:
     if chat.incoming.provider_response:
@@ -501,6 +502,7 @@ class WhoamiArgs(TypedDict):
         required=False,
     ),
     aside=True,
+    title=N_("Your account"),
 )
 async def whoami(chat: Chat, values: WhoamiArgs) -> Reply:
     if chat.role is Role.ANYONE:
@@ -533,7 +535,7 @@ async def whoami(chat: Chat, values: WhoamiArgs) -> Reply:
     )
 
 
-@router.command("cancel", N_("cancel the current command"), "/cancel", EVERYONE)
+@router.command("cancel", N_("cancel the current command"), "/cancel", EVERYONE, title=N_("Cancel"))
 async def cancel(chat: Chat, values: object) -> Reply:
     """Runs only without an open dialog: the core cancels those. Leaves a quiz, or grading in a row."""
     if chat.expected:

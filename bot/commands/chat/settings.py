@@ -337,6 +337,7 @@ class SettingsArgs(TypedDict):
     aside=True,
     present=_present,
     only_shows=lambda chat, values: values["mail"] is None and _changed(chat, values) == chat.settings,
+    title=N_("Your settings"),
 )
 async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
     if values["mail"] is not None:
@@ -531,6 +532,7 @@ class TutorArgs(TypedDict):
     ),
     present=_present_tutoring,
     aside=True,
+    title=N_("Tutor"),
 )
 async def tutor(chat: Chat, values: TutorArgs) -> Reply:
     switched = {each.off_field: not values[each.name] for each in _SWITCHES if values[each.name] is not None}

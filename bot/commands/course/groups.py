@@ -20,7 +20,13 @@ TITLE_CHARACTERS_MAX = 60
 
 
 @router.command(
-    "linkgroup", N_("link a group chat to the course"), "/linkgroup", INSTRUCTORS, for_sender=True, aside=True
+    "linkgroup",
+    N_("link a group chat to the course"),
+    "/linkgroup",
+    INSTRUCTORS,
+    for_sender=True,
+    aside=True,
+    title=N_("Group chat"),
 )
 async def link_group(chat: Chat, values: object) -> Reply:
     if chat.has_history:
@@ -73,6 +79,7 @@ async def link_group(chat: Chat, values: object) -> Reply:
     INSTRUCTORS,
     for_sender=True,
     aside=True,
+    title=N_("Group chat"),
 )
 async def unlink_group(chat: Chat, values: object) -> Reply:
     if chat.role is not Role.GROUP:

@@ -124,6 +124,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
     ),
     confirm=preview_term,
     is_dangerous=True,
+    title=N_("New term"),
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)

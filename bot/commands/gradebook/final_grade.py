@@ -120,6 +120,7 @@ async def _present(chat: Chat, values: _Student) -> Present:
     label=N_("Set the final grade"),
     confirm=_preview,
     confirms=N_("Asks for confirmation before it changes the grade."),
+    title=N_("Final grade"),
 )
 async def set_final_grade(chat: Chat, values: FinalGradeArgs) -> Reply:
     name, total = await _total(chat, values)

@@ -93,6 +93,7 @@ class GradebookArgs(TypedDict):
     NAME_SEARCH,
     arguments.yes_no_option("drafts", N_("For Canvas or Moodle: include draft grades, yes or no?")),
     aside=True,
+    title=N_("Gradebook"),
 )
 @by_section("gradebook")
 async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:

@@ -64,6 +64,7 @@ async def preview_correction(chat: Chat, values: CorrectGradesArgs) -> Reply | N
     confirm=preview_correction,
     confirms=N_("Asks for confirmation if scores change."),
     confirm_label=N_("Correct all"),
+    title=N_("Score corrections"),
 )
 async def correct_grades(chat: Chat, values: CorrectGradesArgs) -> Reply:
     if values["count"] and (consent := CONSENT.get()):

@@ -67,6 +67,7 @@ class StatsArgs(TypedDict):
         parse=arguments.one_of("released", "graders"),
     ),
     SECTION,
+    title=N_("Statistics"),
 )
 @by_section("stats")
 async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:

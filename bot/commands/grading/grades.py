@@ -293,6 +293,7 @@ class RegradeArgs(TypedDict):
     DEDUCTION,
     lists=("grades",),
     recipient=with_item(lambda item: _("Regrade request for {item}", item=item)),
+    title=N_("Regrade request"),
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.request_regrade(

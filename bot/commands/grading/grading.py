@@ -521,6 +521,7 @@ async def _versions_to_overwrite(chat: Chat, values: GradeArgs) -> list[Choice]:
     confirms=_CONFIRMS_FILES,
     subject=GRADED_WORK,
     lists=("pending",),
+    title=N_("Grade"),
 )
 async def give_grade(chat: Chat, values: GradeArgs) -> Reply:
     work = values["submission"]

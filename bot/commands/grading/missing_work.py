@@ -54,6 +54,7 @@ class OutstandingArgs(TypedDict):
     SECTION,
     PAGE,
     NAME_SEARCH,
+    title=N_("Not handed in"),
 )
 @by_section("outstanding")
 async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
@@ -170,6 +171,7 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
     SECTION,
     confirm=preview_missing,
     confirm_label=N_("Give 0 points"),
+    title=N_("Missing work"),
 )
 @by_section("missing")
 async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:

@@ -187,6 +187,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
     confirm_label=N_("Release"),
     lists=("pending",),
+    title=N_("Release grades"),
 )
 async def release(chat: Chat, values: ReleaseArgs) -> Reply:
     return await (_release_one if values["item"].startswith("S") else _release_all)(chat, values)

@@ -211,6 +211,7 @@ async def _rejection_card(chat: Chat, values: RejectArgs) -> Card | NoCard:
     confirm=_rejection_card,
     confirms=N_("Asks for confirmation for all."),
     is_dangerous=True,
+    title=N_("Reject requests"),
 )
 async def reject(chat: Chat, values: RejectArgs) -> Reply:
     receipt = await chat.lms.reject(chat.request_id, values[PREPARED].split())

@@ -58,6 +58,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     confirm_label=N_("Withdraw"),
     is_dangerous=True,
     lists=("materials",),
+    title=N_("Withdraw a material"),
 )
 async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     receipt = await chat.lms.withdraw_material(chat.request_id, values["material"])

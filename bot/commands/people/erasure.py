@@ -122,6 +122,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     confirm=preview_erasure,
     confirm_label=N_("Erase"),
     is_dangerous=True,
+    title=N_("Erase personal data"),
 )
 async def erase(chat: Chat, values: EraseArgs) -> Reply:
     receipt = await chat.lms.erase(chat.request_id, values[PREPARED])

@@ -67,6 +67,7 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
         rest=True,
     ),
     confirm=preview_renaming,
+    title=N_("Rename a user"),
 )
 async def rename(chat: Chat, values: RenameArgs) -> Reply:
     username, name = values["name"]

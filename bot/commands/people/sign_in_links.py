@@ -79,6 +79,7 @@ class LinkCodeArgs(Prepared):
     "/linkcode barbara",
     ADMINISTRATORS,
     WHO,
+    title=N_("Sign-in links"),
 )
 async def make_links(chat: Chat, values: LinkCodeArgs) -> Reply:
     who = values["who"]
@@ -223,6 +224,7 @@ async def preview_reset(chat: Chat, values: ResetPasswordArgs) -> Reply:
     USER,
     confirm=preview_reset,
     is_dangerous=True,
+    title=N_("Password reset"),
 )
 async def reset_password(chat: Chat, values: ResetPasswordArgs) -> Reply:
     receipt = await chat.lms.reset_password(chat.request_id, values["username"])

@@ -208,6 +208,7 @@ async def preview_disabling(chat: Chat, values: DisableArgs) -> Reply:
     USER,
     confirm=preview_disabling,
     is_dangerous=True,
+    title=N_("Disable an account"),
 )
 async def disable(chat: Chat, values: DisableArgs) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
@@ -235,7 +236,13 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
 
 
 @router.command(
-    "enable", N_("enable a disabled user"), "/enable barbara", ADMINISTRATORS, USER, confirm=preview_enabling
+    "enable",
+    N_("enable a disabled user"),
+    "/enable barbara",
+    ADMINISTRATORS,
+    USER,
+    confirm=preview_enabling,
+    title=N_("Enable an account"),
 )
 async def enable(chat: Chat, values: EnableArgs) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], False)

@@ -51,6 +51,7 @@ class GroupQuizArgs(TypedDict):
         required=False,
     ),
     for_sender=True,
+    title=N_("Group quiz"),
 )
 async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
     if chat.role is not Role.GROUP:

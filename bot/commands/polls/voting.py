@@ -113,6 +113,7 @@ class VoteArgs(TypedDict):
     why_ended=_why_no_code,
     for_sender=True,
     aside=True,
+    title=N_("Poll"),
 )
 async def vote(chat: Chat, values: VoteArgs) -> Reply:
     words, code = values["answer"] or "", values["code"] or ""

@@ -74,6 +74,7 @@ class SourceArgs(TypedDict):
         required=False,
     ),
     aside=True,
+    title=N_("Source"),
 )
 async def open_source(chat: Chat, values: SourceArgs) -> Reply:
     query_id, number = values["question"], values["number"] or 1

@@ -263,6 +263,7 @@ async def _latest(chat: Chat, values: object) -> list[Choice]:
         after_files=True,
     ),
     lists=("questions",),
+    title=N_("Thread"),
 )
 async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
     thread, step, text = await chat.lms.thread(values["question"]), values["step"], values["text"] or ""
@@ -337,6 +338,7 @@ class ForumArgs(TypedDict):
     INSTRUCTORS,
     Arg("mode", N_("Posts to the class: open, held or off?"), parse=_parse_mode, required=False),
     aside=True,
+    title=N_("Forum"),
 )
 async def set_forum(chat: Chat, values: ForumArgs) -> Reply:
     forum = await chat.lms.forum()

@@ -43,6 +43,7 @@ async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
     ),
     confirm=preview_contact,
     confirms=N_("Asks for confirmation before it changes the contact."),
+    title=N_("Emergency contact"),
 )
 async def contact(chat: Chat, values: ContactArgs) -> Reply:
     if values["text"] is None:

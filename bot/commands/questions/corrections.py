@@ -137,6 +137,7 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
     ),
     confirm=preview_edit,
     lists=("announcements", "questions"),
+    title=N_("Correction"),
 )
 async def edit(chat: Chat, values: EditArgs) -> Reply:
     item_id, silent = values["item"], values["notify"] is False
@@ -240,6 +241,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     ),
     confirm=preview_rephrasing,
     lists=("questions",),
+    title=N_("Question in the FAQ"),
 )
 async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
     text, publishes = json.loads(values[PREPARED])

@@ -150,6 +150,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     why_ended=_why_closed,
     lists=("questions", "faq"),
     recipient=with_item(lambda item: _("Reply to {item}", item=item)),
+    title=N_("Reply"),
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     if thread := await _thread_of_reply(chat, values):

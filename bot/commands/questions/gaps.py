@@ -73,6 +73,7 @@ class GapsArgs(TypedDict):
     PAGE,
     aside=True,
     lists=("inbox",),
+    title=N_("Gaps in the materials"),
 )
 async def list_gaps(chat: Chat, values: GapsArgs) -> Reply:
     if values["question"]:
@@ -157,6 +158,7 @@ async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
         parts=_ask_for_wording,
     ),
     confirm=preview_answer,
+    title=N_("Answer a gap"),
 )
 async def answer_gap(chat: Chat, values: AnswerGapArgs) -> Reply:
     query_ids, wording = json.loads(values[PREPARED])
@@ -193,6 +195,7 @@ async def preview_dismissal(chat: Chat, values: DismissGapArgs) -> Card:
     _GAP,
     confirm=preview_dismissal,
     is_dangerous=True,
+    title=N_("Dismiss a gap"),
 )
 async def dismiss_gap(chat: Chat, values: DismissGapArgs) -> Reply:
     query_ids = json.loads(values[PREPARED])

@@ -219,6 +219,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     ),
     lists=("inbox",),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
+    title=N_("Answer"),
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
@@ -292,6 +293,7 @@ async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
     confirm=preview_publication,
     confirms=N_("Asks for confirmation before it adds a question."),
     lists=("questions",),
+    title=N_("FAQ"),
 )
 async def publish(chat: Chat, values: PublishArgs) -> Reply:
     if values["faq"] is False:
@@ -339,6 +341,7 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply 
     confirm=_preview_endorsement,
     confirms=N_("Asks for confirmation if the FAQ would name a student."),
     lists=("questions",),
+    title=N_("Endorse an answer"),
 )
 async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
     if proposed := values.get(PREPARED):
@@ -373,6 +376,7 @@ class CorrectArgs(TypedDict):
         "for files, or if the FAQ would name a student."
     ),
     lists=("questions",),
+    title=N_("Correct the tutor"),
 )
 async def correct(chat: Chat, values: CorrectArgs) -> Reply:
     files = await upload_files(chat, values["files"])
@@ -483,6 +487,7 @@ async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
         REVEAL_REASON_CHARACTERS_MAX,
     ),
     confirm=preview_reveal,
+    title=N_("Author of a question"),
 )
 async def reveal(chat: Chat, values: RevealArgs) -> Reply:
     receipt = await chat.lms.reveal(

@@ -87,6 +87,7 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
     confirms=N_("Asks for confirmation before it sends earlier messages."),
     confirm_label=N_("Send"),
     lists=("questions",),
+    title=N_("Rate an answer"),
 )
 async def rate(chat: Chat, values: RateArgs) -> Reply:
     async with explaining_not_own(chat, values["question"]):
@@ -126,6 +127,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     confirms=N_("Asks first if the new grade of a regrade request is not released."),
     lists=("questions", "regrades"),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
+    title=N_("Close a request"),
 )
 async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     if values["item"].startswith("R"):

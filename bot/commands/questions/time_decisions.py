@@ -126,6 +126,7 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
     confirm=preview_decision,
     confirms=N_("Asks for confirmation of another date, and if the extension may not help as expected."),
     lists=("inbox",),
+    title=N_("Request for more time"),
 )
 async def decide(chat: Chat, values: DecideArgs) -> Reply:
     decision = values["decision"]

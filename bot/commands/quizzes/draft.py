@@ -80,6 +80,7 @@ class DraftQuizArgs(TypedDict):
         choices=_choices,
     ),
     lists=("materials",),
+    title=N_("Quiz from a material"),
 )
 async def draft(chat: Chat, values: DraftQuizArgs) -> Reply:
     material = await chat.lms.material(values["material"])

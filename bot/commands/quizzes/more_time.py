@@ -74,6 +74,7 @@ class AddTimeArgs(TypedDict):
     ),
     _STUDENT,
     ButtonOption("lost", arguments.yes_or_no),
+    title=N_("More minutes"),
 )
 async def add_time(chat: Chat, values: AddTimeArgs) -> Reply:
     quiz, minutes, student = values["assignment"], values["minutes"], values["student"] or ""
@@ -124,6 +125,7 @@ class ExtraTimeArgs(TypedDict):
     _STUDENT,
     Arg("factor", N_("How many times the limit? For example 1.5."), parse=_percent, required=False),
     aside=True,
+    title=N_("Extra time in quizzes"),
 )
 async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
     student, percent = values["student"], values["factor"]

@@ -358,6 +358,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     confirm=preview_change,
     amend=choose_rescoring,
     amends_by_buttons=True,
+    title=N_("Quiz questions"),
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "questions")

@@ -210,6 +210,7 @@ class QuizArgs(Prepared):
     why_ended=_why_ended,
     notes_held_text=_note_held,
     lists=("assignments",),
+    title=N_("Quiz"),
 )
 async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
     if values["assignment"] == PRACTICE:

@@ -62,6 +62,7 @@ class DownloadArgs(TypedDict):
     arguments.yes_no_option("mine", N_("Only your share of the grading: yes or no?")),
     SECTION,
     lists=("assignments",),
+    title=N_("Download submissions"),
 )
 @by_section("download", unless=("mine",))
 async def download(chat: Chat, values: DownloadArgs) -> Reply:

@@ -334,6 +334,7 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     arrange=arranging.change,
     with_controls=arranging.with_controls,
     recipient=with_item(lambda item: _("Your work for {item}", item=item)),
+    title=N_("Your work"),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])

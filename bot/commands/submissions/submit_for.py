@@ -131,6 +131,7 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
     ),
     confirm=preview_for_student,
     confirm_label=N_("Hand in"),
+    title=N_("A student's work"),
 )
 async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
     work = await ready_work(chat, values["files"])

@@ -47,6 +47,7 @@ class BehindArgs(TypedDict):
     PAGE,
     NAME_SEARCH,
     aside=True,
+    title=N_("Falling behind"),
 )
 @by_section("behind")
 async def list_behind(chat: Chat, values: BehindArgs) -> Reply:

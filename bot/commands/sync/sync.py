@@ -152,6 +152,7 @@ def amend_sync(values: SyncArgs, message: str) -> str | None:
     amend=amend_sync,
     confirms=N_("Shows the changes first, and withdraws nothing without asking."),
     label=N_("Publish a week"),
+    title=N_("Course folder"),
 )
 async def sync(chat: Chat, values: SyncArgs) -> Reply:
     """The prepared input tells whether the changes were confirmed, or the withdrawals."""
