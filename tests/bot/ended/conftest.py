@@ -50,7 +50,8 @@ class Clock:
 
 @dataclass
 class User:
-    """Takes three seconds for each message. Its methods return the replies."""
+    """Takes three seconds for each message. Its methods return the replies. It ignores notifications, which
+    arrive at any moment, and can have a button with the same label as a reply."""
 
     clock: Clock
     send: Callable[..., Awaitable[str]]
@@ -90,18 +91,21 @@ async def console(client, clock, folder, *, at_terminal=True):
 
 @asynccontextmanager
 async def telegram(client, clock, folder):
+    def replies():
+        return [each for each in person.messages() if "🔔" not in each.text]
+
     async def send(text: str, label: str, sent: datetime | None = None) -> str:
         """`sent`: the message has waited for the bot since then."""
         before, now = {each.id: each.text for each in person.messages()}, clock.time
         clock.time = sent or now
         if label:
-            update = person.tap([each for each in person.messages() if label in each.labels][-1], label)
+            update = person.tap([each for each in replies() if label in each.labels][-1], label)
         else:
             update = person.say(text)
         clock.time = now
         await bot.handled(update)
-        changed = [each for each in person.messages() if before.get(each.id) != each.text]
-        return "\n".join(f"{each.text} {each.labels}" for each in changed if "🔔" not in each.text)
+        changed = [each for each in replies() if before.get(each.id) != each.text]
+        return "\n".join(f"{each.text} {each.labels}" for each in changed)
 
     async with BotApiServer() as server:
         server.clock = clock.seconds
@@ -118,7 +122,7 @@ async def web(client, clock, folder):
                 {"press": button["data"], "pressedOn": message["id"]}
                 for message in page.messages.values()
                 for button in buttons_of(message)
-                if button["label"] == label
+                if button["label"] == label and message["kind"] != "notification"
             ]
             await page.post(blocks=True, **pressed[-1])
             await page.poll()
