@@ -50,10 +50,51 @@ def test_each_kind_of_import_can_close_a_circle(tmp_path, line):
         check_imports(tmp_path)
 
 
+def type_errors(page: Path, files: Sequence[str]) -> str:
+    tools = ROOT / ".ci/page"
+    has_compiler = (tools / "node_modules/typescript").exists() and shutil.which("node")
+    require(has_compiler, "TypeScript is missing. Run `npm ci` in .ci/page.")
+    settings = {"extends": str(tools / "tsconfig.json"), "compilerOptions": {"skipLibCheck": True}}
+    (page / "tsconfig.json").write_text(json.dumps({**settings, "include": files}))
+    command = ["node", tools / "check_types.mjs"]
+    checked = subprocess.run(command, cwd=page, capture_output=True, text=True, timeout=300, check=False)
+    assert (checked.returncode, checked.stderr) == (1, "")
+    return checked.stdout
+
+
+COMPONENTS = """
+import { html } from "./ui.js";
+/** @param {{title: string, count?: number, isNew?: boolean, children?: unknown}} props */
+const Row = ({ title }) => title;
+const Rule = () => html`<hr />`;
+const shared = { title: "Lab" };
+export const rows = html`
+  <${Row} key="1" title="Week ${1}" count=${2} isNew><b class="any">${shared.title}</b><//>
+  <${Row} ...${shared} /><${Rule} />
+  <${Row} title="Lab" cuont=${2} /> wrong
+  <${Row} ...${shared} isNwe /> wrong
+  <${Row} count=${2} /> wrong
+  <${Row} title="Lab" count="2" /> wrong
+  <${Rule} title="Lab" /> wrong
+  <p title=${shared.titel}> wrong
+    ${[1].map((count) => html`<${Row} title="Lab" count=${count} />`)}
+    ${[1].map((count) => html`<${Row} title=${count} />`)} wrong
+  </p>`;
+shared.count; // wrong
+"""
+
+
+@pytest.mark.slow
+def test_a_wrong_property_of_a_component_fails_the_type_check_at_its_line(tmp_path):
+    page = shutil.copytree(PAGE, tmp_path / "page")
+    (page / "rows.js").write_text(COMPONENTS)
+    errors = type_errors(page, ["rows.js"])
+    wrong = [str(number) for number, line in enumerate(COMPONENTS.split("\n"), 1) if line.endswith("wrong")]
+    assert re.findall(r"^\S+\((\d+),", errors, re.MULTILINE) == wrong, errors
+
+
 @pytest.mark.slow
 def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(tmp_path, monkeypatch):
-    compiler = ROOT / ".ci/page/node_modules/.bin/tsc"
-    require(compiler.exists() and shutil.which("node"), "TypeScript is missing. Run `npm ci` in .ci/page.")
     example = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### From the contract to the page")[2]
     python, script = re.findall(r"```\w+\n(.*?)```", example, re.DOTALL)[:2]
     tip = make_dataclass("Tip", [(re.search(r"uint32 (\w+)", example)[1], int)])
@@ -72,10 +113,6 @@ def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(tmp_
     }
     for name, text in {"tips.js": script, **wrong}.items():
         (page / name).write_text(text)
-    settings = {"extends": str(ROOT / ".ci/page/tsconfig.json"), "include": ["tips.js", *wrong]}
-    (page / "tsconfig.json").write_text(json.dumps(settings))
-    checked = subprocess.run(
-        [compiler, "--skipLibCheck"], cwd=page, capture_output=True, text=True, timeout=120, check=False
-    )
-    assert set(re.findall(r"^(\S+)\(\d", checked.stdout, re.MULTILINE)) == set(wrong), checked.stdout
-    assert "'minutes' does not exist on type 'Tip'" in checked.stdout
+    errors = type_errors(page, ["tips.js", *wrong])
+    assert set(re.findall(r"^(\S+)\(\d", errors, re.MULTILINE)) == set(wrong), errors
+    assert "'minutes' does not exist on type 'Tip'" in errors

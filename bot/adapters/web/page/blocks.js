@@ -30,7 +30,9 @@ import { html, useEffect, useState } from "./ui.js";
  */
 export const MODULES = {};
 
-/** @type {Record<string, Function>} */
+/** @typedef {(props: {block: any, controls: Controls}) => unknown} BlockComponent takes a block of its own kind */
+
+/** @type {Record<string, BlockComponent>} */
 const components = { Text, Listing, Search, Facts, Table, InPanel };
 
 /** @param {{blocks: Block[], controls: Controls}} props */
@@ -51,7 +53,7 @@ function Loaded({ block, controls }) {
   useEffect(() => {
     importInTurn(MODULES[block.kind]).then(
       (module) => {
-        components[block.kind] = /** @type {Function} */ (module[block.kind]);
+        components[block.kind] = /** @type {BlockComponent} */ (module[block.kind]);
         setState("loaded");
       },
       () => setState("failed"),

@@ -190,11 +190,13 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
       const edits = { ...now.edits, [name]: { label, before: field.value, value, rows } };
       keepFilled([{ ...now, edits, isSent: false }]);
     }
-    const rows = field.grid && rowsIn(field, entered);
-    return html`
-      <${rows ? RowsField : FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}
-        error=${problems[name] ?? (isAnswered ? "" : field.error)} onFiles=${setFiles}
-        ...${{ field, block, files, rows, rowsOf }} />`;
+    const error = problems[name] ?? (isAnswered ? "" : field.error);
+    const shared = { key: name, id: `${id}-${name}`, value: valueIn(field, entered), onChange, error, block };
+    const { grid } = field;
+    const rows = grid && rowsIn(field, entered);
+    if (rows)
+      return html`<${RowsField} ...${shared} field=${{ ...field, grid }} rows=${rows} rowsOf=${rowsOf} />`;
+    return html`<${FormField} ...${shared} field=${field} files=${files} onFiles=${setFiles} />`;
   }
 
   return html`

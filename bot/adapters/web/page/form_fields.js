@@ -13,14 +13,14 @@ import { Upload } from "./uploads.js";
 
 /**
  * @typedef {object} Props
- * @property {Field} field
- * @property {FormBlock} block
+ * @property {Pick<Field, "name" | "label" | "kind" | "required" | "choices" | "time"> & Partial<Field>} field
+ * @property {Pick<FormBlock, "zone"> & Partial<FormBlock>} block
  * @property {string} id
  * @property {string} value as one would type it
  * @property {(value: string) => void} onChange
- * @property {string} error
- * @property {Upload[]} files
- * @property {(files: Upload[]) => void} onFiles
+ * @property {string} [error]
+ * @property {Upload[]} [files]
+ * @property {(files: Upload[]) => void} [onFiles]
  *
  * @typedef {Props & {aria: object}} InputProps
  * @typedef {{target: HTMLInputElement}} Typed
@@ -206,7 +206,7 @@ export function unfinishedDates(form) {
 }
 
 /** @param {InputProps} props */
-function Files({ field: { filesMax }, files, onFiles, aria }) {
+function Files({ field: { filesMax = 1 }, files = [], onFiles = () => {}, aria }) {
   const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
   const [problem, setProblem] = useState("");
   const kept = filesMax === 1 ? [] : files;
@@ -233,7 +233,7 @@ function Files({ field: { filesMax }, files, onFiles, aria }) {
     ${problem && html`<p class="field-error" role="alert">${problem}</p>`}`;
 }
 
-/** @type {Record<string, Function>} */
+/** @type {Record<string, (props: InputProps) => unknown>} */
 const INPUTS = {
   text: Lines,
   person: Person,

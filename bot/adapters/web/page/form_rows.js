@@ -201,7 +201,7 @@ function sharedChoices(column, cell, rows) {
   };
 }
 
-/** @param {import("./form_picker.js").CellProps} props */
+/** @param {Omit<import("./form_picker.js").CellProps, "free">} props */
 function ForEach({ column, input, value, onChange, choices }) {
   const numbers = Object.fromEntries(wordsOf(value).map((word) => word.split("=")));
   return choices.map((choice, at) => {
@@ -215,7 +215,7 @@ function ForEach({ column, input, value, onChange, choices }) {
       );
     }
     return html`<${Cell} key=${choice.value} column=${{ ...column, kind: "decimal", label: `${choice.label}: ${column.label}` }}
-      input=${{ ...input, id: `${input.id}-${at}` }} value=${numbers[choice.value] ?? ""} onChange=${set} />`;
+      input=${{ ...input, id: `${input.id}-${at}` }} value=${numbers[choice.value] ?? ""} onChange=${set} choices=${[]} free=${[]} />`;
   });
 }
 

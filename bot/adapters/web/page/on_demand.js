@@ -24,7 +24,9 @@ export const LoadedProjector = () => html`<${LoadedScreen} load=${() => import("
 
 export function LoadedPoll() {
   const { poll } = useStore(current);
-  const [module, setModule] = useState(/** @type {{Ballot: Function} | "failed" | null} */ (null));
+  const [module, setModule] = useState(
+    /** @type {typeof import("./poll/ballot.js") | "failed" | null} */ (null),
+  );
   useEffect(() => {
     if (poll) importInTurn(() => import("./poll/ballot.js")).then(setModule, () => setModule("failed"));
   }, [poll]);
@@ -33,9 +35,9 @@ export function LoadedPoll() {
   return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
 }
 
-/** @param {{load: () => Promise<{Screen: Function}>}} props */
+/** @param {{load: () => Promise<{Screen: () => unknown}>}} props */
 function LoadedScreen({ load }) {
-  const [module, setModule] = useState(/** @type {{Screen: Function} | "failed" | null} */ (null));
+  const [module, setModule] = useState(/** @type {{Screen: () => unknown} | "failed" | null} */ (null));
   useEffect(() => {
     importInTurn(load).then(setModule, () => setModule("failed"));
     return () => queueMicrotask(focusChat);
@@ -47,7 +49,9 @@ function LoadedScreen({ load }) {
     </main>`;
 }
 
-/** @type {Map<Function, {Place: Function}>} */
+/** @typedef {{Place: (props: {address: string, isShown: boolean}) => unknown}} PlaceModule */
+
+/** @type {Map<Function, PlaceModule>} */
 const places = new Map();
 const loadPlace = () => import("./places/place.js");
 const loadGrid = () => import("./grid/place.js");
@@ -66,9 +70,7 @@ function loaderOf(address) {
 /** @param {{address: string, isShown: boolean}} props */
 export function LoadedPlace(props) {
   const load = loaderOf(props.address);
-  const [module, setModule] = useState(
-    /** @type {{Place: Function} | "failed" | undefined} */ (places.get(load)),
-  );
+  const [module, setModule] = useState(/** @type {PlaceModule | "failed" | undefined} */ (places.get(load)));
   useEffect(() => {
     importInTurn(load).then(
       (found) => {

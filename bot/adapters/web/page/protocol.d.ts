@@ -113,9 +113,9 @@ export interface FormBlock {
 
 export interface MessageFile {
   name: string;
-  mediaType: string;
+  mediaType?: string;
   size: number;
-  picture: boolean;
+  picture?: boolean;
   url: string;
   /** Of a file that belongs to a place, and to no message. */
   stored?: { item: string; sha256: string };

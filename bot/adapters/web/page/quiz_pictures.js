@@ -21,9 +21,9 @@ export function QuizPictures({ quiz, pictures }) {
 
 /**
  * It loads again after a failure, because a student whose time runs should not have to reload the page.
- * @param {{quiz: string, picture: Picture, number: number}} props
+ * @param {{quiz: string, picture: Picture, number?: number}} props
  */
-export function QuizPicture({ quiz, picture: { sha256, description, upload }, number }) {
+export function QuizPicture({ quiz, picture: { sha256, description, upload }, number = 0 }) {
   const [tries, setTries] = useState(0);
   const [failures, setFailures] = useState(0);
   useEffect(() => {

@@ -102,7 +102,9 @@ function closeOnEscape() {
 /** @param {{subject: Subject, opener: Element | null, modal: boolean}} props */
 export function Side({ subject, opener, modal }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
-  const [viewer, setViewer] = useState(/** @type {{Panel: Function} | "failed" | null} */ (null));
+  const [viewer, setViewer] = useState(
+    /** @type {typeof import("./viewer/panel.js") | "failed" | null} */ (null),
+  );
   useEffect(
     () => void importInTurn(() => import("./viewer/panel.js")).then(setViewer, () => setViewer("failed")),
     [],

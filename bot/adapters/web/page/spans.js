@@ -152,7 +152,7 @@ function inline({ text, style, detail }, scope, onCommand) {
     case "spoiler":
       return html`<${Spoiler} key=${text} text=${text} />`;
     case "formula":
-      return html`<${Formula} latex=${detail.slice(1, -1)} fallback=${text} scope=${scope} />`;
+      return html`<${Formula} latex=${detail.slice(1, -1)} display=${false} fallback=${text} scope=${scope} />`;
     case "link":
       if (text === ` (${detail})`) return tappable(text);
       return html`<${ExternalLink} address=${detail}>${text}<//>`;

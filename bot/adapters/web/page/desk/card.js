@@ -63,7 +63,7 @@ export function Card({ desk, work, comments, onShow }) {
         ({ title, part, rows }) => html`<div key=${title}>
           ${title && html`<${GroupTitle} desk=${desk} title=${title} part=${part} />`}
           <ul class="desk-comments" aria-label=${[_("Comments"), title].filter(Boolean).join(": ")}>
-            ${rows.map((each, at) => html`<${CommentRow} key=${each.id || at} comment=${part ? { ...each, price: shownChange(each.points) } : each} isDisputed=${each.id && disputed.includes(each.id)} onShow=${onShow} />`)}
+            ${rows.map((each, at) => html`<${CommentRow} key=${each.id || at} comment=${part ? { ...each, price: shownChange(each.points) } : each} isDisputed=${Boolean(each.id) && disputed.includes(each.id)} onShow=${onShow} />`)}
           </ul>
         </div>`,
       )}

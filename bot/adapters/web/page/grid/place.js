@@ -48,7 +48,7 @@ export function Place({ address, isShown }) {
   }, [isInFront]);
 
   const onClose = () => setDialog(null);
-  /** @type {(name: string, title: string) => unknown} */
+  /** @type {(name: "release" | "export", title: string) => unknown} */
   const menu = (name, title) =>
     button(title, () => setDialog(html`<${Menu} menu=${name} title=${title} onClose=${onClose} />`));
   const showHistory = () => setDialog(html`<${History} onClose=${onClose} />`);

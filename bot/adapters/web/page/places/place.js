@@ -131,7 +131,9 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
 
 /** @param {{subject: Subject}} props */
 function Reader({ subject }) {
-  const [viewer, setViewer] = useState(/** @type {{Panel: Function} | "failed" | null} */ (null));
+  const [viewer, setViewer] = useState(
+    /** @type {typeof import("../viewer/panel.js") | "failed" | null} */ (null),
+  );
   useEffect(
     () => void importInTurn(() => import("../viewer/panel.js")).then(setViewer, () => setViewer("failed")),
     [],

@@ -193,7 +193,10 @@ function Form({ editing }) {
 /** @param {Props} props */
 function Settings({ editing }) {
   const { settings } = editing.content;
-  /** @param {keyof EditedSettings} name */
+  /**
+   * @template {keyof EditedSettings} Name
+   * @param {Name} name
+   */
   const bound = (name) => ({
     id: name,
     value: settings[name],

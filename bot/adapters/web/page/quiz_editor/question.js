@@ -29,7 +29,10 @@ export function QuestionFields(props) {
   const { editing, question } = props;
   const { key, kind } = question;
   const { groups, settings } = editing.content;
-  /** @param {keyof Question} name */
+  /**
+   * @template {keyof Question} Name
+   * @param {Name} name
+   */
   const bound = (name) => ({
     id: name,
     value: question[name],

@@ -124,7 +124,7 @@ function Corrections({ correction, index, title, run }) {
         lacks(each) ? _("{paper} (lacks this page)", { paper: titleOf(exam, each) }) : titleOf(exam, each),
       ]),
     ])}
-    ${target && html`<div inert><${Thumbnails} key=${target.id} exam=${exam} paper=${target} /></div>`}
+    ${target && html`<div inert><${Thumbnails} key=${target.id} exam=${exam} paper=${target} onOpen=${() => {}} /></div>`}
     <div class="buttons">
       ${button(_("Move this page"), () => run(() => correction.move([index], target)))}
       ${later.length > 0 && button(_("Move it and the later pages"), () => run(() => correction.move([index, ...later], target)))}

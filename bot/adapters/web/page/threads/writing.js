@@ -79,7 +79,7 @@ export function PostForm({
   const { key, text, files } = draft;
   const [problem, setProblem] = useState("");
   const [isChecking, setChecking] = useState(false);
-  const [advice, setAdvice] = useState(/** @type {unknown[]} */ ([]));
+  const [advice, setAdvice] = useState(/** @type {import("../protocol.js").Block[]} */ ([]));
   const [showsPreview, setShowsPreview] = useState(false);
   const sending = useStore(actions).items.find(({ note, failure }) => note?.draft === key && !failure);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));

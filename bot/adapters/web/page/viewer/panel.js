@@ -60,7 +60,7 @@ function Opened({ subject, onClose, onPress }) {
     </div>
     ${parts.length > 1 && html`<${Choices} label=${_("Files")} names=${parts.map(({ name }) => name)} chosen=${chosen} onChoose=${choose} />`}
     ${shown && !response.data && html`<${Status} response=${response} />`}
-    ${response.data && isWork && html`<${GradedWork} comments=${response.data.comments} item=${shown?.item} parts=${response.data.parts} atReport=${shown?.at_report} atMark=${shown?.mark} />`}
+    ${shown && response.data && isWork && html`<${GradedWork} comments=${response.data.comments} item=${shown.item} parts=${response.data.parts} atReport=${shown.at_report} atMark=${shown.mark} />`}
     ${response.data && !isWork && !part && html`<p class="panel-status">${_("There is nothing to show here.")}</p>`}
     ${part && html`<${PartView} key=${chosen} part=${part} onPress=${onPress} />`}`;
 }

@@ -41,7 +41,7 @@ export function hiddenName(name, number) {
  *   submission opens in this file
  */
 
-/** @param {Props} props */
+/** @type {(props: Props) => unknown} */
 export function FileView({ source, file, name, pins, settings, isFirst, beginsClosed, opening }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const [isOpen, setOpen] = useState(!beginsClosed || pins.length > 0);
