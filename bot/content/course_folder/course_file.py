@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from difflib import get_close_matches
+from functools import partial
 from typing import Any, TypeVar
 
 from bot.content.course_folder.folder import COURSE_FILE, FolderFile
@@ -16,6 +17,8 @@ from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
+from bot.settings.kinds import FileDates
+from bot.settings.table import SettingTable
 from documents import text_files
 
 T = TypeVar("T")
@@ -107,6 +110,15 @@ class Table:
         with self.problems.at(self.place(key)):
             return [parse(_as_text(each)) for each in (value if isinstance(value, list) else [value])]
         return []
+
+    def settings(self, declared: SettingTable, dates: FileDates | None = None) -> dict[str, Any]:
+        """The values that the table has for these settings, by their names."""
+        values = {}
+        for setting in declared:
+            values[setting.name] = self.get(setting.key, partial(setting.from_file, dates=dates))
+            if setting.needs and setting.key in self.values:
+                self.require(declared[setting.needs].key)
+        return declared.given(values)
 
     def require(self, *keys: str) -> None:
         for key in keys:

@@ -15,6 +15,8 @@ from functools import cached_property
 from typing import Generic, TypeVar
 
 from bot.client import Origin
+from bot.settings.kinds import DateKind
+from bot.settings.table import SettingTable
 
 T = TypeVar("T")
 
@@ -103,6 +105,16 @@ def compare(folder: Settings, course: Settings, origin: Origin | None, now: date
         from_chat=[name for name in differing if name not in changed],
         from_both=[name for name in changed if name in before and course.get(name) != before[name]],
     )
+
+
+def digests(declared: SettingTable, record: object) -> dict[str, str]:
+    """The record's settings in the form that an origin stores."""
+    found = {}
+    for setting in declared.without_parts():
+        is_opening = isinstance(setting.kind, DateKind) and setting.kind.is_opening
+        value = setting.compared(record)
+        found[setting.origin_key] = opening(value) if is_opening else digest(value)
+    return found
 
 
 def digest(value: object) -> str:

@@ -1,0 +1,1 @@
+"""The settings of a course and its items, each declared once. See "A setting" in bot/DESIGN.md."""

@@ -1,0 +1,20 @@
+"""All tables of settings. The manual's reference and the test of every setting follow this list."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from bot.settings.table import SettingTable
+
+
+@dataclass(frozen=True, slots=True)
+class Listed:
+    heading: str
+    table: SettingTable
+    commands: tuple[str, ...]
+    """The commands that have its options. The last one changes what exists."""
+    entry: str = ""
+    """The entry of course.toml that has its keys, such as "quiz". Empty for the top of the file."""
+
+
+CATALOG: tuple[Listed, ...] = ()
