@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot import arguments
@@ -21,12 +20,12 @@ from bot.core.inputs import Cells, Column, Kind, Rows
 from bot.core.parser import quote
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
-    LATE_DAYS_MAX,
     LATE_INTERVAL_SECONDS_MAX,
     POINTS_MAX,
     RUBRIC_LINES_MAX,
 )
 
+DUE_QUESTION = N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.")
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
 _RUBRIC_NEEDS_WHOLE_POINTS = N_(
@@ -52,6 +51,14 @@ def late(words: str) -> LatePolicy:
     if not (1 <= int(match["percent"]) <= 100 and is_valid_interval):
         raise BadValue(_LATE_NOT_UNDERSTOOD)
     return LatePolicy(int(match["percent"]), interval)
+
+
+def late_words(policy: LatePolicy) -> str:
+    """Writes the policy as it is typed: `10%/day min=40%`."""
+    hours = policy.interval // HOUR
+    interval = {1: "hour", 24: "day", 168: "week"}.get(hours, f"{hours}h")
+    minimum = f" min={policy.minimum_percent}%" if policy.minimum_percent else ""
+    return f"{policy.percent}%/{interval}{minimum}"
 
 
 def percent(word: str) -> int:
@@ -135,37 +142,6 @@ LATE_ROW = Rows(
     _typed_late,
     hint=N_("A period that has begun counts in full."),
 )
-BEST = arguments.switch(
-    "best",
-    N_("Does the best attempt count, instead of the newest? Type yes or no."),
-    N_("The best attempt counts"),
-    N_("Otherwise the newest one counts."),
-)
-FINAL = replace(
-    arguments.switch(
-        "final",
-        N_("Does a released grade end the student's attempts? Type yes or no."),
-        N_("No new attempt after the grade is released"),
-        N_("Otherwise students can read your comments and hand in again."),
-    ),
-    is_prominent=True,
-)
-PAPER = replace(
-    arguments.switch(
-        "paper",
-        N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
-        N_("Exam on paper"),
-        N_("You enter its grades or upload its scans. Its date can be in the past."),
-    ),
-    is_prominent=True,
-)
-LATE_DAYS = arguments.number_option(
-    "latedays",
-    N_("How many free late days can a student spend on it? 0 allows none."),
-    0,
-    LATE_DAYS_MAX,
-    N_("Free late days for it"),
-)
 
 
 def main_facts(maximum: int, due: datetime, rules: AssignmentRules, calendar: Calendar) -> list[FactPair]:
@@ -187,34 +163,11 @@ def points_fact(maximum: int) -> FactPair:
     return _("Points"), phrases.format_points(maximum)
 
 
-def rule_facts(rules: AssignmentRules, due: datetime, calendar: Calendar, questions: int) -> list[FactPair]:
-    """`questions` is their number, if it is a quiz."""
-    return [
-        (_("Quiz"), ngettext("{count} question", "{count} questions", questions) if questions else None),
-        (_("On paper"), _("nothing is handed in here"))
-        if rules.on_paper
-        else (_("Late work"), _late_work(rules, due, calendar)),
-        (_("Late penalty"), _late_policy(rules.late) if rules.late else None),
-        (_("Free late days"), _late_days_limit(rules.late_days_max)),
-        (_("Attempts"), _attempts(rules)),
-        (_("After the grade"), _("no new attempt") if rules.final_grade else None),
-        (_("Rubric"), ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)),
-    ]
+def quiz_fact(questions: int) -> FactPair:
+    return _("Quiz"), ngettext("{count} question", "{count} questions", questions) if questions else None
 
 
-def _attempts(rules: AssignmentRules) -> str:
-    if rules.best_attempt:
-        return _("{attempts}; the best one counts", attempts=rules.attempts_max or _("any number"))
-    return str(rules.attempts_max or "")
-
-
-def _late_days_limit(days: int | None) -> str:
-    if days is None:
-        return ""
-    return _("at most {count}", count=days) if days else _("cannot be spent on it")
-
-
-def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> str:
+def late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> str:
     cutoff = rules.cutoff
     if cutoff is None:
         return "" if rules.late else _("accepted without penalty")
@@ -228,7 +181,7 @@ def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> str
     return _("accepted until {when}", when=when)
 
 
-def _late_policy(policy: LatePolicy) -> str:
+def describe_late(policy: LatePolicy) -> str:
     penalty = _("{percent} of the points", percent=percentage(policy.percent))
     penalty = f"{penalty} {_for_every(policy.interval)}"
     if not policy.minimum_percent:
@@ -303,8 +256,7 @@ def _late_by(span: timedelta) -> str:
 
 
 def due_question(calendar: Calendar) -> LazyText:
-    zone = LazyTimeZone(calendar.course_zone)
-    return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)
+    return DUE_QUESTION.with_values(zone=LazyTimeZone(calendar.course_zone))
 
 
 async def corrections_to_offer(chat: Chat, only_id: str = "") -> list[tuple[str, str]]:

@@ -117,6 +117,12 @@ class Assignment(AssignmentFields):
     def due(self) -> datetime:
         return self.extended_due or self.everybodys_due
 
+    @property
+    def content(self) -> AssignmentContent:
+        return AssignmentContent(
+            self.title, self.instructions, self.points, self.everybodys_due, self.rules, self.hundredths
+        )
+
 
 @dataclass(frozen=True, slots=True)
 class AssignmentContent:

@@ -2,36 +2,23 @@
 
 from __future__ import annotations
 
-from bot.arguments.assignment_rules import HOUR
 from bot.client import (
     AssignmentChange,
     AssignmentContent,
     AssignmentEffects,
-    LatePolicy,
     Rescoring,
 )
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, unless_zero
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.table import change_line
 
-EXCERPT_CHARACTERS_MAX = 80
-
+_SETTINGS = {setting.contract_name: setting for setting in ASSIGNMENT_SETTINGS}
 LABELS = {
-    "title": N_("Title"),
-    "instructions": N_("Instructions"),
-    "points": N_("Points"),
-    "due": N_("Due"),
-    "opens": N_("Opens"),
-    "cutoff": N_("Late work accepted until"),
-    "attempts_max": N_("Attempts"),
-    "late": N_("Late penalty"),
-    "rubric": N_("Rubric"),
+    **{name: setting.short_label for name, setting in _SETTINGS.items()},
     "files": N_("Files"),
     "quiz": N_("Questions"),
-    "on_paper": N_("On paper"),
-    "best_attempt": N_("The best attempt counts"),
-    "final_grade": N_("No new attempt after the grade is released"),
-    "late_days_max": N_("Late days"),
 }
 """The keys are the names of the fields in the API."""
 _RESCORINGS = {
@@ -64,51 +51,15 @@ def early_marks(attempts_max: int) -> list[str]:
 
 
 def _line(name: str, before: AssignmentContent, after: AssignmentContent, calendar: Calendar) -> str:
-    label = str(LABELS.get(name, name))
-    old, new = _value(name, before, calendar), _value(name, after, calendar)
-    if old == new:
-        # Students do not get the values of some fields.
-        return _("{field}: changed", field=label)
-    return _("{field}: {before} → {after}", field=label, before=old, after=new)
+    return change_line(LABELS.get(name, name), _value(name, before, calendar), _value(name, after, calendar))
 
 
-def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  # noqa: PLR0911 -- one for each field
-    rules = content.rules
-    match name:
-        case "title":
-            return content.title
-        case "instructions":
-            words = " ".join(content.instructions.split())
-            return f"“{phrases.excerpt(words, EXCERPT_CHARACTERS_MAX)}”" if words else _("none")
-        case "points":
-            return phrases.format_points(content.maximum)
-        case "due":
-            return calendar.deadline(content.due)
-        case "opens":
-            return calendar.absolute(rules.opens) if rules.opens else _("immediately")
-        case "cutoff":
-            return calendar.deadline(rules.cutoff) if rules.cutoff else _("no limit")
-        case "attempts_max":
-            return str(rules.attempts_max) if rules.attempts_max else _("no limit")
-        case "late":
-            return late_words(rules.late) if rules.late else _("none")
-        case "on_paper" | "best_attempt" | "final_grade":
-            return _("yes") if getattr(rules, name) else _("no")
-        case "late_days_max":
-            return _("as in the course") if rules.late_days_max is None else str(rules.late_days_max)
-        case "rubric":
-            return ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric) or _("none")
-        case "files":
-            return ", ".join(file.name for file in rules.files) or _("none")
-    return ""
-
-
-def late_words(policy: LatePolicy) -> str:
-    """Writes the policy as it is typed: `10%/day min=40%`."""
-    hours = policy.interval // HOUR
-    interval = {1: "hour", 24: "day", 168: "week"}.get(hours, f"{hours}h")
-    minimum = f" min={policy.minimum_percent}%" if policy.minimum_percent else ""
-    return f"{policy.percent}%/{interval}{minimum}"
+def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:
+    if name == "points":
+        return phrases.format_points(content.maximum)  # those of a quiz can have a fraction
+    if name == "files":
+        return ", ".join(file.name for file in content.rules.files) or _("none")
+    return _SETTINGS[name].shown(content, calendar) if name in _SETTINGS else ""
 
 
 def describe_effects(effects: AssignmentEffects) -> list[str]:

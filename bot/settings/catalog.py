@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.materials import MATERIAL_SETTINGS
+from bot.settings.quizzes import QUIZ_SETTINGS
 from bot.settings.table import SettingTable
 
 
@@ -17,4 +20,8 @@ class Listed:
     """The entry of course.toml that has its keys, such as "quiz". Empty for the top of the file."""
 
 
-CATALOG: tuple[Listed, ...] = ()
+CATALOG: tuple[Listed, ...] = (
+    Listed("Assignments", ASSIGNMENT_SETTINGS, ("newassignment", "changeassignment"), "assignment"),
+    Listed("Quizzes", QUIZ_SETTINGS, ("newquiz", "changequiz"), "quiz"),
+    Listed("Materials", MATERIAL_SETTINGS, ("upload",), "material"),
+)

@@ -75,14 +75,14 @@ class DateKind:
         return weeks.written(moment)
 
 
-def line(characters_max: int) -> ValueKind[str]:
+def line(characters_max: int, *, may_be_empty: bool = False) -> ValueKind[str]:
+    """With `may_be_empty`, course.toml can have "" for it."""
     parse = arguments.bounded(characters_max)
-    return ValueKind(
-        parse,
-        Input(Kind.LINE),
-        from_file=lambda words: parse(CONTROL_CHARACTER.sub(" ", words)),
-        compared=str.strip,
-    )
+
+    def from_file(words: str) -> str:
+        return "" if may_be_empty and not words else parse(CONTROL_CHARACTER.sub(" ", words))
+
+    return ValueKind(parse, Input(Kind.LINE), from_file=from_file, compared=str.strip)
 
 
 def text(characters_max: int) -> ValueKind[str]:
@@ -151,3 +151,10 @@ RUBRIC = ValueKind(
     shown=lambda rubric: ", ".join(f"{part.criterion} {part.points}" for part in rubric),
     to_file=lambda rubric: assignment_rules.rubric_text(rubric, ", "),
 )
+LATE_PENALTY = ValueKind(
+    assignment_rules.late,
+    Input(Kind.LINE, rows=assignment_rules.LATE_ROW),
+    typed=lambda policy: assignment_rules.late_words(replace(policy, minimum_percent=0)),
+    shown=assignment_rules.late_words,
+)
+"""Its minimum is a setting of its own."""

@@ -136,7 +136,8 @@ class Setting:
     def from_file(self, words: str, dates: FileDates | None = None) -> Any:
         """Reads its value in course.toml, which can also name the default. Raises BadValue."""
         if isinstance(self.kind, DateKind):
-            assert dates is not None
+            if dates is None:
+                raise TypeError(f"{self.key} is a date, which needs the weeks of the term")
             return self.kind.from_file(words, dates)
         if self.default is not None and words == self.kind.typed(self.default):
             return self.default

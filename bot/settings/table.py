@@ -59,7 +59,7 @@ class SettingTable:
 
     def with_values(self, record: Record, values: Mapping[str, object]) -> Record:
         """Returns the record with the given values. The other settings stay."""
-        return self._changed(record, self.given(values))
+        return self.replaced(record, self.given(values))
 
     def with_words(self, record: Record, words: Mapping[str, object], calendar: Calendar) -> Record:
         """Returns the record with the values of these words. Raises BadArgument."""
@@ -67,7 +67,7 @@ class SettingTable:
         for name, typed in self.given(words).items():
             with arguments.blaming(name):
                 values[name] = self[name].parse(typed, calendar)
-        return self._changed(record, values)
+        return self.replaced(record, values)
 
     def words(self, record: object, calendar: Calendar) -> dict[str, str]:
         """The present values for a form."""
@@ -98,8 +98,8 @@ class SettingTable:
                 old = setting.put(old, setting.of(new))
         return old
 
-    def _changed(self, record: Record, values: Mapping[str, object]) -> Record:
-        """Every setting is written, so that a part keeps its value if only the whole is given."""
+    def replaced(self, record: Record, values: Mapping[str, object]) -> Record:
+        """Sets these values, of which None removes one. A part stays if only its whole is replaced."""
         changed = record
         for setting in self:
             changed = setting.put(changed, values.get(setting.name, setting.of(record)))

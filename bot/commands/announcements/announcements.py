@@ -12,7 +12,7 @@ from bot.chat import Chat
 from bot.client import Announcement, NewAnnouncement, Part, current_term
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
-from bot.commands.materials.scheduled import at_arg, scheduled_card
+from bot.commands.materials.scheduled import scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
@@ -23,6 +23,7 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import quote
 from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, saved_card, searched
 from bot.replies.text_edits import describe_edits
+from bot.settings.materials import MATERIAL_SETTINGS
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
 from protos.shared.name_order import name_list
@@ -202,7 +203,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
         "text", N_("What is the announcement?"), TEXT_CHARACTERS_MAX, label=N_("Announcement")
     ),
     SECTION,
-    at_arg,
+    MATERIAL_SETTINGS["at"].arg(),
     Option(
         "outstanding",
         N_("Only for those who have not handed in which assignment?"),

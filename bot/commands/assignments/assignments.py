@@ -41,6 +41,7 @@ from bot.replies.assignment_changes import describe_change
 from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
 from bot.replies.late_day_lines import late_days_available
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_order import by_family_name
@@ -293,7 +294,8 @@ async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_
     limit = ngettext("{count} minute, plus any extra time", "{count} minutes, plus any extra time", minutes)
     return facts(
         *pairs,
-        *assignment_rules.rule_facts(rules, due, calendar, assignment.questions),
+        assignment_rules.quiz_fact(assignment.questions),
+        *ASSIGNMENT_SETTINGS.facts(replace(assignment.content, due=due), calendar),
         (_("Time limit"), limit if minutes else None),
         (_("Teams"), teams),
         (_("Tests"), _testing(assignment)),

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import Final, TypedDict
+from typing import TypedDict
 
 from bot import arguments
-from bot.arguments import assignment_rules
-from bot.arguments.assignment_rules import due_question, rubric_text
+from bot.arguments.assignment_rules import rubric_text
 from bot.chat import Chat
 from bot.client import (
     Assignment,
     AssignmentContent,
-    AssignmentRules,
     ChangedAssignment,
-    File,
-    LatePolicy,
     LmsError,
     Receipt,
     Rescoring,
@@ -33,15 +29,6 @@ from bot.commands.assignments.assignments import (
     find_changeable,
 )
 from bot.commands.assignments.new_assignment import (
-    CUTOFF_QUESTION,
-    INSTRUCTIONS,
-    OPENS_QUESTION,
-    POINTS,
-    RULES,
-    TITLE,
-    cutoff_arg,
-    due_arg,
-    opens_arg,
     opens_at_night,
 )
 from bot.commands.assignments.rescoring import (
@@ -67,21 +54,20 @@ from bot.core.command import (
     Prepared,
     Present,
 )
-from bot.core.dates import Calendar
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, LazyText, _, unless_zero
-from bot.core.inputs import Kind
 from bot.core.messages import FileRef, Reply
 from bot.core.phrases import plain_points
 from bot.core.richtext import bold
 from bot.replies import card, saved_card, upload_files
-from bot.replies.assignment_changes import describe_change, describe_effects, early_marks, late_words
+from bot.replies.assignment_changes import describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
-from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.kinds import DateKind
+from bot.settings.setting import NONE, means_none
+from protos.limits import TEXT_CHARACTERS_MAX
 
-NONE = "none"
 NEW = "new"
-_NONE_WORDS = arguments.NONE_WORDS | {"-"}
 _MINIMUM = re.compile(r"(?P<late>.*?),?\s*\bmin(?:=|\s+)(?P<minimum>\S.*)", re.IGNORECASE)
 
 _BUTTONS = {
@@ -95,29 +81,15 @@ _BUTTONS = {
     "rubric": N_("Rubric"),
 }
 """More buttons than these are not shown."""
-FIELDS = (*_BUTTONS, "opens", "attempts", "best", "final", "latedays", "paper")
-_OPTIONS: Final = (
-    *("title", "instructions", "due", "opens", "cutoff", "rubric", "points"),
-    *("attempts", "late", "min", "best", "final", "latedays", "paper", "nofiles"),
-)
-"""They change several things at once. The points depend on the rubric, and the minimum on the penalty."""
-_OPTION_OF = {
-    "attempts_max": "attempts",
-    "best_attempt": "best",
-    "final_grade": "final",
-    "late_days_max": "latedays",
-    "on_paper": "paper",
-}
-"""By the name in the API, where that differs."""
+FIELDS = tuple(dict.fromkeys((*_BUTTONS, *ASSIGNMENT_SETTINGS.without_parts().names)))
+_OPTIONS = (*ASSIGNMENT_SETTINGS.names, "nofiles", "files")
+"""They change several things at once."""
+_OPTION_OF = {setting.contract_name: setting.name for setting in ASSIGNMENT_SETTINGS}
+_FOR_HANDING_IN = ("cutoff", "attempts", "late", "best", "final", "latedays")
+"""An exam on paper loses these settings."""
 
 
 _ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse), check=find_changeable)
-_QUESTIONS = {
-    "files": N_("Replace the files with new ones, or remove them?"),
-    "cutoff": CUTOFF_QUESTION,
-    "opens": OPENS_QUESTION,
-    **{arg.name: arg.prompt for arg in (TITLE, POINTS, *RULES, INSTRUCTIONS)},
-}
 
 
 class ChangeAssignmentArgs(Prepared, WithRescoring):
@@ -125,21 +97,7 @@ class ChangeAssignmentArgs(Prepared, WithRescoring):
     field: str | None
     value: str | None
     files: tuple[FileRef, ...]
-    title: str | None
-    points: str | None
-    due: str | None
-    opens: str | None
-    cutoff: str | None
-    attempts: str | None
-    late: str | None
-    min: str | None
-    rubric: str | None
-    best: str | None
-    final: str | None
-    latedays: str | None
-    paper: str | None
-    instructions: str | None
-    nofiles: str | None
+    nofiles: bool | None
 
 
 async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
@@ -148,7 +106,9 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
     field, changes = values["field"], _changes(values)
     if files and field not in {None, "files", "instructions"}:
         raise BadFiles(_("Only files and instructions can be changed with a file."))
-    content = _stored(assignment, files)
+    content = replace(
+        assignment.content, rules=replace(assignment.rules, files=files or assignment.rules.files)
+    )
     for name, words in changes.items():
         with arguments.blaming("value" if name == field else name):
             content = _changed(chat, assignment, content, name, words, has_files=bool(files))
@@ -173,60 +133,42 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
 
 def _changes(values: ChangeAssignmentArgs) -> dict[str, str]:
     """The words for each thing that is changed, in the order in which they apply."""
-    changes = {name: words for name in _OPTIONS if (words := values[name]) is not None}
-    if arguments.yes_or_no(changes.pop("nofiles", "no")) and not values["files"]:
+    changes: dict[str, str] = ASSIGNMENT_SETTINGS.given(values)
+    if "points" in changes:
+        changes["points"] = changes.pop("points")  # they depend on the rubric
+    if values["nofiles"] and not values["files"]:
         changes["files"] = NONE
     return changes | ({values["field"]: values["value"]} if values["field"] and values["value"] else {})
 
 
-def _option(arg: Arg, *, removable: bool = True) -> Arg:
-    """An argument of /newassignment as an option, whose value is its words."""
-
-    def is_none(words: str) -> bool:
-        return removable and words.strip().lower() in _NONE_WORDS
-
-    def parse(words: str) -> str:
-        if arg.kind is Kind.SWITCH:
-            return "yes" if not is_none(words) and arg.parse(words) else "no"
-        if is_none(words):
-            return NONE
-        value = arg.parse(words)
-        return arg.canonical(value) if arg.canonical else words.strip()
-
-    none_word = arg.none_word or (NONE if removable else "")
-    optional = replace(arg, required=False, named=True, rest=False, input=arg.declared_input)
-    return replace(optional, parse=parse, canonical=str, none_word=none_word)
+def _removes_files(word: str) -> bool:
+    return not means_none(word) and arguments.yes_or_no(word)
 
 
-def _date_option(arg: Callable[[Calendar], Arg], *, removable: bool = True) -> Callable[[Calendar], Arg]:
-    return lambda calendar: _option(replace(arg(calendar), parse=calendar.parse_any), removable=removable)
+def _is_date(words: Mapping[str, str]) -> bool:
+    name = words.get("field", "").lower()
+    return name in ASSIGNMENT_SETTINGS.names and isinstance(ASSIGNMENT_SETTINGS[name].kind, DateKind)
+
+
+def _with_minimum_apart(changes: Mapping[str, str]) -> dict[str, str]:
+    """The value for "late" can be `10%/day min=40%`, or only `min=40%`."""
+    both = _MINIMUM.fullmatch(" ".join(changes.get("late", "").split()))
+    if both is None:
+        return dict(changes)
+    apart = {**changes, "late": both["late"], "min": both["minimum"]}
+    return {name: words for name, words in apart.items() if words}
 
 
 async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
     assignment = await find_assignment(chat, values["assignment"])
-    rules, late, dated = assignment.rules, assignment.rules.late, chat.calendar.canonical
-    words = {
-        "title": assignment.title,
+    rules = assignment.rules
+    words = ASSIGNMENT_SETTINGS.words(assignment.content, chat.calendar) | {
         "points": plain_points(assignment.maximum),
-        "due": dated(assignment.everybodys_due),
-        "instructions": assignment.instructions,
         "files": ", ".join(file.name for file in rules.files),
-        "opens": dated(rules.opens) if rules.opens else "",
-        "cutoff": dated(rules.cutoff) if rules.cutoff else "",
-        "attempts": str(rules.attempts_max or ""),
-        "late": late_words(replace(late, minimum_percent=0)) if late else "",
-        "min": f"{late.minimum_percent}%" if late and late.minimum_percent else "",
-        "rubric": rubric_text(rules.rubric),
-        "best": "yes" if rules.best_attempt else "",
-        "final": "yes" if rules.final_grade else "",
-        "latedays": "" if rules.late_days_max is None else str(rules.late_days_max),
-        "paper": "yes" if rules.on_paper else "",
     }
-    given = _changes(values)
-    if given.pop("files", NEW).strip().lower() in _NONE_WORDS:
+    given = _with_minimum_apart(_changes(values))
+    if means_none(given.pop("files", NEW)):
         given["nofiles"] = "yes"
-    if both := _MINIMUM.fullmatch(given.get("late", "")):
-        given |= {"late": both["late"] or words["late"], "min": both["minimum"]}
     if values["field"] == "rubric" and not (given or values["files"]):
         # In the whole form, it would be out of sight.
         return Present({"rubric": words["rubric"]}, {"rubric": words["rubric"]})
@@ -237,10 +179,13 @@ async def _ask_for_value(chat: Chat, values: ChangeAssignmentArgs) -> Part | Non
     field = values["field"]
     if field is None or values["value"] is not None:
         return None
-    return Part(due_question(chat.calendar) if field == "due" else _QUESTIONS[field], str, whole=True)
+    if field == "files":
+        return Part(_("Replace the files with new ones, or remove them?"), str, whole=True)
+    return Part(ASSIGNMENT_SETTINGS[field].change_option(chat.calendar).prompt, str, whole=True)
 
 
 async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
+    """Scripts press buttons by number, so a question for a number must not get a new one."""
     match values["field"]:
         case "files":
             return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
@@ -261,13 +206,10 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
     _ASSIGNMENT,
     Arg(
         "field",
-        N_(
-            "What do you want to change? Type due, title, instructions, files, points, "
-            "cutoff, late, rubric, opens, attempts, best, latedays or paper."
-        ),
+        N_("What do you want to change? Type one of these: {names}.", names=", ".join(FIELDS)),
         parse=arguments.one_of(*FIELDS),
         choices=arguments.fixed_choices(_BUTTONS),
-        replaced_by=(*_OPTIONS, "files"),
+        replaced_by=_OPTIONS,
     ),
     Arg(
         "value",
@@ -276,17 +218,15 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
         rest=True,
         choices=_values_as_choices,
         parts=_ask_for_value,
-        is_date=lambda words: words.get("field", "").lower() in {"due", "opens", "cutoff"},
-        replaced_by=(*_OPTIONS, "files"),
+        is_date=_is_date,
+        replaced_by=_OPTIONS,
     ),
     OptionalFiles("files", N_("Send the new files, then choose Done."), unasked=True, label=N_("Files")),
-    _option(TITLE, removable=False),
-    _option(POINTS, removable=False),
-    _date_option(due_arg, removable=False),
-    _date_option(opens_arg),
-    _date_option(cutoff_arg),
-    *map(_option, (*RULES, INSTRUCTIONS)),
-    _option(arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files"))),
+    *ASSIGNMENT_SETTINGS.change_options(),
+    replace(
+        arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files")),
+        parse=_removes_files,
+    ),
     present=_present,
     confirm=preview_change,
     amend=choose_rescoring,
@@ -372,80 +312,30 @@ async def send_change(chat: Chat, change: str, argument: str) -> Receipt[Changed
         raise BadArgument(argument, "\n".join(f"{name}: {why}" for name, why in reasons.items())) from error
 
 
-def _stored(assignment: Assignment, new_files: Sequence[File]) -> AssignmentContent:
-    return AssignmentContent(
-        assignment.title,
-        assignment.instructions,
-        assignment.points,
-        assignment.everybodys_due,
-        replace(assignment.rules, files=tuple(new_files) or assignment.rules.files),
-        assignment.hundredths,
-    )
-
-
-def _changed(  # noqa: PLR0911 -- one for each field
+def _changed(
     chat: Chat, assignment: Assignment, current: AssignmentContent, field: str, words: str, *, has_files: bool
 ) -> AssignmentContent:
-    """Returns `current` with the new value for `field`. Raises BadValue."""
-    rules, none = current.rules, words.strip().lower() in _NONE_WORDS
-    match field:
-        case "title":
-            return replace(current, title=TITLE.parse(words))
-        case "instructions":
-            return replace(current, instructions="" if none else words)
-        case "files":
-            if not (none or has_files):
-                raise BadFiles(_("There is no new file yet."))
-            return replace(current, rules=replace(rules, files=() if none else rules.files))
-        case "points":
-            return replace(current, points=_points(chat, assignment, current, words))
-        case "due":
-            return replace(current, due=chat.calendar.parse_any(words))
-        case "rubric":
-            rubric = () if none else assignment_rules.rubric(words)
-            points = sum(line.points for line in rubric) or current.points
-            return replace(current, points=points, rules=replace(rules, rubric=rubric))
-        case _:
-            return replace(current, rules=_changed_rule(chat, rules, field, None if none else words))
-
-
-def _changed_rule(  # noqa: PLR0911 -- one for each field
-    chat: Chat, rules: AssignmentRules, field: str, words: str | None
-) -> AssignmentRules:
-    """`words` is None to remove the rule."""
-    match field:
-        case "opens":
-            return replace(rules, opens=None if words is None else chat.calendar.parse_any(words))
-        case "cutoff":
-            return replace(rules, cutoff=None if words is None else chat.calendar.parse_any(words))
-        case "attempts":
-            read = arguments.whole_number(1, ATTEMPTS_MAX)
-            return replace(rules, attempts_max=0 if words is None else read(words))
-        case "late":
-            return replace(rules, late=None if words is None else _late(rules, words))
-        case "min":
-            is_gone = words is None and rules.late is None
-            return rules if is_gone else replace(rules, late=_late(rules, f"min={words or 0}"))
-        case "latedays":
-            days = None if words is None else assignment_rules.LATE_DAYS.parse(words)
-            return replace(rules, late_days_max=days)
-    wanted = words is not None and arguments.yes_or_no(words)
-    if field == "best":
-        return replace(rules, best_attempt=wanted)
-    if field == "final":
-        return replace(rules, final_grade=wanted)
-    # An exam on paper loses the rules for handing in.
-    if wanted:
-        rules = replace(
-            rules,
-            cutoff=None,
-            attempts_max=0,
-            late=None,
-            best_attempt=False,
-            final_grade=False,
-            late_days_max=None,
-        )
-    return replace(rules, on_paper=wanted)
+    """Returns `current` with the new value for `field`, and what follows from that. Raises BadValue."""
+    if field == "files":
+        if means_none(words):
+            return replace(current, rules=replace(current.rules, files=()))
+        if not has_files:
+            raise BadFiles(_("There is no new file yet."))
+        return current
+    values = {
+        name: ASSIGNMENT_SETTINGS[name].parse(typed, chat.calendar)
+        for name, typed in _with_minimum_apart({field: words}).items()
+    }
+    if current.rules.rubric and values.get("points", current.points) != current.points:
+        raise BadValue(_points_follow_rubric(chat, assignment, current))
+    if values.get("rubric"):
+        values["points"] = sum(line.points for line in values["rubric"])
+    if values.get("paper"):
+        values |= {name: ASSIGNMENT_SETTINGS[name].default for name in _FOR_HANDING_IN}
+    changed = ASSIGNMENT_SETTINGS.replaced(current, values)
+    if values.get("min") and changed.rules.late is None:
+        raise BadValue(_("a minimum score needs a late penalty"))
+    return changed
 
 
 def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
@@ -461,33 +351,14 @@ def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     ]
 
 
-def _points(chat: Chat, assignment: Assignment, current: AssignmentContent, words: str) -> int:
-    points = arguments.whole_number(0, POINTS_MAX)(words)
-    if current.rules.rubric and points != current.points:
-        if chat.incoming.from_form:
-            raise BadValue(_("The rubric adds up to {points}. Change it too.", points=current.points))
-        raise BadValue(
-            _(
-                "The points of {assignment} come from its rubric. Change that instead: {command}",
-                assignment=assignment.label,
-                command=f"/changeassignment {assignment.id} rubric {rubric_text(current.rules.rubric)}",
-            )
-        )
-    return points
-
-
-def _late(rules: AssignmentRules, words: str) -> LatePolicy:
-    """Reads `10%/day` and `10%/day min=40%`. The minimum stays if it is not named."""
-    match = _MINIMUM.fullmatch(" ".join(words.split()))
-    if match is None:
-        minimum = rules.late.minimum_percent if rules.late else 0
-        return replace(assignment_rules.late(words), minimum_percent=minimum)
-    minimum = assignment_rules.percent(match["minimum"])
-    if match["late"]:
-        return replace(assignment_rules.late(match["late"]), minimum_percent=minimum)
-    if rules.late is None:
-        raise BadValue(_("a minimum score needs a late penalty"))
-    return replace(rules.late, minimum_percent=minimum)
+def _points_follow_rubric(chat: Chat, assignment: Assignment, current: AssignmentContent) -> str:
+    if chat.incoming.from_form:
+        return _("The rubric adds up to {points}. Change it too.", points=current.points)
+    return _(
+        "The points of {assignment} come from its rubric. Change that instead: {command}",
+        assignment=assignment.label,
+        command=f"/changeassignment {assignment.id} rubric {rubric_text(current.rules.rubric)}",
+    )
 
 
 def _kept(assignment: Assignment) -> list[str]:

@@ -9,8 +9,6 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.assignment_rules import due_question
-from bot.arguments.weeks import MORNING
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -37,74 +35,20 @@ from bot.core.command import (
     Arg,
     BadValue,
     Card,
-    Option,
     OptionalFiles,
     Prepared,
 )
 from bot.core.date_phrases import END_OF_DAY
-from bot.core.dates import Calendar, date_arg
+from bot.core.dates import Calendar
 from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
-from bot.core.inputs import Input, Kind
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.replies import button, card, saved_card, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
-from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from protos.shared.dates import moved_cutoff
-
-TITLE = Arg(
-    "title", N_("What is the title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX), label=N_("Title")
-)
-POINTS = Arg(
-    "points",
-    N_("How many points is it worth?"),
-    parse=arguments.whole_number(0, POINTS_MAX),
-    label=N_("Points"),
-)
-INSTRUCTIONS = arguments.text_arg(
-    "instructions",
-    N_("What are the instructions?"),
-    TEXT_CHARACTERS_MAX,
-    required=False,
-    label=N_("Instructions"),
-)
-OPENS_QUESTION = N_("When does it open? Until then, students see only its dates.")
-CUTOFF_QUESTION = N_("Until when is late work accepted?")
-RULES = (
-    arguments.number_option(
-        "attempts", N_("How many attempts does a student have?"), 1, ATTEMPTS_MAX, N_("Attempts")
-    ),
-    Option(
-        "late",
-        N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
-        parse=assignment_rules.late,
-        label=N_("Late penalty"),
-        input=Input(Kind.LINE, rows=assignment_rules.LATE_ROW),
-    ),
-    Option(
-        "min",
-        N_("What is the minimum score after late penalties? For example 40%."),
-        parse=assignment_rules.percent,
-        label=N_("Minimum score after the penalty"),
-    ),
-    Option(
-        "rubric",
-        N_("What is the rubric? For example clarity:8,proof:12."),
-        parse=assignment_rules.rubric,
-        label=N_("Rubric"),
-        input=Input(Kind.LINE, rows=assignment_rules.RUBRIC_ROWS),
-    ),
-    assignment_rules.BEST,
-    assignment_rules.FINAL,
-    assignment_rules.LATE_DAYS,
-    assignment_rules.PAPER,
-)
-
-
-def due_arg(calendar: Calendar) -> Arg:
-    return date_arg(calendar, "due", due_question(calendar), label=N_("Due date"))
 
 
 class NewAssignmentArgs(TypedDict):
@@ -118,7 +62,6 @@ class NewAssignmentArgs(TypedDict):
     min: int | None
     rubric: tuple[RubricLine, ...] | None
     best: bool | None
-    final: bool | None
     latedays: int | None
     paper: bool | None
     instructions: str | None
@@ -133,13 +76,7 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
             when = calendar.deadline(values["due"])
             raise BadValue(_("{when} is in the past. That needs the option “Exam on paper”.", when=when))
 
-    return replace(due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
-
-
-def opens_arg(calendar: Calendar) -> Arg:
-    hint = N_("Until then, students see only its dates.")
-    opens = date_arg(calendar, "opens", OPENS_QUESTION, named=True, label=N_("Opens"), hint=hint)
-    return replace(opens, input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"))
+    return ASSIGNMENT_SETTINGS["due"].arg(parse=calendar.parse_any, check_with_others=check)(calendar)
 
 
 def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
@@ -147,10 +84,6 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     if opens is None or opens.astimezone(calendar.zone).time() != END_OF_DAY:
         return []
     return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
-
-
-def cutoff_arg(calendar: Calendar) -> Arg:
-    return date_arg(calendar, "cutoff", CUTOFF_QUESTION, named=True, label=N_("Late work accepted until"))
 
 
 async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
@@ -164,13 +97,8 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     N_("create an assignment"),
     '/newassignment "Elections" 20 "fri 18:00" cutoff=+10d late=10%/day Explain PreVote.',
     MAY_ASSIGN,
-    TITLE,
-    POINTS,
-    _due_or_exam_arg,
-    opens_arg,
-    cutoff_arg,
-    *RULES,
-    INSTRUCTIONS,
+    *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg),
+    ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True),
     OptionalFiles(
         "files",
         N_("What are the instructions? Send text, files or both, then choose Done."),
@@ -218,9 +146,9 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
         parse=arguments.never_text(ASSIGNMENT.parse),
         choices=assignment_choices,
     ),
-    replace(TITLE, prompt=N_("What is the title of the new assignment?"), is_name=True),
-    due_arg,
-    opens_arg,
+    ASSIGNMENT_SETTINGS["title"].arg(prompt=N_("What is the title of the new assignment?"), is_name=True),
+    ASSIGNMENT_SETTINGS["due"].arg(),
+    ASSIGNMENT_SETTINGS["opens"].arg(),
     confirm=preview_copy,
     title=N_("Copy an assignment"),
 )
@@ -288,7 +216,7 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     return saved_card(
         receipt,
         phrases.published(assignment.id, assignment.title),
-        _described(chat, assignment, assignment.rules.files),
+        _described(chat, assignment.content, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
         *await new_in_no_group(chat),
         buttons=[open_button(assignment), *scans, menu_button("assignments")],
@@ -296,12 +224,13 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
 
 
 def _described(
-    chat: Chat, content: AssignmentContent | Assignment, files: Sequence[File | FileRef], questions: int = 0
+    chat: Chat, content: AssignmentContent, files: Sequence[File | FileRef], questions: int = 0
 ) -> Content:
     opens = assignment_rules.opens_later(content.rules, chat.calendar.now())
     pairs = [
         *assignment_rules.main_facts(content.maximum, content.due, content.rules, chat.calendar),
-        *assignment_rules.rule_facts(content.rules, content.due, chat.calendar, questions),
+        assignment_rules.quiz_fact(questions),
+        *ASSIGNMENT_SETTINGS.facts(content, chat.calendar),
     ]
     notes = [_("Students are notified when it opens.")] if opens else []
     names = [phrases.file_line(file.name, file.size) for file in files]
@@ -339,21 +268,9 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
 
 def _content(values: NewAssignmentArgs) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
-    late = values["late"]
-    rules = AssignmentRules(
-        opens=values["opens"],
-        cutoff=values["cutoff"],
-        attempts_max=values["attempts"] or 0,
-        late=None if late is None else replace(late, minimum_percent=values["min"] or 0),
-        rubric=values["rubric"] or (),
-        on_paper=bool(values["paper"]),
-        best_attempt=bool(values["best"]),
-        final_grade=bool(values["final"] and not values["paper"]),
-        late_days_max=values["latedays"],
-    )
-    return AssignmentContent(
-        values["title"], values["instructions"] or "", values["points"], values["due"], rules
-    )
+    empty = AssignmentContent("", "", 0, values["due"], AssignmentRules())
+    content = ASSIGNMENT_SETTINGS.with_values(empty, values)
+    return ASSIGNMENT_SETTINGS["final"].put(content, False) if values["paper"] else content
 
 
 async def new_in_no_group(chat: Chat) -> list[str]:

@@ -20,7 +20,7 @@ from bot.commands.assignments.student_view import PREVIEW, preview_button, previ
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
 from bot.commands.materials.replacement import REPLACES, UploadArgs, named_alike, uploaded_material
-from bot.commands.materials.scheduled import at_arg, scheduled_card
+from bot.commands.materials.scheduled import scheduled_card
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import (
     doubts_about_material,
@@ -40,7 +40,6 @@ from bot.core.command import (
     Arg,
     BadValue,
     ButtonOption,
-    Option,
     Prepared,
 )
 from bot.core.effects import report, several_writes
@@ -61,6 +60,7 @@ from bot.replies import (
     upload_files,
 )
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
+from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import PHOTOS, recording_type
 from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -287,7 +287,7 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
     file = [phrases.file_line(material.file.name, material.file.size)] if material.file else []
     details: list[Content] = [
         facts(
-            (_("Topic"), material.topic),
+            *MATERIAL_SETTINGS.facts(Publication(content_of(material)), chat.calendar),
             (_("File"), None if is_attached else "".join(file)),
             (_("Published"), chat.calendar.absolute(material.published_at)),
         ),
@@ -359,36 +359,12 @@ async def _add(
     N_("publish a material"),
     '/upload "Leader election" topic=Raft notify=yes',
     MAY_PUBLISH,
-    Arg(
-        "title",
-        N_("What is the title? The default is the file name."),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        goes_on=lambda _title, _word: True,
-        required=False,
-        label=N_("Title"),
+    *MATERIAL_SETTINGS.args(
+        title=MATERIAL_SETTINGS["title"].arg(named=False, goes_on=lambda _title, _word: True),
+        notify=MATERIAL_SETTINGS["notify"].arg(
+            required=True, choices=_NOTIFY_CHOICES, known=_without_students, decides=True, preset="yes"
+        ),
     ),
-    Option(
-        "topic",
-        N_("What is its topic?"),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        label=N_("Week or topic"),
-        hint=N_("For example Week 5. The material is listed there."),
-    ),
-    Arg(
-        "notify",
-        N_("Notify the students?"),
-        parse=arguments.yes_or_no,
-        named=True,
-        choices=_NOTIFY_CHOICES,
-        known=_without_students,
-        decides=True,
-        preset="yes",
-        label=N_("Notify the students?"),
-    ),
-    arguments.yes_no_option(
-        "tutor", N_("May the tutor quote it? Choose no for solutions."), N_("May the tutor quote it?")
-    ),
-    at_arg,
     REPLACES,
     Arg(
         "file",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict
 
@@ -16,37 +17,28 @@ from bot.core import phrases
 from bot.core.command import Choice, Option, Part
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
+from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 
 OFFERED_MAX = 3
 
 
 class UploadArgs(TypedDict):
     title: str | None
-    topic: str | None
-    notify: bool
-    tutor: bool | None
     at: datetime | None
     replaces: str | None
     file: tuple[FileRef, ...]
 
 
 async def uploaded_material(chat: Chat, file: File, values: UploadArgs) -> NewMaterial:
-    """A replacement keeps the title, the topic and whether the tutor may quote it, unless they are given.
+    """A replacement keeps the settings of the material, unless they are given.
     By default, the tutor does not quote a material that becomes a solution."""
-    title, topic, unquotable, was_solution = title_of(file.name), "", False, False
+    content, was_solution = NewMaterial(title=title_of(file.name), file=file), False
     if values["replaces"]:
-        old = await chat.lms.material(values["replaces"])
-        title, topic, unquotable = old.title, old.topic, old.unquotable
-        was_solution = is_named_as_solution(title, old.file.name if old.file else "")
-    title = values["title"] or title
-    unquotable = unquotable or (is_named_as_solution(title, file.name) and not was_solution)
-    return NewMaterial(
-        title=title,
-        topic=values["topic"] or topic,
-        file=file,
-        silent=not values["notify"],
-        unquotable=unquotable if values["tutor"] is None else not values["tutor"],
-    )
+        old = content_of(await chat.lms.material(values["replaces"]))
+        content, was_solution = replace(old, file=file), is_named_as_solution(old.title, old.file.name)
+    if is_named_as_solution(values["title"] or content.title, file.name) and not was_solution:
+        content = replace(content, unquotable=True)
+    return MATERIAL_SETTINGS.with_values(Publication(content), values).content
 
 
 async def _question(chat: Chat, values: UploadArgs) -> Part | None:

@@ -18,12 +18,13 @@ from bot.content.reading.display import material_document
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import STAFF, Arg
-from bot.core.dates import Calendar, continues_date, date_arg
+from bot.core.dates import Calendar, continues_date
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
 from bot.replies.scheduled import name_of
+from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
 
 NOW, CANCEL = "now", "cancel"
@@ -33,15 +34,6 @@ _WORDS = {
 }
 _LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 """Means now, also in a retry and on a node whose clock is behind."""
-
-
-def at_arg(calendar: Calendar) -> Arg:
-    """The argument `at=`, with which a command publishes later."""
-    prompt, hint = (
-        N_("When is it published? Until then, only staff see it."),
-        N_("Until then, only staff see it."),
-    )
-    return date_arg(calendar, "at", prompt, named=True, label=N_("Publish later"), hint=hint)
 
 
 def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:
@@ -151,7 +143,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         details += describe_sections(item.announcement.sections)
         details.append(quote(item.announcement.text))
     if item.material:
-        details.append(facts((_("Topic"), item.material.topic)))
+        details.append(facts(*MATERIAL_SETTINGS.facts(Publication(item.material), chat.calendar)))
         details += [_("The tutor does not use it.")] if item.material.unquotable else []
         details += await removed_from_stored(chat, item.id, item.material.file)
     shown = card(

@@ -18,16 +18,14 @@ from bot.client import (
     QuestionGroup,
     Quiz,
     QuizQuestion,
-    QuizSettings,
     Rescoring,
 )
 from bot.client.coursework import with_rescoring
 from bot.commands.assignments import rescoring
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz, require_not_withdrawn
-from bot.commands.assignments.new_assignment import TITLE, new_in_no_group
+from bot.commands.assignments.new_assignment import new_in_no_group
 from bot.commands.quizzes import router
 from bot.commands.quizzes.new_quiz import (
-    NO_QUIZ,
     QuizPlan,
     change_request,
     describe_correction,
@@ -39,7 +37,6 @@ from bot.content.quiz_formats.display import with_key
 from bot.content.quiz_formats.edited import EditedPicture, EditedQuestion, edited_from, question_from
 from bot.content.quiz_formats.groups import describe_groups, group_name, more_than, problem_of, too_many
 from bot.content.quiz_formats.pictures import Pictures, described, upload_pictures
-from bot.content.quiz_formats.settings import OPTIONS, describe_settings
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, BadValue
 from bot.core.effects import Preview, collecting_previews
@@ -47,8 +44,13 @@ from bot.core.i18n import _
 from bot.core.messages import MB, FileUnavailable
 from bot.core.richtext import Content, Text, lines
 from bot.core.score_changes import describe_score_changes
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.quizzes import (
+    NO_QUIZ,
+    QUIZ_SETTINGS,
+    describe_settings,
+)
 from protos.limits import (
-    ATTEMPTS_MAX,
     QUIZ_CHOICES_MAX,
     QUIZ_ESSAYS_MAX,
     QUIZ_PICTURES_MAX,
@@ -190,7 +192,7 @@ async def quiz_to_edit(chat: Chat, request: WhichQuiz) -> QuizToEdit:
         [
             quiz.title,
             quiz_size(quiz),
-            *describe_settings(quiz.settings),
+            *describe_settings(quiz, chat.calendar),
             *describe_groups(quiz.groups, quiz.questions),
         ],
     )
@@ -210,7 +212,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
         else:
             effects = (await _change(chat, request, after, dry_run=True)).effects
             said = [f"{before.title} → {after.title}"] if before.title != after.title else []
-            said += describe_correction(before, after, effects)
+            said += describe_correction(before, after, effects, chat.calendar)
             method = effects.rescoring
             choices = [
                 RescoringChoice(str(rescoring.LABELS[each]), each) for each in effects.other_rescorings
@@ -284,9 +286,9 @@ class _Reader:
         """Uploads the new pictures, unless there is a problem."""
         typed, title, minutes, questions = self._edited.settings, "", 0, []
         with self._at("title"):
-            title = TITLE.parse(_required(typed.title))
+            title = ASSIGNMENT_SETTINGS["title"].parse(_required(typed.title), self._chat.calendar)
         with self._at("minutes"):
-            minutes = OPTIONS["minutes"].parse(typed.minutes.strip() or "0")
+            minutes = QUIZ_SETTINGS["minutes"].parse(typed.minutes.strip() or "0", self._chat.calendar)
         with self._at("questions"):
             _check_counts(self._edited.questions)
         for place, edited in enumerate(self._edited.questions[:QUIZ_POOL_MAX]):
@@ -298,7 +300,8 @@ class _Reader:
                 raise BadValue(why)
         if not self.problems:
             await upload_pictures(self._chat.lms, questions, self._pictures.contents)
-        settings = QuizSettings(
+        settings = replace(
+            self.before.settings,
             limit_minutes=minutes,
             shuffle_questions=typed.shuffle_questions,
             shuffle_choices=typed.shuffle_choices,
@@ -327,7 +330,7 @@ class _Reader:
                 raise BadValue(phrases.capitalize(why))
         with self._at("attempts"):
             if typed.attempts.strip():
-                attempts = arguments.whole_number(1, ATTEMPTS_MAX)(typed.attempts.strip())
+                attempts = ASSIGNMENT_SETTINGS["attempts"].parse(typed.attempts, calendar) or None
         if closes is None:
             return None
         return QuizPlan(

@@ -10,14 +10,13 @@ from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.assignment_rules import BEST
 from bot.chat import Chat
 from bot.client import (
     Assignment,
+    AssignmentContent,
     AssignmentEffects,
     AssignmentRules,
     Quiz,
-    QuizSettings,
     Receipt,
     drawn_points,
     quiz_change,
@@ -30,7 +29,7 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.change_assignment import send_change, try_change
-from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg, opens_at_night
+from bot.commands.assignments.new_assignment import new_in_no_group, opens_at_night
 from bot.commands.assignments.rescoring import (
     WithRescoring,
     choose_rescoring,
@@ -45,12 +44,6 @@ from bot.content.quiz_formats.groups import describe_groups, group_name
 from bot.content.quiz_formats.pictures import Pictures, upload_pictures
 from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
-from bot.content.quiz_formats.settings import (
-    OPTIONS,
-    describe_settings,
-    holds_scores,
-    with_options,
-)
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -67,17 +60,29 @@ from bot.core.command import (
     Prepared,
     Present,
 )
-from bot.core.dates import date_arg
+from bot.core.dates import Calendar
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
+from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.assignment_changes import describe_effects, early_marks
-from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX
+from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
+from bot.settings.quizzes import (
+    ATTEMPT_SETTINGS,
+    NO_QUIZ,
+    QUIZ_SETTINGS,
+    describe_changed_settings,
+    describe_settings,
+    holds_scores,
+)
+from protos.limits import QUIZ_QUESTIONS_MAX
 
-NO_QUIZ = Quiz(settings=QuizSettings())
+_SHARED_OPTIONS = SHARED_WITH_QUIZZES.without(
+    "title", "instructions", "due", "cutoff", "late", "min", "latedays"
+)
+"""A new quiz closes when it is due. /changeassignment can allow late work."""
 _FORMAT = N_(
     "Send the questions as text or as a file. For example:\n"
     "\n"
@@ -103,11 +108,6 @@ class QuizPlan(TypedDict):
 
 
 class QuestionSource(TypedDict):
-    minutes: int | None
-    shuffle: bool | None
-    shufflechoices: bool | None
-    hold: bool | None
-    tutor: bool | None
     only: range | None
     questions: str | None
     files: tuple[FileRef, ...]
@@ -118,7 +118,7 @@ class NewQuizArgs(QuizPlan, QuestionSource):
 
 
 async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    quiz, remarks = await _read(chat, values, NO_QUIZ)
+    quiz, remarks = await _read_new(chat, values)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
@@ -174,32 +174,21 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
     N_("create a quiz"),
     '/newquiz "Raft basics" fri 18:00',
     MAY_ASSIGN,
-    replace(TITLE, known=_title_in_file, hint=N_("With a QTI file, you can leave it empty.")),
-    lambda calendar: date_arg(
-        calendar,
-        "closes",
-        N_(
-            "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
-            zone=LazyTimeZone(calendar.course_zone),
-        ),
+    ASSIGNMENT_SETTINGS["title"].arg(
+        known=_title_in_file, hint=N_("With a QTI file, you can leave it empty.")
+    ),
+    replace(
+        ASSIGNMENT_SETTINGS["due"],
+        name="closes",
         label=N_("Closes"),
+        question=N_("When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h."),
+    ).arg(),
+    *_SHARED_OPTIONS.args(
+        attempts=_SHARED_OPTIONS["attempts"].arg(
+            prompt=N_("How many attempts does a student have? One by default.")
+        )
     ),
-    opens_arg,
-    arguments.number_option(
-        "attempts",
-        N_("How many attempts does a student have? One by default."),
-        1,
-        ATTEMPTS_MAX,
-        N_("Attempts"),
-    ),
-    BEST,
-    arguments.switch(
-        "practice",
-        N_("Show the right answer after each question? Then attempts are unlimited by default."),
-        N_("For practice"),
-        N_("It shows the right answer after each question, and has unlimited attempts by default."),
-    ),
-    *OPTIONS.values(),
+    *QUIZ_SETTINGS.args(),
     _ONLY,
     Arg(
         "questions",
@@ -224,7 +213,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
     label=N_("New quiz"),
 )
 async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    written, _remarks = await _read(chat, values, NO_QUIZ)
+    written, _remarks = await _read_new(chat, values)
     receipt = await publish(chat, written, values)
     quiz = receipt.item
     return saved_card(
@@ -236,19 +225,18 @@ async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     )
 
 
+def _content(plan: QuizPlan) -> AssignmentContent:
+    rules = AssignmentRules(cutoff=plan["closes"], attempts_max=_attempts(plan))
+    return _SHARED_OPTIONS.with_values(AssignmentContent(plan["title"], "", 0, plan["closes"], rules), plan)
+
+
 async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan) -> Receipt[Assignment]:
-    rules = AssignmentRules(
-        opens=plan["opens"],
-        cutoff=plan["closes"],
-        attempts_max=_attempts(plan),
-        best_attempt=bool(plan["best"]),
-    )
     return await chat.lms.add_quiz(
         chat.request_id,
         plan["title"],
         "",
         plan["closes"],
-        rules,
+        _content(plan).rules,
         quiz.questions,
         practice=bool(plan["practice"]),
         groups=quiz.groups,
@@ -263,12 +251,16 @@ class ChangeQuizArgs(Prepared, QuestionSource, WithRescoring):
 async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     before = await chat.lms.quiz(assignment.id)
-    after, remarks = await _read(chat, values, before)
+    if _has_settings(values) and not (values["questions"] or values["files"]):
+        after, remarks = before, list[str]()
+    else:
+        after, remarks = await _read(chat, values, before)
+    after = ATTEMPT_SETTINGS.with_words(after, values, chat.calendar)
     prepared = change_request(assignment, after, sets_settings=after.settings != before.settings)
     prepared, changed = await try_change(chat, prepared, chosen_rescoring(values), "questions")
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
-        *describe_correction(before, after, changed.effects),
+        *describe_correction(before, after, changed.effects, chat.calendar),
         *remarks,
         describe(after.questions, before=before.questions),
         buttons=rescoring_buttons(changed.effects),
@@ -283,13 +275,15 @@ def change_request(assignment: Assignment, quiz: Quiz, *, sets_settings: bool) -
     )
 
 
-def describe_correction(before: Quiz, after: Quiz, effects: AssignmentEffects) -> list[str]:
+def describe_correction(
+    before: Quiz, after: Quiz, effects: AssignmentEffects, calendar: Calendar
+) -> list[str]:
     old, new = (describe_groups(each.groups, each.questions) for each in (before, after))
     is_resized = old != new or len(before.questions) != len(after.questions)
     return [
         *_effects(effects),
         *([f"{quiz_size(before)} → {quiz_size(after)}"] if is_resized else []),
-        *describe_settings(after.settings, before.settings),
+        *describe_changed_settings(before, after, calendar),
         *(line for line in new if line not in old),
     ]
 
@@ -311,7 +305,8 @@ async def _require_quiz(chat: Chat, assignment_id: str) -> None:
 
 async def _present(chat: Chat, values: ChangeQuizArgs) -> Present:
     quiz = await chat.lms.quiz(values["assignment"])
-    return Present({"questions": source(quiz.questions, quiz.groups), "files": ""})
+    settings = ATTEMPT_SETTINGS.words(quiz, chat.calendar)
+    return Present({"questions": source(quiz.questions, quiz.groups), "files": "", **settings})
 
 
 async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
@@ -335,7 +330,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
         choices=_quizzes,
         check=_require_quiz,
     ),
-    *OPTIONS.values(),
+    *ATTEMPT_SETTINGS.change_options(),
     _ONLY,
     Arg(
         "questions",
@@ -392,11 +387,14 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
         (_("Opens"), chat.calendar.due(opens) if opens else None),
         (_("Closes"), chat.calendar.due(values["closes"])),
         (_("Attempts"), str(attempts) if attempts else _("any number")),
+        *_SHARED_OPTIONS.without("attempts").facts(_content(values), chat.calendar),
     )
     return [
         quiz_size(quiz),
         about,
-        *describe_settings(replace(quiz.settings, hold_scores=False)),  # `right_answers` says that
+        *describe_settings(
+            QUIZ_SETTINGS["hold"].put(quiz, False), chat.calendar
+        ),  # `right_answers` says that
         *describe_groups(quiz.groups, quiz.questions),
         *opens_at_night(opens, chat.calendar),
         *([_("The best attempt counts")] if values["best"] else []),
@@ -420,19 +418,22 @@ def _attempts(values: QuizPlan) -> int:
 
 
 def _has_settings(values: QuestionSource) -> bool:
-    return any(values.get(name) is not None for name in OPTIONS)
+    return bool(ATTEMPT_SETTINGS.given(values))
+
+
+async def _read_new(chat: Chat, values: NewQuizArgs) -> tuple[Quiz, list[str]]:
+    """Options override the settings in the file."""
+    quiz, remarks = await _read(chat, values, NO_QUIZ)
+    return QUIZ_SETTINGS.with_values(quiz, values), remarks
 
 
 async def _read(chat: Chat, values: QuestionSource, before: Quiz) -> tuple[Quiz, list[str]]:
-    """Returns the quiz and the remarks on its file, and uploads its pictures. Options override the file."""
-    if before.questions and _has_settings(values) and not (values["questions"] or values["files"]):
-        return replace(before, settings=with_options(before.settings, values)), []
+    """Returns the quiz and the remarks on its file, and uploads its pictures."""
     pictures = Pictures(stored=before.questions)
     read = await _read_questions(chat, values, pictures)
     await upload_pictures(chat.lms, read.questions, pictures.contents)
-    settings = with_options(with_options(before.settings, read.options), values)
-    quiz = replace(before, questions=read.questions, groups=read.groups, settings=settings)
-    return quiz, [*read.left_out, *read.remarks]
+    quiz = replace(before, questions=read.questions, groups=read.groups)
+    return ATTEMPT_SETTINGS.with_values(quiz, read.options), [*read.left_out, *read.remarks]
 
 
 async def _read_questions(chat: Chat, values: QuestionSource, pictures: Pictures) -> ReadQuiz:

@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 
 from bot import arguments
 from bot.arguments.titles import title_of
-from bot.arguments.weeks import NOW, WEEKS_MAX, Weeks, needs_week, readable, task_number, week_in
+from bot.arguments.weeks import WEEKS_MAX, Weeks, needs_week, readable, task_number, week_in
 from bot.client import File
 from bot.content.course_folder.course_file import Table, text_of
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -20,12 +20,12 @@ from bot.content.course_folder.screening import names_exactly
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import quoted, shorten
+from bot.settings.kinds import CONTROL_CHARACTER
 from documents import text_files
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
 
-_CONTROL = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
 _HTML = re.compile(r"(`[^`]*+`)|</?(?:a|b|i|em|strong|span|font|center|div|img|code|su[bp])(?:\s[^<>]*+)?/?>")
 _UNDERLINE = re.compile(r"=+[ \t]*(?:\n|$)")
 _MEDIA_TYPES = mimetypes.MimeTypes()
@@ -101,10 +101,10 @@ def week_of(table: Table, path: PurePosixPath | None) -> int | None:
     return week_in(path) if week is None and path is not None else week
 
 
-def opening_of(table: Table, week: int | None, weeks: Weeks) -> datetime | None:
-    """The time at which the entry opens, or None if it opens at once."""
+def default_opening(table: Table, week: int | None, weeks: Weeks) -> datetime | None:
+    """An entry without `opens` opens with its week, if it has one."""
     if "opens" in table.values:
-        return table.get("opens", lambda words: None if words.lower() == NOW else weeks.opening(words, week))
+        return None
     with table.problems.at(table.place() if table.values else "course.toml"):
         return None if week is None else weeks.opening("", week)
     return None
@@ -140,17 +140,17 @@ def default_title(file: FolderFile) -> str:
     if not title:
         week = next((part for part in file.path.parent.parts if week_in(PurePosixPath(part)) is not None), "")
         title = f"{readable(week).partition(':')[0]}: {readable(file.path.stem)}".removeprefix(": ")
-    return " ".join(_CONTROL.sub(" ", title).split())[:TITLE_CHARACTERS_MAX] or file.path.name
+    return " ".join(CONTROL_CHARACTER.sub(" ", title).split())[:TITLE_CHARACTERS_MAX] or file.path.name
 
 
-def one_line(words: str) -> str:
-    """A title, a topic or an id as the nodes accept it. Raises BadValue."""
-    return arguments.bounded(TITLE_CHARACTERS_MAX)(_CONTROL.sub(" ", words))
+def _entry_id(words: str) -> str:
+    """An id as the nodes accept it. Raises BadValue."""
+    return arguments.bounded(TITLE_CHARACTERS_MAX)(CONTROL_CHARACTER.sub(" ", words))
 
 
 def id_of(table: Table, place: str, places: dict[str, str]) -> str:
     """The entry's id, if any. `places` records where each id is used, because ids must be unique."""
-    entry_id = table.get("id", one_line) or ""
+    entry_id = table.get("id", _entry_id) or ""
     if entry_id and (first := places.setdefault(entry_id, place)) != place:
         table.wrong("id", _("{id} is already the id of {other}.", id=quoted(entry_id), other=first))
     return entry_id

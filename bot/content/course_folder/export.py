@@ -12,10 +12,9 @@ from typing import Any
 
 import tomli_w
 
-from bot.arguments.assignment_rules import rubric_text
 from bot.arguments.letter_scales import scale_text
 from bot.arguments.total_rules import rule_text
-from bot.arguments.weeks import NOW, WEEK, Weeks, week_in
+from bot.arguments.weeks import WEEK, Weeks, week_in
 from bot.client import (
     Assignment,
     AutograderSettings,
@@ -39,12 +38,15 @@ from bot.content.course_folder.plan_assignments import existing_assignments
 from bot.content.files.archives import portable_name
 from bot.content.quiz_formats.pictures import address_of
 from bot.content.quiz_formats.quiz_text import source
-from bot.content.quiz_formats.settings import options_of
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.messages import ArchiveMember, StoredFile
-from bot.replies.assignment_changes import late_words
+from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
+from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
+from bot.settings.quizzes import (
+    QUIZ_SETTINGS,
+)
 from documents.formats import Format, format_of
 
 READS_MAX = 3
@@ -110,11 +112,8 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
         )
     for each in materials:
         if each.file and not each.withdrawn:
-            content = NewMaterial(
-                title=each.title, topic=each.topic, file=each.file, unquotable=each.unquotable
-            )
             in_full = await lms.material(each.id) if format_of(each.file.name) in WITH_PICTURES else each
-            export.add_material(each.id, content, each.published_at, in_full.placement)
+            export.add_material(each.id, content_of(each), each.published_at, in_full.placement)
     for waiting in scheduled:
         if waiting.material and waiting.at:
             placement = (await lms.scheduled_item(waiting.id)).placement
@@ -172,16 +171,13 @@ class _Export:
         default_folder = _week_folder(week_in(PurePosixPath(content.topic))) or MATERIALS
         folder = _folder_of(placement.path) if placement.path else default_folder
         self._store_embedded(item_id, placement)
+        publication = Publication(content, at if self._is_after_start(at) else None)
         self.add(
             "material",
             file=self._store(folder, content.file.name, _Stored(item_id, content.file)),
             id=self._entry_ids.get(material_id or item_id),
-            title=content.title,
-            topic=content.topic,
             week=placement.week,
-            opens=self.weeks.written(at) if self._is_after_start(at) else NOW,
-            tutor=not content.unquotable,
-            notify=False if content.silent else None,
+            **MATERIAL_SETTINGS.to_file(publication, self.weeks),
         )
 
     def add_assignment(
@@ -191,51 +187,35 @@ class _Export:
         groups: Sequence[GradeGroup],
         tests: AutograderSettings | None,
     ) -> None:
-        rules, due = item.rules, item.everybodys_due
+        rules = item.rules
         folder = f"{_week_folder(item.placement.week) or 'assignments'}/{folder_name(item.title)}"
-        late, _space, minimum = late_words(rules.late).partition(" min=") if rules.late else ("", "", "")
         source_path = PurePosixPath(item.placement.path)
         # The addresses in the instructions count from the folder of the file.
         was_synced = item.placement.path or item.placement.embedded
         own_folder = _folder_of(item.placement.path) if was_synced else folder
         self._store_embedded(item.id, item.placement)
-        own: Mapping[str, Any]
         if quiz:
             name = f"{source_path.stem or 'questions'}.txt"
             path = self._store(own_folder, name, source(quiz.questions, quiz.groups).encode())
             for picture in (each for question in quiz.questions for each in question.pictures):
                 self.files[str(PurePosixPath(path).parent / address_of(picture))] = _Stored(item.id, picture)
-            own = {
-                "instructions": item.instructions or None,
-                "practice": quiz.practice,
-                **options_of(quiz.settings),
-            }
+            settings = SHARED_WITH_QUIZZES.to_file(item.content, self.weeks)
+            settings["attempts"] = rules.attempts_max  # without the key, a quiz has one attempt
+            settings |= QUIZ_SETTINGS.to_file(quiz, self.weeks)
         else:
             # Markdown would drop a # at the end of the heading.
             heading = f"# {item.title} #" if item.title.endswith("#") else f"# {item.title}"
             is_markdown = format_of(source_path.name) is Format.MARKDOWN
             name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
             path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
-            rubric = rubric_text(rules.rubric, ", ")
-            own = {"points": item.points, "rubric": rubric or None}
+            settings = ASSIGNMENT_SETTINGS.without("instructions").to_file(item.content, self.weeks)
         self.add(
             "quiz" if quiz else "assignment",
             file=path,
             id=self._entry_ids.get(item.id),
-            title=item.title,
             week=item.placement.week,
-            **own,
+            **settings,
             files=[self._store(folder, file.name, _Stored(item.id, file)) for file in rules.files] or None,
-            opens=self.weeks.written(rules.opens) if rules.opens else NOW,
-            due=self.weeks.written(due),
-            cutoff=self.weeks.written(rules.cutoff) if rules.cutoff else None,
-            attempts=rules.attempts_max if rules.attempts_max or quiz else None,
-            late=late or None,
-            min=minimum or None,
-            paper=rules.on_paper or None,
-            best=rules.best_attempt or None,
-            final=rules.final_grade or None,
-            late_days=rules.late_days_max,
             group=next((group.name for group in groups if item.id in group.assignment_ids), None),
             **(self._tests(folder, item.id, tests) if tests else {}),
         )

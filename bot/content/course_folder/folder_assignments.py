@@ -10,7 +10,6 @@ from datetime import datetime
 from functools import partial
 
 from bot import arguments
-from bot.arguments import assignment_rules
 from bot.arguments.weeks import Weeks, week_in
 from bot.client import (
     AssignmentContent,
@@ -25,14 +24,13 @@ from bot.content.course_folder.chosen_tasks import ChosenTask
 from bot.content.course_folder.course_file import ENTRIES_MAX, CourseFile, Table, text_of, too_many_entries
 from bot.content.course_folder.entries import (
     by_file,
+    default_opening,
     default_title,
     described,
     existing,
     id_of,
     is_for_another_week,
     named_by,
-    one_line,
-    opening_of,
     split_heading,
     week_of,
     weeks_by_number,
@@ -45,28 +43,28 @@ from bot.content.course_folder.screening import Screening, is_meant_by
 from bot.content.course_folder.staff_files import personal_or_secret
 from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.quiz_files import XML_BYTES_MAX, picture_path, read_quiz_file
-from bot.content.quiz_formats.settings import OPTIONS, with_options
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
+from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
+from bot.settings.kinds import FileDates
+from bot.settings.quizzes import (
+    NO_QUIZ,
+    QUIZ_SETTINGS,
+)
+from bot.settings.table import SettingTable
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import (
-    ATTEMPTS_MAX,
     FILES_MAX,
-    LATE_DAYS_MAX,
-    POINTS_MAX,
     TEXT_CHARACTERS_MAX,
 )
 
-_SHARED_KEYS = (
-    *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),
-    *("group", "best", "late_days", "id"),
-)
+_SHARED_KEYS = ("file", "files", "week", "group", "id")
 _KEYS = {
-    "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "final", "tests", *TEST_KEYS),
-    "quiz": (*_SHARED_KEYS, "practice", *OPTIONS),
+    "assignment": (*_SHARED_KEYS, *ASSIGNMENT_SETTINGS.file_keys, "tests", *TEST_KEYS),
+    "quiz": (*_SHARED_KEYS, *SHARED_WITH_QUIZZES.file_keys, *QUIZ_SETTINGS.file_keys),
 }
 _INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
 
@@ -207,22 +205,23 @@ class AssignmentReader:
         """Reads an assignment. A text file becomes its instructions, and any other file is attached."""
         table.require(*([] if source else ["title"]), *([] if "rubric" in table.values else ["points"]))
         is_text = source is not None and format_of(source.path.name) in {Format.MARKDOWN, Format.TEXT}
-        task = self._shared_settings(source, table, [source] if source and not is_text else [])
-        rubric = table.get("rubric", assignment_rules.rubric) or ()
-        points = table.get("points", arguments.whole_number(0, POINTS_MAX))
+        task = self._task(ASSIGNMENT_SETTINGS, source, table, [source] if source and not is_text else [])
+        if task is None:
+            return None
+        rubric, points = (
+            task.content.rules.rubric,
+            table.get("points", ASSIGNMENT_SETTINGS["points"].from_file),
+        )
         total = sum(each.points for each in rubric)
         if rubric and points not in {None, total}:
             table.wrong(
                 "rubric", _("must add up to {points} points, you sent {total}", points=points, total=total)
             )
-        if task is None:
-            return None
         is_exam = task.content.rules.on_paper or (source and is_private(source.path.name))
         if is_exam and (source or task.attachments):
             # Otherwise students would get the exam at once, or at the start of its week.
             table.require("opens")
-        rules = replace(task.content.rules, rubric=rubric)
-        content = replace(task.content, points=points or total, rules=rules)
+        content = replace(task.content, points=points or total)
         if source and is_text:
             with table.problems.at(source.path):
                 text = _with_task(content.title, content.instructions, text_of(source))
@@ -237,14 +236,14 @@ class AssignmentReader:
     def _quiz(self, source: FolderFile | None, table: Table) -> FolderAssignment | None:
         """Reads a quiz. As with /newquiz, it closes when due, and has one attempt unless for practice."""
         table.require("file")
-        task = self._shared_settings(source, table, [])
+        task = self._task(SHARED_WITH_QUIZZES, source, table, [])
         if source is None or task is None:
             return None
-        practice = bool(table.get("practice", arguments.yes_or_no))
+        options = table.settings(QUIZ_SETTINGS)
+        practice = bool(options.get("practice"))
         content, rules = task.content, task.content.rules
         attempts = rules.attempts_max if "attempts" in table.values or practice else 1
         rules = replace(rules, cutoff=rules.cutoff or content.due, attempts_max=attempts)
-        options = {name: table.get(name, option.parse) for name, option in OPTIONS.items()}
         pictures = Pictures(partial(self._picture, source))
         with table.problems.at(source.path):
             if source.size > XML_BYTES_MAX:
@@ -261,7 +260,7 @@ class AssignmentReader:
                 practice=practice,
                 remarks=quiz.remarks,
                 question_groups=quiz.groups,
-                quiz_settings=with_options(with_options(QuizSettings(), quiz.options), options),
+                quiz_settings=QUIZ_SETTINGS.with_values(NO_QUIZ, {**quiz.options, **options}).settings,
                 pictures=pictures.contents,
             )
         return None
@@ -275,17 +274,16 @@ class AssignmentReader:
         self.used.add(file.path)
         return file.read()
 
-    def _shared_settings(
-        self, source: FolderFile | None, table: Table, attached: Sequence[FolderFile]
+    def _task(
+        self, declared: SettingTable, source: FolderFile | None, table: Table, attached: Sequence[FolderFile]
     ) -> FolderAssignment | None:
-        """Reads the settings that assignments and quizzes share. Returns None without a valid due date."""
+        """Reads the settings and files of an assignment or quiz. Returns None without a valid due date."""
         table.require("due")
         path = source.path if source else None
         week, place = week_of(table, path), str(path or table.place())
         if week is None and path is not None:
             week = self._numbered.get(path)
-        title = table.get("title", one_line) or (default_title(source) if source else "")
-        due = table.get("due", lambda words: self.weeks.due(words, week))
+        content = _content(declared, table, FileDates(self.weeks, week))
         attachments = (*attached, *self._attachments(source, table))
         if len(attachments) > FILES_MAX:
             table.wrong(
@@ -294,22 +292,21 @@ class AssignmentReader:
         for each in attachments:
             if each.size > self.screening.bytes_max:
                 table.problems.add(each.path, file_too_large(each.path.name, self.screening.bytes_max))
-        if due is None:
+        if content is None:
             return None
         files = tuple(
             described(each) for each in attachments[:FILES_MAX] if each.size <= self.screening.bytes_max
         )
-        rules = replace(_rules(table, week, due, self.weeks), files=files)
-        instructions = table.get("instructions", lambda words: words and _INSTRUCTIONS(words)) or ""
+        title = content.title or (default_title(source) if source else "")
         return FolderAssignment(
-            AssignmentContent(title, instructions, 0, due, rules),
+            replace(content, title=title, rules=replace(content.rules, files=files)),
             attachments,
             source,
             place,
             id_of(table, place, self._ids),
             table.get("group", str.strip) or "",
             week,
-            typed=instructions,
+            typed=content.instructions,
         )
 
     def _files_to_attach(self, source: FolderFile | None, table: Table) -> dict[FolderFile, bool]:
@@ -361,26 +358,21 @@ def _is_among(file: FolderFile, attached: Sequence[File], namesakes: int) -> boo
     return len(digests) >= namesakes or (len(digests) > 1 and described(file).sha256 in digests)
 
 
-def _rules(table: Table, week: int | None, due: datetime, weeks: Weeks) -> AssignmentRules:
-    opens = opening_of(table, week, weeks)
-    cutoff = table.get("cutoff", lambda words: weeks.cutoff(words, week, due))
-    late, minimum = table.get("late", assignment_rules.late), table.get("min", assignment_rules.percent)
+def _content(declared: SettingTable, table: Table, dates: FileDates) -> AssignmentContent | None:
+    """Returns None without a valid due date, from which the cut-off can count."""
+    due = table.get("due", partial(declared["due"].from_file, dates=dates))
+    if due is None:
+        table.settings(declared.without("opens", "cutoff"), dates)  # reports the other problems too
+        return None
+    rules = AssignmentRules(opens=default_opening(table, dates.week, dates.weeks))
+    values = table.settings(declared, replace(dates, due=due))
+    content = declared.with_values(AssignmentContent("", "", 0, due, rules), values)
+    opens, cutoff = content.rules.opens, content.rules.cutoff
     if opens is not None and opens >= due:
         table.wrong("due", _("It must be after the assignment opens."))
     if cutoff is not None and cutoff < due:
         table.wrong("cutoff", _("It must not be before the due date."))
-    if minimum is not None:
-        table.require("late")
-    return AssignmentRules(
-        opens=opens,
-        cutoff=cutoff,
-        attempts_max=table.get("attempts", arguments.whole_number(0, ATTEMPTS_MAX)) or 0,
-        late=None if late is None else replace(late, minimum_percent=minimum or 0),
-        on_paper=bool(table.get("paper", arguments.yes_or_no)),
-        best_attempt=bool(table.get("best", arguments.yes_or_no)),
-        final_grade=bool(table.get("final", arguments.yes_or_no)),
-        late_days_max=table.get("late_days", arguments.whole_number(0, LATE_DAYS_MAX)),
-    )
+    return content
 
 
 def _with_task(title: str, instructions: str, file_text: str) -> str:

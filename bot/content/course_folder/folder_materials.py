@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import PurePosixPath
 
-from bot import arguments
 from bot.arguments.weeks import Weeks, numbered_week, readable
 from bot.client import NewMaterial
 from bot.content.course_folder.choices import MATERIALS, Choice, Choices
@@ -17,11 +16,10 @@ from bot.content.course_folder.course_file import CourseFile, Table
 from bot.content.course_folder.embedding import Embedder
 from bot.content.course_folder.entries import (
     by_file,
+    default_opening,
     described,
     id_of,
     named_by,
-    one_line,
-    opening_of,
     week_of,
 )
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -33,10 +31,12 @@ from bot.content.course_folder.suggestions import readme_as_syllabus
 from bot.content.course_folder.titles import titles_of
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
+from bot.settings.kinds import FileDates
+from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from documents.addresses import is_picture
 from protos.limits import TITLE_CHARACTERS_MAX
 
-_KEYS = ("file", "id", "title", "topic", "week", "opens", "tutor", "notify")
+_KEYS = ("file", "id", "week", *MATERIAL_SETTINGS.file_keys)
 _ABOUT_THE_FOLDER = re.compile(
     r"(?:readme|licen[sc]e|copying|contributing|changelog|code.of.conduct)(?:\..*)?|makefile|dockerfile"
 )
@@ -87,11 +87,12 @@ def read_materials(
         if source.path in meant and is_solution(str(source.path)):
             # Otherwise it would open together with its task.
             entry.require("opens")
-        title = entry.get("title", one_line) or titles[source]
         week = _week(source.path, entry, choices.of(source.path))
         entry_id = id_of(entry, str(source.path), ids)
-        opens = opening_of(entry, week, weeks)
-        materials.append(FolderMaterial(source, _content(source, title, entry), opens, entry_id, week))
+        defaults = Publication(_default_content(source, titles[source]), default_opening(entry, week, weeks))
+        values = entry.settings(MATERIAL_SETTINGS, FileDates(weeks, week))
+        publication = MATERIAL_SETTINGS.with_values(defaults, values)
+        materials.append(FolderMaterial(source, publication.content, publication.at, entry_id, week))
     return materials
 
 
@@ -212,15 +213,11 @@ def _is_jekyll_layout(path: PurePosixPath, folder: Folder) -> bool:
     return any(each.with_name("_config.yml") in folder.files for each in folders)
 
 
-def _content(source: FolderFile, title: str, entry: Table) -> NewMaterial:
-    solves = is_solution(str(source.path))
+def _default_content(source: FolderFile, title: str) -> NewMaterial:
     folders = [part for part in source.path.parent.parts if part.lower() != MATERIALS]
-    topic = entry.get("topic", lambda words: words and one_line(words))
-    quotable = entry.get("tutor", arguments.yes_or_no)
     return NewMaterial(
         title=title,
-        topic=" / ".join(map(readable, folders))[:TITLE_CHARACTERS_MAX] if topic is None else topic,
+        topic=" / ".join(map(readable, folders))[:TITLE_CHARACTERS_MAX],
         file=described(source),
-        silent=entry.get("notify", arguments.yes_or_no) is False,
-        unquotable=solves if quotable is None else not quotable,
+        unquotable=is_solution(str(source.path)),
     )

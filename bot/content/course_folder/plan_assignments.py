@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.client import (
@@ -14,10 +14,8 @@ from bot.client import (
     AssignmentRules,
     File,
     LmsClient,
-    QuestionGroup,
     Quiz,
     QuizQuestion,
-    QuizSettings,
     assignment_change,
     quiz_change,
 )
@@ -26,25 +24,37 @@ from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.content.course_folder.identity import words_of
 from bot.content.course_folder.lines import Section, Step, WorkSoFar
-from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening, remembered
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, digests, remembered
 from bot.content.course_folder.sent_files import doubt_about_instructions
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.hidden_parts import removed_from_file, removed_from_text
 from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import upload_pictures
-from bot.content.quiz_formats.settings import SETTINGS, describe_settings
 from bot.core.effects import Preview, collecting_previews
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import _, ngettext
 from bot.core.phrases import title_among
 from bot.core.score_changes import change_lines
 from bot.replies import previewed
 from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.quizzes import (
+    ATTEMPT_SETTINGS,
+    NO_QUIZ,
+    QUIZ_SETTINGS,
+    describe_changed_settings,
+    describe_settings,
+)
 
 Existing = tuple[Assignment, Quiz | None]
-_RULES = tuple(each.name for each in fields(AssignmentRules))
-_LABELS = {**LABELS, "practice": N_("For practice"), **{name: each.label for name, each in SETTINGS.items()}}
+_QUIZ_LABELS = {setting.origin_key: setting.short_label for setting in QUIZ_SETTINGS}
+_LABELS = LABELS | _QUIZ_LABELS
+_SYNCED_FROM_THE_START = frozenset(
+    {"title", "instructions", "points", "due", "opens", "cutoff", "late", "rubric", "practice"}
+    | {"attempts_max", "on_paper", "best_attempt", "late_days_max"}
+)
+"""The settings that release 0.6.0 recorded in origins. A new setting does not belong here."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,10 +62,12 @@ class _Task:
     """An assignment or a quiz, of the folder or the course."""
 
     content: AssignmentContent
-    questions: tuple[QuizQuestion, ...]
-    practice: bool
-    groups: tuple[QuestionGroup, ...] = ()
-    quiz_settings: QuizSettings = field(default_factory=QuizSettings)
+    quiz: Quiz
+    """That of an assignment has no questions."""
+
+    @property
+    def questions(self) -> tuple[QuizQuestion, ...]:
+        return self.quiz.questions
 
     @property
     def kind(self) -> str:
@@ -79,48 +91,44 @@ class _Task:
     @property
     def settings(self) -> Settings:
         """Values that mean the same to students are equal, so that nobody is notified of them."""
-        content, rules = self.content, self.content.rules
-        values: dict[str, object] = {
-            "title": content.title.strip(),
-            "instructions": content.instructions.strip().splitlines(),
-            "due": content.due,
-        }
+        files = [(file.sha256, portable_name(file.name)) for file in self.content.rules.files]
+        found = digests(ASSIGNMENT_SETTINGS, self.content) | {"files": digest(files)}
         if self.questions:
-            values |= {"quiz": (*self.questions, *self.groups), "practice": self.practice}
-            values |= {name: getattr(self.quiz_settings, name) for name in SETTINGS}
-        else:
-            values["points"] = content.points
-        values |= {name: getattr(rules, name) for name in _RULES}
-        values["files"] = [(file.sha256, portable_name(file.name)) for file in rules.files]
-        return {name: digest(value) for name, value in values.items()} | {"opens": opening(rules.opens)}
+            del found["points"]  # they follow from the questions
+            found["quiz"] = digest((*self.questions, *self.quiz.groups))
+            found |= digests(QUIZ_SETTINGS, self.quiz)
+        return found
+
+    @property
+    def unset(self) -> set[str]:
+        """The names of the settings that have their defaults."""
+        return {
+            setting.origin_key
+            for table, record in ((ASSIGNMENT_SETTINGS, self.content), (QUIZ_SETTINGS, self.quiz))
+            for setting in table
+            if setting.of(record) == setting.default
+        }
 
     def with_settings_of(self, new: _Task, names: Collection[str]) -> _Task:
-        own = [name for name in ("title", "instructions", "due") if name in names]
-        own += ["points", "hundredths"] if "points" in names or "quiz" in names else []
-        content = replace(self.content, **{name: getattr(new.content, name) for name in own})
-        rules = {name: getattr(new.content.rules, name) for name in _RULES if name in names}
-        return _Task(
-            replace(content, rules=replace(content.rules, **rules)),
-            new.questions if "quiz" in names else self.questions,
-            new.practice if "practice" in names else self.practice,
-            new.groups if "quiz" in names else self.groups,
-            replace(
-                self.quiz_settings,
-                **{name: getattr(new.quiz_settings, name) for name in SETTINGS if name in names},
-            ),
-        )
+        content = ASSIGNMENT_SETTINGS.merged(self.content, new.content, names)
+        quiz = QUIZ_SETTINGS.merged(self.quiz, new.quiz, names)
+        if "files" in names:
+            content = replace(content, rules=replace(content.rules, files=new.content.rules.files))
+        if "quiz" in names:
+            content = replace(content, points=new.content.points, hundredths=new.content.hundredths)
+            quiz = replace(quiz, questions=new.questions, groups=new.quiz.groups)
+        return _Task(content, quiz)
 
 
 def _of_folder(new: FolderAssignment) -> _Task:
-    return _Task(new.content, new.questions, new.practice, new.question_groups, new.quiz_settings)
+    quiz = Quiz(
+        questions=new.questions, practice=new.practice, groups=new.question_groups, settings=new.quiz_settings
+    )
+    return _Task(new.content, quiz)
 
 
 def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
-    content = AssignmentContent(
-        old.title, old.instructions, old.points, old.everybodys_due, old.rules, old.hundredths
-    )
-    quiz = quiz or Quiz(settings=QuizSettings())
-    return _Task(content, quiz.questions, quiz.practice, quiz.groups, quiz.settings)
+    return _Task(old.content, quiz or NO_QUIZ)
 
 
 async def existing_assignments(lms: LmsClient) -> list[Existing]:
@@ -263,7 +271,8 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
         else _("Assignment “{title}”", title=content.title)
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
-    details += [*describe_settings(new.quiz_settings), *describe_groups(new.question_groups, new.questions)]
+    details += describe_settings(_of_folder(new).quiz, calendar)
+    details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
     details += readable_exam(content, calendar.now())
     section = Section.SCHEDULE if when else Section.PUBLISH
@@ -274,15 +283,9 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     """Returns False if the change is struck or refused."""
     lms, new, old = plan.lms, entry.value, item.value[0]
     differences = plan.compare(entry, item)
-    # A sync by 0.6.0 has not recorded these settings. A default must not remove a time limit from the chat.
-    unset = [
-        name
-        for name in differences.from_folder
-        if name in SETTINGS.keys() - remembered(item.origin).keys()
-        and getattr(new.quiz_settings, name) == getattr(QuizSettings(), name)
-    ]
-    if "final_grade" not in remembered(item.origin) and not new.content.rules.final_grade:
-        unset += [name for name in differences.from_folder if name == "final_grade"]
+    # The last sync may be older than a setting. Then its default must not remove a value from the chat.
+    never_synced = _of_folder(new).unset - _SYNCED_FROM_THE_START - remembered(item.origin).keys()
+    unset = [name for name in differences.from_folder if name in never_synced]
     plan.keep(item.name, (_LABELS[name] for name in (*differences.from_chat, *unset)))
     changed = [name for name in differences.from_folder if name not in unset]
     if "due" in changed and "opens" not in changed and old.rules.opens and old.rules.opens >= new.content.due:
@@ -338,7 +341,7 @@ async def _embedded(plan: Plan, entry: Entry[FolderAssignment], content: Assignm
 
 
 def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -> list[str]:
-    names = [name for name in changed if name not in {"practice", *SETTINGS}]
+    names = [name for name in changed if name not in _QUIZ_LABELS]
     names += ["points"] if after.questions and before.content.maximum != after.content.maximum else []
     change = AssignmentChange(
         changed_at=plan.calendar.now(),
@@ -347,12 +350,11 @@ def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -
         before=before.content,
         after=after.content,
     )
-    practice = f"{_LABELS['practice']}: {_('yes') if after.practice else _('no')}"
+    groups = after.quiz.groups
     return [
         *describe_change(change, plan.calendar),
-        *([practice] if "practice" in changed else []),
-        *describe_settings(after.quiz_settings, before.quiz_settings),
-        *(describe_groups(after.groups, after.questions) if after.groups != before.groups else []),
+        *describe_changed_settings(before.quiz, after.quiz, plan.calendar),
+        *(describe_groups(groups, after.questions) if groups != before.quiz.groups else []),
     ]
 
 
@@ -362,8 +364,9 @@ def _request(old: Assignment, new: _Task, changed: Collection[str]) -> str:
         return assignment_change(old.id, old.version, content)
     task = replace(old, title=content.title, instructions=content.instructions)
     task = replace(task, everybodys_due=content.due, rules=content.rules)
-    settings = new.quiz_settings if SETTINGS.keys() & changed else None
-    return quiz_change(task, new.questions, practice=new.practice, groups=new.groups, settings=settings)
+    quiz = new.quiz
+    settings = quiz.settings if any(setting.origin_key in changed for setting in ATTEMPT_SETTINGS) else None
+    return quiz_change(task, quiz.questions, practice=quiz.practice, groups=quiz.groups, settings=settings)
 
 
 def _hidden_parts(new: FolderAssignment) -> list[str]:

@@ -16,26 +16,27 @@ from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.folder_materials import FolderMaterial
 from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.names import is_named_as_solution
-from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, digests
 from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.doubtful_parts import explained
 from bot.content.files.hidden_parts import removed_from_file
 from bot.content.reading.reading import WITH_PICTURES
+from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _
-from bot.core.phrases import quoted, title_among
+from bot.core.phrases import title_among
+from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.formats import format_of
 from protos.limits import FILE_BYTES_MAX
 
+_COMPARED = MATERIAL_SETTINGS.without("notify")
+"""A published material does not store whether students were notified."""
 _LABELS = {
-    "title": N_("Title"),
-    "topic": N_("Topic"),
+    **{setting.origin_key: setting.short_label for setting in _COMPARED},
     "file": N_("File"),
     "name": N_("File"),
-    "tutor": N_("Tutor"),
-    "opens": N_("Opens"),
 }
 
 
@@ -74,10 +75,7 @@ def _items(
     existing = {}
     for each in materials:
         if each.file:
-            content = NewMaterial(
-                title=each.title, topic=each.topic, file=each.file, unquotable=each.unquotable
-            )
-            existing[each.id] = _Existing(each.id, content, withdrawn=each.withdrawn)
+            existing[each.id] = _Existing(each.id, content_of(each), withdrawn=each.withdrawn)
     for waiting in scheduled:
         if waiting.material:
             # A material that is hidden until a date keeps its id.
@@ -117,12 +115,9 @@ def _entry(plan: Plan, new: FolderMaterial) -> Entry[FolderMaterial]:
 
 def _settings(content: NewMaterial, opens: datetime | None) -> Settings:
     return {
-        "title": digest(content.title.strip()),
-        "topic": digest(content.topic.strip()),
+        **digests(_COMPARED, Publication(content, opens)),
         "file": digest(content.file.sha256),
         "name": digest(portable_name(content.file.name)),
-        "tutor": digest(content.unquotable),
-        "opens": opening(opens),
     }
 
 
@@ -158,7 +153,7 @@ async def _change(
     content = _merged(old.content, new.content, differences.from_folder)
     opens = new.opens if "opens" in differences.from_folder else old.at
     later = opens if opens and opens > now else None
-    details = _describe(old.content, content)
+    details = _describe(old.content, content, plan.calendar)
     details += about_file if "file" in differences.from_folder else []
     if old.at and old.at > now and old.content.silent != content.silent:
         details.append(_("Notification: changed"))
@@ -211,13 +206,8 @@ def _may_be_solution(content: NewMaterial) -> bool:
 def _merged(old: NewMaterial, new: NewMaterial, changed: Sequence[str]) -> NewMaterial:
     """Takes the changed settings from `new`. A file from the chat keeps its name, which gives its format."""
     is_renamed = "name" in changed and old.file.sha256 == new.file.sha256
-    return NewMaterial(
-        title=new.title if "title" in changed else old.title,
-        topic=new.topic if "topic" in changed else old.topic,
-        file=new.file if "file" in changed or is_renamed else old.file,
-        silent=new.silent,
-        unquotable=new.unquotable if "tutor" in changed else old.unquotable,
-    )
+    merged = _COMPARED.merged(Publication(old), Publication(new), changed).content
+    return replace(merged, file=new.file if "file" in changed or is_renamed else old.file, silent=new.silent)
 
 
 async def _read(lms: LmsClient, content: NewMaterial, new: FolderMaterial, old: _Existing) -> bytes:
@@ -270,15 +260,8 @@ def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:
     return notes
 
 
-def _describe(old: NewMaterial, new: NewMaterial) -> list[str]:
+def _describe(old: NewMaterial, new: NewMaterial, calendar: Calendar) -> list[str]:
     details = [_("new content")] if old.file.sha256 != new.file.sha256 else []
     if portable_name(old.file.name) != portable_name(new.file.name):
         details.append(_("was {name}", name=old.file.name))
-    for label, before, after in ((_("Title"), old.title, new.title), (_("Topic"), old.topic, new.topic)):
-        if before != after:
-            details.append(
-                _("{field}: {before} → {after}", field=label, before=quoted(before), after=quoted(after))
-            )
-    if old.unquotable != new.unquotable:
-        details.append(_("the tutor does not use it") if new.unquotable else _("the tutor may quote it"))
-    return details
+    return details + _COMPARED.changes(Publication(old), Publication(new), calendar)

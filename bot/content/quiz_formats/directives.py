@@ -25,15 +25,17 @@ from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.groups import group_name
 from bot.content.quiz_formats.markdown import Block, Kind, blocks
 from bot.content.quiz_formats.pictures import Pictures, address_of, description_of
-from bot.content.quiz_formats.settings import OPTIONS
 from bot.content.tables.csv_files import Problem
 from bot.core.command import BadValue
 from bot.core.i18n import _
+from bot.settings.quizzes import (
+    ATTEMPT_SETTINGS,
+)
 from protos.limits import QUIZ_PICTURES_MAX
 
 END_GROUP, FIXED_ORDER, AS_WRITTEN = "[end group]", "[fixed order]", "[as written]"
 _GROUP = re.compile(r"\[group (?P<name>\S.*): ?draw (?P<draw>[0-9]{1,4})\]", re.IGNORECASE)
-_SETTING = re.compile(rf"\[(?P<name>{'|'.join(OPTIONS)}): ?(?P<value>\w+)\]")
+_SETTING = re.compile(rf"\[(?P<name>{'|'.join(ATTEMPT_SETTINGS.names)}): ?(?P<value>\w+)\]")
 _PICTURE = re.compile(r"!\[(?P<description>[^][]*)\]\((?P<address>[^\"]+?)(?: \"[^\"]*\")?\)")
 
 
@@ -72,7 +74,7 @@ class Directives:
                 return False
         elif found := _SETTING.fullmatch(block.first):
             try:
-                self._options[found["name"]] = OPTIONS[found["name"]].parse(found["value"])
+                self._options[found["name"]] = ATTEMPT_SETTINGS[found["name"]].from_file(found["value"])
             except BadValue as bad:
                 self.problems.append(Problem(block.number, str(bad)))
         elif found := _GROUP.fullmatch(block.first):

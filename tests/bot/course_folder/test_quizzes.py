@@ -43,7 +43,7 @@ async def test_a_quiz_goes_through_whole_and_its_pictures_are_published_nowhere_
     assert {RED, BLUE} <= set((await exported_contents(grace)).values())
 
     quiz = await grace.lms.quiz("A1")
-    await change(grace, questions=source(quiz.questions, quiz.groups), tutor=True)
+    await change(grace, questions=source(quiz.questions, quiz.groups), tutor="yes")
     assert (await grace.lms.quiz("A1")).questions == quiz.questions
     assert "45 minutes → 30 minutes" in await synced(grace, {**FILES, "img/blue.png": RED})
     quiz = await grace.lms.quiz("A1")
@@ -58,6 +58,6 @@ async def test_a_limit_from_the_chat_stays_if_an_earlier_release_has_synced(chat
     earlier = " ".join(each for each in origin.settings.split() if "limit_minutes" not in each)
     assert earlier != origin.settings
     await grace.lms.record_sync([replace(origin, settings=earlier)])
-    assert "no limit → 20 minutes" in await change(grace, minutes=20)
+    assert "no limit → 20 minutes" in await change(grace, minutes="20")
     await synced(grace, files)
     assert (await grace.lms.quiz("A1")).settings.limit_minutes == 20

@@ -73,7 +73,12 @@ FILLED = {
         "processes": "8",
         "disk": "16",
     },
-    "/changequiz A2": {"assignment": "A2", "questions": "Who?\n= follower"},
+    "/changequiz A2": {
+        "assignment": "A2",
+        "questions": "Who?\n= follower",
+        "minutes": "20",
+        **dict.fromkeys(("shuffle", "shufflechoices", "hold", "tutor"), "yes"),
+    },
     "/tutor": {"policy": "hint", "code": "off", "protect": "off"},
     "/moretime": {"assignment": "A1", "due": LATER, "text": TEXT},
     "/adduser": {"username": "ada", "role": "assistant", "display_name": 'Ada "role=student" King'},

@@ -11,10 +11,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.arguments import assignment_rules
+from bot.arguments.assignment_rules import late_words
 from bot.client import LmsError
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.core.command import PREPARED, BadFiles, Card
-from bot.replies.assignment_changes import late_words
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock

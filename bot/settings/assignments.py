@@ -1,0 +1,196 @@
+"""The settings of an assignment. Their record is an AssignmentContent."""
+
+from __future__ import annotations
+
+from bot.arguments import assignment_rules
+from bot.client import AssignmentContent
+from bot.core.blocks import FactPair
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, _
+from bot.settings import kinds
+from bot.settings.setting import Setting, no_line
+from bot.settings.table import SettingTable
+from protos.limits import ATTEMPTS_MAX, LATE_DAYS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
+
+
+def _late_work_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
+    if content.rules.on_paper:
+        return _("On paper"), _("nothing is handed in here")
+    return _("Late work"), assignment_rules.late_work(content.rules, content.due, calendar)
+
+
+def _late_penalty_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
+    policy = content.rules.late
+    return _("Late penalty"), assignment_rules.describe_late(policy) if policy else None
+
+
+def _late_days_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
+    days = content.rules.late_days_max
+    limit = _("at most {count}", count=days) if days else _("cannot be spent on it")
+    return _("Free late days"), None if days is None else limit
+
+
+def _attempts_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
+    attempts = str(content.rules.attempts_max or "")
+    if content.rules.best_attempt:
+        attempts = _("{attempts}; the best one counts", attempts=attempts or _("any number"))
+    return _("Attempts"), attempts
+
+
+def _final_grade_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
+    return _("After the grade"), _("no new attempt") if content.rules.final_grade else None
+
+
+ASSIGNMENT_SETTINGS = SettingTable(
+    Setting(
+        "title",
+        "title",
+        kinds.line(TITLE_CHARACTERS_MAX),
+        N_("Title"),
+        N_("What is the title?"),
+        example="Elections",
+        required=True,
+        card_line=no_line,
+    ),
+    Setting(
+        "points",
+        "points",
+        kinds.number(0, POINTS_MAX),
+        N_("Points"),
+        N_("How many points is it worth?"),
+        example="20",
+        required=True,
+        card_line=no_line,
+    ),
+    Setting(
+        "due",
+        "due",
+        kinds.DEADLINE,
+        N_("Due date"),
+        assignment_rules.DUE_QUESTION,
+        example="week 3 fri 18:00",
+        required=True,
+        card_label=N_("Due"),
+        card_line=no_line,
+    ),
+    Setting(
+        "opens",
+        "rules.opens",
+        kinds.OPENING,
+        N_("Opens"),
+        N_("When does it open? Until then, students see only its dates."),
+        example="week 2 mon 9:00",
+        default_text=N_("immediately"),
+        hint=N_("Until then, students see only its dates."),
+        card_line=no_line,
+    ),
+    Setting(
+        "cutoff",
+        "rules.cutoff",
+        kinds.LATER_DEADLINE,
+        N_("Late work accepted until"),
+        N_("Until when is late work accepted?"),
+        example="week 4 mon 18:00",
+        default_text=N_("no limit"),
+        card_line=_late_work_line,
+    ),
+    Setting(
+        "late",
+        "rules.late",
+        kinds.LATE_PENALTY,
+        N_("Late penalty"),
+        N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
+        example="10%/day",
+        card_line=_late_penalty_line,
+    ),
+    Setting(
+        "min",
+        "rules.late.minimum_percent",
+        kinds.PERCENT,
+        N_("Minimum score after the penalty"),
+        N_("What is the minimum score after late penalties? For example 40%."),
+        example="40%",
+        default=0,
+        needs="late",
+        card_line=no_line,
+    ),
+    Setting(
+        "latedays",
+        "rules.late_days_max",
+        kinds.number(0, LATE_DAYS_MAX),
+        N_("Free late days for it"),
+        N_("How many free late days can a student spend on it? 0 allows none."),
+        example="0",
+        default_text=N_("as in the course"),
+        card_label=N_("Late days"),
+        card_line=_late_days_line,
+        released_key="late_days",
+    ),
+    Setting(
+        "attempts",
+        "rules.attempts_max",
+        kinds.number(1, ATTEMPTS_MAX),
+        N_("Attempts"),
+        N_("How many attempts does a student have?"),
+        example="3",
+        default=0,
+        default_text=N_("no limit"),
+        card_line=_attempts_line,
+    ),
+    Setting(
+        "best",
+        "rules.best_attempt",
+        kinds.SWITCH,
+        N_("The best attempt counts"),
+        N_("Does the best attempt count, instead of the newest? Type yes or no."),
+        example="yes",
+        default=False,
+        hint=N_("Otherwise the newest one counts."),
+        card_line=no_line,
+    ),
+    Setting(
+        "final",
+        "rules.final_grade",
+        kinds.SWITCH,
+        N_("No new attempt after the grade is released"),
+        N_("Does a released grade end the student's attempts? Type yes or no."),
+        example="yes",
+        default=False,
+        hint=N_("Otherwise students can read your comments and hand in again."),
+        is_prominent=True,
+        card_line=_final_grade_line,
+    ),
+    Setting(
+        "rubric",
+        "rules.rubric",
+        kinds.RUBRIC,
+        N_("Rubric"),
+        N_("What is the rubric? For example clarity:8,proof:12."),
+        example="code:8,style:2",
+        default=(),
+    ),
+    Setting(
+        "paper",
+        "rules.on_paper",
+        kinds.SWITCH,
+        N_("Exam on paper"),
+        N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
+        example="yes",
+        default=False,
+        hint=N_("You enter its grades or upload its scans. Its date can be in the past."),
+        is_prominent=True,
+        card_label=N_("On paper"),
+        card_line=no_line,
+    ),
+    Setting(
+        "instructions",
+        "instructions",
+        kinds.text(TEXT_CHARACTERS_MAX),
+        N_("Instructions"),
+        N_("What are the instructions?"),
+        example="Explain your steps.",
+        default="",
+        card_line=no_line,
+    ),
+)
+SHARED_WITH_QUIZZES = ASSIGNMENT_SETTINGS.without("points", "rubric", "paper", "final")
