@@ -228,6 +228,7 @@ recipient = translated(
     NotThisArgument,
 )
 yes_or_no = translated({True: N_("yes"), False: N_("no")}, N_("Type yes or no."))
+on_or_off = translated({True: N_("on"), False: N_("off")}, N_("Type on or off."))
 
 
 def yes_no_option(name: str, prompt: LazyText, label: LazyText | None = None) -> Arg:

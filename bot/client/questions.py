@@ -188,7 +188,7 @@ class QuestionCalls(Calls):
         return await self._one(Tutoring, lms_pb2.KIND_TUTORING, "tutor")
 
     async def set_tutoring(
-        self, request_id: str, policy: TutorPolicy | None, **switches: bool
+        self, request_id: str, policy: TutorPolicy | None = None, **switches: bool
     ) -> Receipt[Tutoring]:
         """Changes only what is given; `switches` are fields of Tutoring. If the tutor is turned off, students
         who wait for an answer are notified."""

@@ -83,8 +83,8 @@ CHAT = Topic(
     "chat",
     N_("Sign-in and settings"),
     (
-        *("settings", "login", "logout", "password", "whoami", "start", "help", "cancel", "term", "teach"),
-        *("status", "cluster", "backup"),
+        *("settings", "course", "login", "logout", "password", "whoami", "start", "help", "cancel"),
+        *("term", "teach", "status", "cluster", "backup"),
     ),
 )
 TOPICS = (

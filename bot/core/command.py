@@ -300,6 +300,11 @@ class ButtonOption(Option):
     prompt: LazyText = field(default=_ONLY_BUTTONS, kw_only=True)
 
 
+CHANGE = ButtonOption("change")
+"""Names an optional field, for a command that only shows something without a value. The bot asks for that
+field, so a page gets the filled form at once."""
+
+
 @dataclass(frozen=True, slots=True)
 class OptionalFiles(Arg):
     """An argument for files that can be left out."""

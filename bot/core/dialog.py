@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.core.chat_state import Dialog, TextPart
-from bot.core.command import AMENDMENTS, PREPARED, SENT_AT, Arg, BadValue, Command
+from bot.core.command import AMENDMENTS, CHANGE, PREPARED, SENT_AT, Arg, BadValue, Command
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
 from bot.core.naming import NameQuestion
@@ -327,6 +327,13 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
         return files
     passwords = (arg for arg in command.args if arg.secret and not arg.inline and arg.required)
     return next((arg for arg in passwords if arg.name not in secrets), None)
+
+
+def field_to_change(command: Command, dialog: Dialog) -> Arg | None:
+    """The field that a button has named with CHANGE, until the dialog has any value."""
+    if CHANGE not in command.args or dialog.words.keys() != {CHANGE.name}:
+        return None
+    return next((arg for arg in command.fields if arg.name == dialog.words[CHANGE.name]), None)
 
 
 def _is_replaced(command: Command, dialog: Dialog, arg: Arg) -> bool:

@@ -222,7 +222,7 @@ class DialogRunner:
         reader = self._registry.understanding
         if reader and dialog.intent and command.aside and not dialog.words:
             return command.arg(reader.wanted_arg(dialog.intent))
-        return None
+        return steps.field_to_change(command, dialog)
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
@@ -405,7 +405,8 @@ class DialogRunner:
         choices = choice_values(buttons) if arg.decides else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
-        question = lines(*_item_line(self._unasked, prompt), prompt, *others)
+        hint = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
+        question = lines(*_item_line(self._unasked, prompt), prompt, *hint, *others)
         if error:
             question = lines(error, question) if repeats_question else plain(str(error))
         if command.subject and command.grades and dialog.unused and not error:

@@ -33,6 +33,8 @@ class Screen:
     """When it is outdated without any event, as at a deadline."""
     wide_places: tuple[Button, ...] = ()
     """Further entries of the bar, for which a phone has no room."""
+    term: str = ""
+    """The name of the user's latest term. Empty while the course has only one."""
 
 
 class Overview(Protocol):

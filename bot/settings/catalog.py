@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.settings.course import COURSE_GROUPS
 from bot.settings.materials import MATERIAL_SETTINGS
 from bot.settings.quizzes import QUIZ_SETTINGS
 from bot.settings.table import SettingTable
@@ -21,6 +22,7 @@ class Listed:
 
 
 CATALOG: tuple[Listed, ...] = (
+    *(Listed(group.heading.message, group.table, (group.command,)) for group in COURSE_GROUPS),
     Listed("Assignments", ASSIGNMENT_SETTINGS, ("newassignment", "changeassignment"), "assignment"),
     Listed("Quizzes", QUIZ_SETTINGS, ("newquiz", "changequiz"), "quiz"),
     Listed("Materials", MATERIAL_SETTINGS, ("upload",), "material"),

@@ -88,6 +88,8 @@ class Overviews:
             "places": [{**drawing.button(each.button), "count": each.count} for each in screen.places],
             "widePlaces": [*map(drawing.button, screen.wide_places)],
             "revisions": revisions,
+            "term": screen.term,
+            "pastTerm": chat.state.past_term_name,
             "seconds": None if left is None else max(SECONDS_MIN, left),
         }
 

@@ -1,4 +1,4 @@
-"""/settings for one chat, which the bot stores, and /tutor for the course."""
+"""/settings for one chat, which the bot stores."""
 
 from __future__ import annotations
 
@@ -6,35 +6,31 @@ import asyncio
 import difflib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cache
-from typing import Literal, TypedDict
+from typing import TypedDict
 from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Tutoring, TutorPolicy
+from bot.client import LmsError
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
-from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
-from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present
+from bot.core.command import ADMINISTRATORS, EVERYONE, STAFF, Arg, BadValue, Option, Present
 from bot.core.i18n import (
     LANGUAGES,
     N_,
-    AnyText,
-    LazyText,
     _,
     current_language,
     knows_browser_zone,
     words_in_all_languages,
 )
 from bot.core.inputs import Column, Input, Kind, Rows
-from bot.core.messages import Button, Reply, Role
-from bot.core.phrases import not_a_choice, shorten
-from bot.replies import button, card, saved_card
-from bot.replies.quiz_rules import why_off
+from bot.core.messages import Button, Reply
+from bot.core.phrases import shorten
+from bot.replies import button, card
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 
@@ -75,7 +71,6 @@ TOPIC_NAMES = {
 
 _ALL_WORDS = words_in_all_languages(N_("all"))
 _OFF_WORDS = words_in_all_languages(N_("off"))
-_is_on = arguments.translated({True: N_("on"), False: N_("off")}, N_("Type on or off."))
 _COURSE = "course"
 _COURSE_WORDS = words_in_all_languages(N_("course"))
 _AUTO_WORDS = words_in_all_languages(N_("auto"))
@@ -85,64 +80,6 @@ _LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_a
 _TIME = re.compile(r"([01]?\d|2[0-3])(?:[:.]?([0-5]\d))?")
 TOPIC_OF = {word: topic for topic, name in TOPIC_NAMES.items() for word in words_in_all_languages(name)}
 _LANGUAGE_OF = {word: tag for tag, words in _LANGUAGE_WORDS.items() for word in words}
-
-_TUTOR_POLICIES = {
-    TutorPolicy.QUOTE: N_("The tutor quotes the course materials"),
-    TutorPolicy.HINT: N_("The tutor gives hints only"),
-    TutorPolicy.OFF: N_("The tutor is off"),
-}
-_TUTOR_DETAILS = {
-    TutorPolicy.QUOTE: N_(
-        "It answers with quotes and their sources, or says that the materials have no answer. It quotes "
-        "assignments only after their last deadline, and never solutions."
-    ),
-    TutorPolicy.HINT: N_("It names the section of the materials that has the answer, and quotes nothing."),
-    TutorPolicy.OFF: N_("Students can ask only instructors. Earlier questions to the tutor are kept."),
-}
-_ONLY_WORDS = words_in_all_languages(N_("only"))
-_POLICY_WORDS = {
-    TutorPolicy.QUOTE: words_in_all_languages(N_("quote quotes")),
-    TutorPolicy.HINT: words_in_all_languages(N_("hint hints")),
-    TutorPolicy.OFF: _OFF_WORDS,
-}
-_TUTOR_BUTTONS = {
-    TutorPolicy.QUOTE: N_("Let it quote"),
-    TutorPolicy.HINT: N_("Hints only"),
-    TutorPolicy.OFF: N_("Turn it off"),
-}
-
-
-@dataclass(frozen=True, slots=True)
-class _Switch:
-    """An option of /tutor. It is on until an instructor turns it off."""
-
-    name: Literal["code", "protect"]
-    off_field: str
-    """The field of Tutoring that is true while it is off."""
-    label: LazyText
-    prompt: LazyText
-    when_on: LazyText
-    when_off: LazyText
-
-
-_SWITCHES = (
-    _Switch(
-        "code",
-        "code_check_off",
-        N_("Check Python code for errors"),
-        N_("Point out errors in students' Python code: on or off?"),
-        N_("Python code is checked for errors, without running it."),
-        N_("Python code is not checked."),
-    ),
-    _Switch(
-        "protect",
-        "protection_off",
-        N_("A language model gives only hints for open assignments"),
-        N_("Tell a language model to give only hints for open assignments: on or off?"),
-        N_("If a language model explains, it is told to give only hints for open assignments."),
-        N_("If a language model explains, it may solve open assignments."),
-    ),
-)
 
 
 def _zone_at(offset: re.Match[str]) -> str:
@@ -333,7 +270,7 @@ class SettingsArgs(TypedDict):
         ),
         named=False,
     ),
-    Option("mail", N_("Do you want unseen notifications by e-mail? on or off."), parse=_is_on),
+    Option("mail", N_("Do you want unseen notifications by e-mail? on or off."), parse=arguments.on_or_off),
     aside=True,
     present=_present,
     only_shows=lambda chat, values: values["mail"] is None and _changed(chat, values) == chat.settings,
@@ -360,7 +297,8 @@ async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
         for fact, step, verb in zip(shown.facts, steps, _verbs(changed), strict=True)
     ]
     content = rearranged(shown, in_page=[Listing(rows)])
-    return card(headline, content, *mail_lines, buttons=[*filter(None, steps), *mail_buttons])
+    course = [button(_("Course settings"), "course")] if chat.roles & (STAFF | ADMINISTRATORS) else []
+    return card(headline, content, *mail_lines, buttons=[*filter(None, steps), *mail_buttons, *course])
 
 
 async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
@@ -490,87 +428,3 @@ def _not_a_zone(word: str, wanted: str) -> str:
         near = ", ".join(sorted(known[name] for name in closest))
         return _("There is no time zone “{word}”. Did you mean {near}?", word=shorten(word), near=near)
     return _("There is no time zone “{word}”. Use a name such as Europe/Berlin.", word=shorten(word))
-
-
-def _tutor_policy(words: str) -> TutorPolicy:
-    """Reads "hint", "hints" and "hints only", in all languages."""
-    typed = [word for word in words.lower().split() if word not in _ONLY_WORDS]
-    for policy, names in _POLICY_WORDS.items():
-        if len(typed) == 1 and typed[0] in names:
-            return policy
-    raise BadValue(not_a_choice(words))
-
-
-async def _present_tutoring(chat: Chat, values: object) -> Present | None:
-    if not _may_set_policy(chat.roles):
-        return None
-    current = await chat.lms.tutoring()
-    switches = {each.name: "off" if getattr(current, each.off_field) else "on" for each in _SWITCHES}
-    return Present(switches | {"policy": current.policy.value})
-
-
-class TutorArgs(TypedDict):
-    code: bool | None
-    protect: bool | None
-    policy: TutorPolicy | None
-
-
-@router.command(
-    "tutor",
-    N_("show or change how the tutor answers"),
-    "/tutor hint",
-    SIGNED_IN,
-    *(Option(each.name, each.prompt, parse=_is_on, label=each.label) for each in _SWITCHES),
-    Arg(
-        "policy",
-        N_("Quote, hint or off?"),
-        parse=_tutor_policy,
-        required=False,
-        rest=True,
-        label=N_("Answers"),
-        input=Input(Kind.CHOICE, tuple((each.value, label) for each, label in _TUTOR_BUTTONS.items())),
-    ),
-    present=_present_tutoring,
-    aside=True,
-    title=N_("Tutor"),
-)
-async def tutor(chat: Chat, values: TutorArgs) -> Reply:
-    switched = {each.off_field: not values[each.name] for each in _SWITCHES if values[each.name] is not None}
-    if values["policy"] is None and not switched:
-        current = await chat.lms.tutoring()
-        if current.paused_by:
-            return card(why_off(current), buttons=[menu_button("ask")])
-        buttons = _other_policies(current) if _may_set_policy(chat.roles) else [menu_button("ask")]
-        return card(*_policy_lines(chat, current), buttons=buttons)
-    receipt = await chat.lms.set_tutoring(chat.request_id, values["policy"], **switched)
-    lines = _policy_lines(chat, receipt.item)
-    if values["policy"] is TutorPolicy.OFF:
-        lines.append(_("Students who are waiting for an answer are notified."))
-    return saved_card(receipt, *lines, buttons=_other_policies(receipt.item))
-
-
-def _policy_lines(chat: Chat, current: Tutoring) -> list[AnyText]:
-    lines: list[AnyText] = [_TUTOR_POLICIES[current.policy], _TUTOR_DETAILS[current.policy]]
-    if current.set_at is not None:
-        when = chat.calendar.relative(current.set_at)
-        lines.append(_("Set by {author}, {when}", author=current.author, when=when))
-    return [*lines, *(_switch_line(chat, current, switch) for switch in _SWITCHES)]
-
-
-def _switch_line(chat: Chat, current: Tutoring, switch: _Switch) -> AnyText:
-    state, other = (switch.when_off, "on") if getattr(current, switch.off_field) else (switch.when_on, "off")
-    if not _may_set_policy(chat.roles):
-        return state
-    return _("{state} To change that: {command}", state=state, command=f"/tutor {switch.name}={other}")
-
-
-def _may_set_policy(roles: frozenset[Role]) -> bool:
-    return not roles.isdisjoint({Role.INSTRUCTOR, Role.ADMINISTRATOR})
-
-
-def _other_policies(current: Tutoring) -> Sequence[Button]:
-    return [
-        button(_TUTOR_BUTTONS[policy], "tutor", policy.value)
-        for policy in TutorPolicy
-        if policy is not current.policy
-    ]

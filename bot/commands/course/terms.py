@@ -279,6 +279,12 @@ def term_label(term: Term) -> str:
     return term.name or _("Term {number}", number=term.id)
 
 
+async def latest_term_name(chat: Chat) -> str:
+    """The current term, or the last one of a student who has left. Empty while the course has only one."""
+    terms = await chat.lms.terms()
+    return term_label(terms[-1]) if terms else ""
+
+
 async def past_term_named(chat: Chat, words: str) -> Term:
     """Finds a past term by its number or a part of its name. Raises BadValue."""
     terms = [term for term in await chat.lms.terms() if term.ended_at is not None]

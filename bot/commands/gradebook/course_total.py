@@ -29,7 +29,7 @@ from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.commands.gradebook.total_changes import total_changes
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
+from bot.core.command import CHANGE, MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
 from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.inputs import Input, Kind
@@ -257,6 +257,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         input=Input(Kind.TEXT, rows=rule_rows(Names())),
         none_word="none",
     ),
+    CHANGE,
     present=_present,
     label=N_("Weights"),
     confirm=preview_weights,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
@@ -10,6 +11,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Event, Part
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import join_tasks, message_buttons, staff_tasks, task_list
+from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
@@ -39,7 +41,8 @@ class StaffOverview:
         return True
 
     async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:
-        return await (_teaching if chat.role is Role.INSTRUCTOR else _administering)(chat)
+        screen = await (_teaching if chat.role is Role.INSTRUCTOR else _administering)(chat)
+        return replace(screen, term=await latest_term_name(chat))
 
 
 async def _teaching(chat: Chat) -> Screen:
@@ -69,7 +72,7 @@ async def _teaching(chat: Chat) -> Screen:
         button(_("Students"), "progress"),
     )
     users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
-    return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users))
+    return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users, menu_button("course")))
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
@@ -113,13 +116,7 @@ def _course(chat: Chat) -> Listing:
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
         (menu_button("polls"), menu_button("poll"), menu_button("attendance")),
         (people, menu_button("invite"), menu_button("teams")),
-        (
-            button(_("Course total"), "weights"),
-            menu_button("weights"),
-            menu_button("letters"),
-            menu_button("latedays"),
-            menu_button("regradewindow"),
-        ),
+        (menu_button("course"),),
     )
     return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))
 
@@ -149,4 +146,4 @@ async def _administering(chat: Chat) -> Screen:
         buttons=[menu_button(name) for name in ("adduser", "invite", "teach")],
     )
     places = (Place(menu_button("users")), Place(button(_("Servers"), "status")), Place(menu_button("audit")))
-    return Screen(reply, places, chat.calendar.now() + FRESH)
+    return Screen(reply, (*places, Place(menu_button("course"))), chat.calendar.now() + FRESH)

@@ -21,6 +21,7 @@ from bot.commands.announcements.news import (
     staff_answer,
 )
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge
+from bot.commands.course.terms import latest_term_name
 from bot.commands.materials.overview import current_week, material_row
 from bot.commands.overview.kept import Kept
 from bot.commands.overview.layout import overview_reply
@@ -70,6 +71,7 @@ class StudentOverview:
         self._materials = Kept[list[Material]]()
         self._answered = Kept[list[StaffAnswer]]()
         self._forum = Kept[Forum]()
+        self._term = Kept[str]()
 
     def note_event(self, event: Event) -> bool:
         item, topic = event.item, TOPIC_OF_EVENT.get(event.kind, "")
@@ -82,6 +84,7 @@ class StudentOverview:
                 self._materials,
                 self._answered,
                 self._forum,
+                self._term,
             )
         elif event.kind in ABOUT_THREADS:
             parts = [self._forum]
@@ -176,7 +179,8 @@ class StudentOverview:
             Place(button(_("Grades"), "grades"), sum(map(is_new, graded))),
             Place(menu_button("questions"), forum.unread),
         )
-        return Screen(reply, places, min(_deadlines(assignments), default=None))
+        term = await self._term.get(lambda: latest_term_name(chat))
+        return Screen(reply, places, min(_deadlines(assignments), default=None), term=term)
 
 
 async def _read_assignments(chat: Chat) -> list[Assignment]:

@@ -62,6 +62,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content, bold
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
+from bot.settings.course import FORUM
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
@@ -323,12 +324,8 @@ async def _merge_card(chat: Chat, thread: Thread) -> Reply:
     )
 
 
-def _parse_mode(word: str) -> ForumMode:
-    return ForumMode(arguments.one_of(*(each.value for each in ForumMode))(word))
-
-
 class ForumArgs(TypedDict):
-    mode: ForumMode | None
+    mode: str | None
 
 
 @router.command(
@@ -336,15 +333,16 @@ class ForumArgs(TypedDict):
     N_("allow posts to the class, hold them for approval, or turn them off"),
     "/forum held",
     INSTRUCTORS,
-    Arg("mode", N_("Posts to the class: open, held or off?"), parse=_parse_mode, required=False),
+    *FORUM.args(),
+    present=FORUM.present,
     aside=True,
     title=N_("Forum"),
 )
 async def set_forum(chat: Chat, values: ForumArgs) -> Reply:
     forum = await chat.lms.forum()
-    mode = values["mode"] or forum.mode
+    mode = FORUM.table.with_words(forum, values, chat.calendar).mode
     buttons = [button(label, "forum", each.value) for each, label in _MODE_LABELS.items() if each is not mode]
     buttons += [view_button("review")] if forum.needs_review else []
-    if values["mode"] is None:
+    if not FORUM.table.given(values):
         return card(MODES[mode], buttons=buttons)
-    return saved_card(await chat.lms.set_forum_mode(chat.request_id, mode), MODES[mode], buttons=buttons)
+    return saved_card(await FORUM.save(chat, values), MODES[mode], buttons=buttons)

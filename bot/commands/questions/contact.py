@@ -12,7 +12,9 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote
 from bot.replies import button, card, saved_card
-from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
+from bot.replies.setting_buttons import change_buttons
+from bot.settings.course import CONTACT
+from bot.settings.setting import means_none
 
 _PUBLIC = N_("Anybody who writes to the bot can read it, also without signing in.")
 _WITHOUT = N_("Students in distress are referred to the local emergency number and findahelpline.com.")
@@ -25,7 +27,7 @@ class ContactArgs(TypedDict):
 async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
     if values["text"] is None:
         return None
-    if values["text"] == arguments.NONE:
+    if means_none(values["text"]):
         return card(_("Remove the contact for students in distress?"), _WITHOUT).dangerous
     return card(_("Give this contact to students in distress?"), quote(values["text"]), _PUBLIC)
 
@@ -35,29 +37,24 @@ async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
     N_("show or set whom students in distress can contact"),
     "/contact Student counselling, 0123 456789, day and night",
     INSTRUCTORS | ADMINISTRATORS,
-    arguments.text_arg(
-        "text",
-        N_("Whom can students in distress contact? A hyphen (-) removes the contact."),
-        SUPPORT_CONTACT_CHARACTERS_MAX,
-        required=False,
-    ),
+    *CONTACT.args(rest=True),
+    present=CONTACT.present,
     confirm=preview_contact,
     confirms=N_("Asks for confirmation before it changes the contact."),
     title=N_("Emergency contact"),
 )
 async def contact(chat: Chat, values: ContactArgs) -> Reply:
     if values["text"] is None:
-        return _current(await chat.client.read_support_contact())
-    if values["text"] == arguments.NONE:
-        receipt = await chat.lms.set_support_contact(chat.request_id, "")
+        return _current(chat, await chat.client.read_support_contact())
+    receipt = await CONTACT.save(chat, values)
+    if means_none(values["text"]):
         return saved_card(receipt, _("Removed the contact"), _WITHOUT)
-    receipt = await chat.lms.set_support_contact(chat.request_id, values["text"])
     return saved_card(receipt, _("Students in distress get this contact"), quote(values["text"]), _PUBLIC)
 
 
-def _current(text: str) -> Reply:
+def _current(chat: Chat, text: str) -> Reply:
+    change = change_buttons(chat, CONTACT)
     if not text:
-        how = _("To set one, type /contact and the text, such as a name, a phone number and the hours.")
-        return card(_("The course has no contact for students in distress"), _WITHOUT, how)
+        return card(_("The course has no contact for students in distress"), _WITHOUT, buttons=change)
     remove = button(_("Remove the contact"), "contact", arguments.NONE)
-    return card(_("Students in distress get this contact"), quote(text), _PUBLIC, buttons=[remove])
+    return card(_("Students in distress get this contact"), quote(text), _PUBLIC, buttons=[remove, *change])

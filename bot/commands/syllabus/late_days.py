@@ -9,39 +9,41 @@ from bot import arguments
 from bot.arguments.people import STUDENT, require_instructor, student_name, unknown_student
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
+from bot.client import CourseRules, LateDays
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
+from bot.commands.syllabus.rule_changes import refuse_student, set_rules
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Table, Tone, facts
+from bot.core.blocks import Badge, Facts, Listing, Row, Table, Tone, facts
 from bot.core.command import (
-    INSTRUCTORS,
     STAFF,
     STUDENTS,
-    Arg,
     BadValue,
     NotThisArgument,
-    Option,
     Present,
 )
 from bot.core.i18n import N_, _, ngettext
-from bot.core.inputs import Input, Kind, Parser
 from bot.core.messages import Reply, Role
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.late_day_lines import budget_lines, left_line
 from bot.replies.people_lists import in_name_order, nobody_matches
+from bot.replies.setting_buttons import change_buttons
+from bot.settings.course import LATE_WORK
+from bot.settings.setting import means_none
 from protos.limits import LATE_DAYS_MAX
 
 EXAMPLE = "/latedays 5 max=2"
 STUDENTS_SHOWN = 15
 TITLES_SHOWN = 10
 _DAYS = arguments.whole_number(0, LATE_DAYS_MAX)
+_BESIDES_BUDGET = LATE_WORK.table.without("days", "max")
+"""Cards explain the budget in sentences."""
 
 
-def _days_or_name(word: str) -> int:
+def _days_or_name(word: str) -> str:
     """A word with a letter begins the name of a student."""
     try:
-        return _DAYS(word)
+        return "0" if means_none(word) else str(_DAYS(word))
     except BadValue as bad:
         if re.search(r"[^\W\d]", word):
             raise NotThisArgument(str(bad)) from bad
@@ -49,8 +51,8 @@ def _days_or_name(word: str) -> int:
 
 
 class LateDaysArgs(TypedDict):
-    days: int | None
-    max: int | None
+    days: str | None
+    max: str | None
     section: str | None
     page: int | None
     search: str | None
@@ -58,30 +60,29 @@ class LateDaysArgs(TypedDict):
 
 
 async def preview(chat: Chat, values: LateDaysArgs) -> Reply | None:
-    if not _is_change(values):
+    if not LATE_WORK.table.given(values):
         return None
-    if chat.role is Role.STUDENT:
-        raise BadValue(_("Only instructors can change this. {command} shows it.", command="/latedays"))
+    refuse_student(chat, LATE_WORK)
     if values["section"] is not None:
         raise BadValue(_("All sections have the same late days. section= only limits the list."))
     if values["student"]:
-        if values["max"] is not None or values["days"] is None:
-            raise BadValue(_("max= is the same for all students."))
-        return await _preview_extra(chat, values["student"], values["days"])
-    changed = (await _set_budget(chat, values)).item
+        for name in LATE_WORK.table.without("days").given(values):
+            raise BadValue(_("{option}= is the same for all students.", option=name))
+        return await _preview_extra(chat, values["student"], int(values["days"] or 0))
+    before, changed = await LATE_WORK.current(chat), (await set_rules(chat, LATE_WORK, values)).item
     budget = changed.rules.late_days
+    others = _BESIDES_BUDGET.changes(before, changed.rules, chat.calendar)
     notified = [_("The students are notified.")] if changed.effects.notified else []
+    if not _changes_budget(values):
+        return card(_("Change the rules for late work?"), *others, *notified)
     if not budget.days:
-        return card(_("Remove the free late days?"), *notified).dangerous
+        return card(_("Remove the free late days?"), *others, *notified).dangerous
     question = _("Give every student free late days?")
-    return card(question, *budget_lines(budget), *await _without_penalty(chat), *notified)
+    return card(question, *budget_lines(budget), *await _without_penalty(chat), *others, *notified)
 
 
 async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
-    if not chat.roles & INSTRUCTORS or values["student"]:
-        return None
-    budget = (await chat.lms.course_rules()).late_days
-    return Present({"days": str(budget.days or ""), "max": str(budget.per_assignment or "")})
+    return None if values["student"] else await LATE_WORK.present(chat, values)
 
 
 @router.command(
@@ -89,22 +90,7 @@ async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
     N_("show or set the free late days"),
     EXAMPLE,
     STUDENTS | STAFF,
-    Arg(
-        "days",
-        N_("How many free late days does each student have? With a student: how many more?"),
-        parse=Parser(_days_or_name, Input(Kind.NUMBER)),
-        required=False,
-        label=N_("Free late days of each student"),
-        hint=N_("For the whole term."),
-        none_word="0",
-    ),
-    Option(
-        "max",
-        N_("How many can be spent on one assignment? 0 means all."),
-        parse=_DAYS,
-        label=N_("At most on one assignment"),
-        none_word="0",
-    ),
+    *LATE_WORK.args(parse=_days_or_name, none_word="0"),
     SECTION,
     PAGE,
     NAME_SEARCH,
@@ -113,41 +99,30 @@ async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
     confirm=preview,
     confirms=N_("Asks for confirmation before it changes the definition."),
     label=N_("Late days"),
+    title=LATE_WORK.heading,
 )
 async def late_days(chat: Chat, values: LateDaysArgs) -> Reply:
-    if not _is_change(values):
+    if not LATE_WORK.table.given(values):
         return await _show(chat, values)
     buttons = [menu_button("latedays")]
     if values["student"]:
         await student_name(chat, values["student"])
-        granted = await chat.lms.grant_late_days(chat.request_id, values["student"], values["days"] or 0)
+        extra = int(values["days"] or 0)
+        granted = await chat.lms.grant_late_days(chat.request_id, values["student"], extra)
         return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
-    receipt = await _set_budget(chat, values)
-    budget = receipt.item.rules.late_days
-    return saved_card(
-        receipt, budget_lines(budget)[0] if budget.days else _("Removed the free late days"), buttons=buttons
-    )
+    receipt = await set_rules(chat, LATE_WORK, values)
+    budget, headline = receipt.item.rules.late_days, _("Saved the rules for late work")
+    if _changes_budget(values):
+        headline = budget_lines(budget)[0] if budget.days else _("Removed the free late days")
+    return saved_card(receipt, headline, _other_facts(chat, receipt.item.rules), buttons=buttons)
 
 
-def _no_budget() -> BadValue:
-    example = _("Example: {example}", example=EXAMPLE)
-    return BadValue(_("No free late days are set for this course.") + " " + example)
-
-
-def _is_change(values: LateDaysArgs) -> bool:
+def _changes_budget(values: LateDaysArgs) -> bool:
     return values["days"] is not None or values["max"] is not None
 
 
-async def _set_budget(chat: Chat, values: LateDaysArgs) -> Receipt[ChangedRules]:
-    """Sets the budget. A number that the user has not given keeps its value."""
-    current = (await chat.lms.course_rules()).late_days
-    if values["days"] is None and not current.days:
-        raise _no_budget()
-    budget = LateDayBudget(
-        days=current.days if values["days"] is None else values["days"],
-        per_assignment=current.per_assignment if values["max"] is None else values["max"],
-    )
-    return await chat.lms.set_course_rules(chat.request_id, late_days=budget, dry_run=chat.dry_run)
+def _other_facts(chat: Chat, rules: CourseRules) -> Facts:
+    return facts(*_BESIDES_BUDGET.facts(rules, chat.calendar))
 
 
 async def _preview_extra(chat: Chat, student: str, extra: int) -> Reply:
@@ -170,15 +145,18 @@ async def _days_of_student(chat: Chat, student: str) -> LateDays:
         return days
     if (await chat.lms.course_rules()).late_days.days:
         raise unknown_student({}, student)  # disabled
-    raise _no_budget()
+    example = _("Example: {example}", example=EXAMPLE)
+    raise BadValue(_("No free late days are set for this course.") + " " + example)
 
 
 @by_section("latedays", unless=["student"])
 async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
-    budget, buttons = (await chat.lms.course_rules()).late_days, [menu_button("assignments")]
+    rules = await chat.lms.course_rules()
+    budget, others = rules.late_days, _other_facts(chat, rules)
+    buttons = [menu_button("assignments")]
     if not budget.days:
-        how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=EXAMPLE)]
-        return card(_("No free late days are set for this course."), *how, buttons=buttons)
+        buttons += change_buttons(chat, LATE_WORK)
+        return card(_("No free late days are set for this course."), others, buttons=buttons)
     if values["student"]:
         require_instructor(chat, values["student"], "/latedays")
         days = await _days_of_student(chat, values["student"])
@@ -190,10 +168,11 @@ async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
     listed = [each for each in balances if each.spent or each.extra or words]
     found = in_name_order(listed, lambda each: (each.student_name, each.student), words)
     shown = paginate(found, values["page"], "latedays", *searched(words), size=STUDENTS_SHOWN)
-    headline, *rules = budget_lines(budget)
+    headline, *explanation = budget_lines(budget)
     return shown.card(
         headline,
-        *rules,
+        *explanation,
+        others,
         *await _without_penalty(chat),
         *shown.name_search(words),
         Listing([*map(_student_row, shown.items)]),

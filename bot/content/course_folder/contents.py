@@ -19,8 +19,9 @@ from bot.content.course_folder.entries import week_of
 from bot.content.course_folder.folder import Folder
 from bot.content.course_folder.folder_assignments import AssignmentReader, FolderAssignment
 from bot.content.course_folder.folder_materials import FolderMaterial, read_materials
-from bot.content.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus, with_rules
+from bot.content.course_folder.folder_settings import SETTING_KEYS, FolderPart, read_settings
 from bot.content.course_folder.folder_tests import secret_tests
+from bot.content.course_folder.folder_weights import WEIGHT_KEYS, FolderWeights, read_weights, with_rules
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.upgrade import Upgrade
@@ -46,7 +47,8 @@ class Contents:
     materials: list[FolderMaterial]
     assignments: list[FolderAssignment]
     announcements: list[TimedAnnouncement]
-    syllabus: FolderSyllabus
+    weights: FolderWeights
+    settings: list[FolderPart]
     screening: Screening
     """Lists the files that are left out or held back."""
     choices: Choices
@@ -88,7 +90,7 @@ def read_contents(
         raise BadFiles(" ".join([*exports, why]))
     problems = Problems()
     file = CourseFile(folder.course_file, problems)
-    file.top.allow((*_KEYS, *SYLLABUS_KEYS))
+    file.top.allow((*_KEYS, *WEIGHT_KEYS, *SETTING_KEYS))
     weeks = _weeks(file.top, calendar)
     # Every date would be wrong as well.
     problems.done()
@@ -120,11 +122,11 @@ def read_contents(
     for path in draft.tests:
         if not (str(path) in synced or choices.has_published(whole.files[path])):
             screening.brought_along[path] = _("It may have the tests of an assignment.")
-    syllabus = read_syllabus(file)
+    weights, settings = read_weights(file), read_settings(file.top)
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
     chosen = chosen_tasks(folder, earlier.chosen_tasks, earlier.decisions, answers, calendar)
-    assignments = reader.read([group.name for group in syllabus.groups], chosen)
-    syllabus = with_rules(syllabus, file.top, assignments)
+    assignments = reader.read([group.name for group in weights.groups], chosen)
+    weights = with_rules(weights, file.top, assignments)
     embedder.assignment_paths = reader.used
     materials = read_materials(folder, file, weeks, embedder, screening, choices)
     has_weeks = any(each.week is not None for each in materials)
@@ -140,7 +142,8 @@ def read_contents(
         materials,
         assignments,
         announcements,
-        syllabus,
+        weights,
+        settings,
         screening,
         choices,
         embedder,

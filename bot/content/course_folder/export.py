@@ -12,13 +12,11 @@ from typing import Any
 
 import tomli_w
 
-from bot.arguments.letter_scales import scale_text
 from bot.arguments.total_rules import rule_text
 from bot.arguments.weeks import WEEK, Weeks, week_in
 from bot.client import (
     Assignment,
     AutograderSettings,
-    CourseRules,
     File,
     GradeGroup,
     LmsClient,
@@ -31,8 +29,8 @@ from bot.content.autograder.options import OPTIONS
 from bot.content.autograder.packing import ARCHIVE_NAME
 from bot.content.course_folder.choices import MATERIALS
 from bot.content.course_folder.folder import COURSE_FILE, folder_name
-from bot.content.course_folder.folder_syllabus import names_in_file
 from bot.content.course_folder.folder_tests import TEST_KEYS
+from bot.content.course_folder.folder_weights import names_in_file
 from bot.content.course_folder.origins import digest
 from bot.content.course_folder.plan_assignments import existing_assignments
 from bot.content.files.archives import portable_name
@@ -43,6 +41,7 @@ from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.messages import ArchiveMember, StoredFile
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
+from bot.settings.course import COURSE_GROUPS
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from bot.settings.quizzes import (
     QUIZ_SETTINGS,
@@ -96,7 +95,8 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
         week, beginning = min(known)
         start = beginning.astimezone(calendar.course_zone).date() - (week - 1) * WEEK
     entry_ids = await _entry_ids(lms, [each for each, _quiz in assignments])
-    export = _Export(Weeks(calendar.course_zone, start), await lms.course_rules(), entry_ids)
+    weeks = Weeks(calendar.course_zone, start)
+    export = _Export(weeks, await _course_settings(lms, weeks), entry_ids)
     if weights and weights.rules:
         tasks = [(each.id, each.title, entry_ids.get(each.id, "")) for each, _quiz in assignments]
         names = names_in_file(groups, tasks)
@@ -132,6 +132,13 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     return export
 
 
+async def _course_settings(lms: LmsClient, weeks: Weeks) -> dict[str, object]:
+    settings: dict[str, object] = {}
+    for group in COURSE_GROUPS:
+        settings |= group.table.to_file(await group.source.read(lms), weeks)
+    return settings
+
+
 async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[str, str]:
     """Maps items to the ids that a course file gave them. Assignments that share a title get new ones."""
     titles = Counter(each.title.strip().casefold() for each in assignments)
@@ -145,19 +152,10 @@ async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[
 
 
 class _Export:
-    def __init__(self, weeks: Weeks, rules: CourseRules, entry_ids: Mapping[str, str]) -> None:
+    def __init__(self, weeks: Weeks, settings: Mapping[str, object], entry_ids: Mapping[str, str]) -> None:
         self._entry_ids = entry_ids
         self.weeks = weeks
-        settings = {
-            "start": weeks.start,
-            "late_days": rules.late_days.days,
-            "late_days_per_assignment": rules.late_days.per_assignment,
-            "regrade_days": rules.regrade_days,
-            "letters": scale_text(rules.letters),
-            "round": rules.letters.rounded,
-            "exact": rules.letters.exact,
-        }
-        self.tables = [tomli_w.dumps({key: value for key, value in settings.items() if value})]
+        self.tables = [tomli_w.dumps({"start": weeks.start, **settings})]
         self.files: dict[str, _Stored | bytes] = {}
 
     def add(self, kind: str, /, **values: Any) -> None:

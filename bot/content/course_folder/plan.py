@@ -24,8 +24,9 @@ from bot.content.course_folder.lines import Step
 from bot.content.course_folder.plan_announcements import plan_announcements
 from bot.content.course_folder.plan_assignments import plan_assignments
 from bot.content.course_folder.plan_materials import plan_materials
-from bot.content.course_folder.plan_syllabus import plan_rules, plan_weights
+from bot.content.course_folder.plan_settings import plan_settings
 from bot.content.course_folder.plan_tests import plan_tests
+from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan
 from bot.core.context import SHARED_READS, using
@@ -63,7 +64,7 @@ async def plan_for(
         ids = await plan_assignments(plan)
         await plan_tests(plan, ids)
         await plan_weights(plan, ids)
-        await plan_rules(plan)
+        await plan_settings(plan)
     contents.embedder.list_unused()
     return plan
 

@@ -80,6 +80,8 @@ FILLED = {
         **dict.fromkeys(("shuffle", "shufflechoices", "hold", "tutor"), "yes"),
     },
     "/tutor": {"policy": "hint", "code": "off", "protect": "off"},
+    "/forum": {"mode": "held"},
+    "/contact": {"text": TEXT},
     "/moretime": {"assignment": "A1", "due": LATER, "text": TEXT},
     "/adduser": {"username": "ada", "role": "assistant", "display_name": 'Ada "role=student" King'},
     "/deductions A1 comment=C1": {"assignment": "A1", "points": "+1.5", "text": TEXT},

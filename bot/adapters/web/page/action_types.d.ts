@@ -50,6 +50,7 @@ export interface Queries {
   assignments: { data: PlaceRequest; result: PlaceView };
   attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };
+  course: { data: PlaceRequest; result: PlaceView };
   current_poll: { data: Record<string, never>; result: Ballot };
   gradebook: { data: GridRequest; result: GridView };
   gradebook_menu: { data: WhichMenu; result: GridMenu };

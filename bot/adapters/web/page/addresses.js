@@ -14,6 +14,7 @@ const USER = "[a-z0-9._-]{2,32}";
 const PLACES = {
   assignments: "A\\d{1,9}",
   attendance: `D\\d{1,9}|${USER}`,
+  course: "",
   grades: "A\\d{1,9}",
   materials: "M\\d{1,9}",
   pending: "A\\d{1,9}",

@@ -19,6 +19,7 @@ import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
 import { keepSignOut } from "./sign_out.js";
 import { spokenText } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
+import { Term } from "./term.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
 import { keepUnsent, StorageWarning } from "./unsent.js";
@@ -108,7 +109,7 @@ function Header() {
       <img class="logo" src="static/icon.svg" alt="" />
       <div class="titles">
         <h1 title=${course}>${course || "Homeroom"}</h1>
-        <p key=${user}>${user ? _("Signed in as {user}", { user }) : _("Not signed in")}</p>
+        <p key=${user}><${Term} />${user ? _("Signed in as {user}", { user }) : _("Not signed in")}</p>
       </div>
       ${accounts.length > 0 && button("people", _("Switch account"), () => setSwitching(true))}
       ${button("help", _("Help"), () => press("help"))}

@@ -33,6 +33,7 @@ const PATHS = {
   search: "M17 10.5a6.5 6.5 0 1 1-13 0 6.5 6.5 0 0 1 13 0m-1.5 5L20 20",
   send: "M12 19V5m-6 6 6-6 6 6",
   servers: "M4 5h16v6H4zM4 13h16v6H4zM8 8v.01M8 16v.01",
+  sliders: "M4 7h9m4 0h3M17 7a2 2 0 1 1-4 0 2 2 0 0 1 4 0M4 17h3m4 0h9M11 17a2 2 0 1 1-4 0 2 2 0 0 1 4 0",
   table: "M4 5h16v14H4zM4 10h16M4 14.5h16M10 5v14",
   tasks: "M5 5h14v16H5zM9 3h6v4H9zM9 14l2 2 4-4.5",
   signOut: "M10 4H5v16h5M10 12h11m-4-4 4 4-4 4",

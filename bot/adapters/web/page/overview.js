@@ -31,6 +31,7 @@ const COUNT_MAX = 99;
 const ICONS = {
   assignments: "tasks",
   audit: "clock",
+  course: "sliders",
   gradebook: "table",
   grades: "award",
   materials: "book",

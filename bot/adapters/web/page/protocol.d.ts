@@ -215,6 +215,8 @@ export interface Screen {
   widePlaces: Button[];
   revisions: { materials: number; work: number; questions: number };
   seconds: number | null;
+  term: string;
+  pastTerm: string;
 }
 
 export interface Suggestion {

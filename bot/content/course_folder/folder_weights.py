@@ -1,4 +1,4 @@
-"""The weights, late days and letter grades in a course file."""
+"""The weights and the rules of the course total in a course file."""
 
 from __future__ import annotations
 
@@ -8,84 +8,52 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot import arguments
-from bot.arguments.letter_scales import parse_scale
 from bot.arguments.total_rules import Names, parse_rules
-from bot.client import GradeGroup, LateDayBudget, LetterScale, RuleWork, TotalRule
+from bot.client import GradeGroup, RuleWork, TotalRule
 from bot.content.course_folder.course_file import CourseFile, Table
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
-from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX, WEIGHTS_ROUNDING_MAX
+from protos.limits import WEIGHTS_ROUNDING_MAX
 from protos.shared.numbers import parse_percent
 
-SYLLABUS_KEYS = (
-    "group",
-    "late_days",
-    "late_days_per_assignment",
-    "letters",
-    "round",
-    "exact",
-    "rules",
-    "regrade_days",
-)
+WEIGHT_KEYS = ("group", "rules")
 
 
 @dataclass(frozen=True, slots=True)
-class FolderSyllabus:
+class FolderWeights:
     """What is empty or None stays as it is in the course."""
 
     groups: list[GradeGroup]
     """Without their assignments."""
-    late_days: LateDayBudget | None
-    letters: LetterScale | None
-    regrade_days: int | None
     rules: list[TotalRule] | None = None
     """They have the places of assignments instead of ids."""
 
 
-def read_syllabus(file: CourseFile) -> FolderSyllabus:
+def read_weights(file: CourseFile) -> FolderWeights:
     top = file.top
     groups = [_group(table) for table in file.entries("group")]
     total = sum(100 * each.weight + each.weight_hundredths for each in groups if not each.extra_credit)
     if groups and abs(total - 100 * 100) > WEIGHTS_ROUNDING_MAX:
         top.wrong("group", _("The weights add up to {total}, not to 100.", total=f"{total / 100:g}"))
-    for key, needed in (
-        ("late_days_per_assignment", "late_days"),
-        ("round", "letters"),
-        ("exact", "letters"),
-        ("rules", "group"),
-    ):
-        if key in top.values:
-            top.require(needed)
-    days, each = (
-        top.get(key, arguments.whole_number(0, LATE_DAYS_MAX))
-        for key in ("late_days", "late_days_per_assignment")
-    )
-    letters = top.get("letters", lambda words: parse_scale(words) if words else ())
-    rounded, exact = (bool(top.get(key, arguments.yes_or_no) and letters) for key in ("round", "exact"))
-    return FolderSyllabus(
-        groups,
-        None if days is None else LateDayBudget(days=days, per_assignment=(each or 0) if days else 0),
-        None if letters is None else LetterScale(letters=letters, rounded=rounded, exact=exact),
-        top.get("regrade_days", arguments.whole_number(0, REGRADE_DAYS_MAX)),
-    )
+    if "rules" in top.values:
+        top.require("group")
+    return FolderWeights(groups)
 
 
-def with_rules(syllabus: FolderSyllabus, top: Table, tasks: Sequence[FolderAssignment]) -> FolderSyllabus:
+def with_rules(weights: FolderWeights, top: Table, tasks: Sequence[FolderAssignment]) -> FolderWeights:
     """Adds the rules of the course total, which name the folder's groups and assignments."""
     if "rules" not in top.values:
-        return syllabus
-    names = names_in_file(
-        syllabus.groups, [(each.place, each.content.title, each.entry_id) for each in tasks]
-    )
+        return weights
+    names = names_in_file(weights.groups, [(each.place, each.content.title, each.entry_id) for each in tasks])
     rules = [rule for found in top.all("rules", lambda words: parse_rules(words, names)) for rule in found]
     for work in (each for rule in rules for each in (rule.work, rule.source or RuleWork())):
         for name in sorted({*work.group_names} - {*names.groups} | {*work.assignment_ids} - {*names.titles}):
             top.wrong(
                 "rules", _("No group or assignment of the folder has the name “{name}”.", name=shorten(name))
             )
-    return replace(syllabus, rules=rules)
+    return replace(weights, rules=rules)
 
 
 def names_in_file(groups: Sequence[GradeGroup], tasks: Sequence[tuple[str, str, str]]) -> Names:

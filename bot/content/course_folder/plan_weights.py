@@ -1,65 +1,21 @@
-"""The steps for the weights, late days and letter grades. Each has an origin under its name."""
+"""The step for the weights and the rules of the course total."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
-from bot.arguments.letter_scales import exact_percent, scale_text
+from bot.arguments.letter_scales import exact_percent
 from bot.client import GradeGroup, Origin, RuleWork, TotalRule, weights_change
 from bot.content.course_folder.folder import COURSE_FILE
-from bot.content.course_folder.lines import Line, Section, Step
+from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import _
-from bot.replies.grade_lines import regrade_rule
-from bot.replies.late_day_lines import budget_lines
 from bot.replies.rule_lines import rule_line
 
 _WEIGHTS, _RULES = "weights", "rules"
-
-
-async def plan_rules(plan: Plan) -> None:
-    wanted = plan.contents.syllabus
-    if wanted.late_days is None and wanted.letters is None and wanted.regrade_days is None:
-        return
-    old = await plan.lms.course_rules()
-    if (budget := wanted.late_days) is not None:
-        details = budget_lines(budget) if budget.days else [_("none")]
-        section = Section.CHANGE if old.late_days.days else Section.PUBLISH
-        await _set_rule(plan, Line(section, _("Late days"), details, "late_days"), budget, old.late_days)
-    if (days := wanted.regrade_days) is not None:
-        section = Section.CHANGE if old.regrade_days else Section.PUBLISH
-        line = Line(section, _("Regrade window"), [regrade_rule(days)], "regrade_days")
-        await _set_rule(plan, line, days, old.regrade_days)
-    if (scale := wanted.letters) is not None:
-        section = Section.CHANGE if old.letters.letters else Section.PUBLISH
-        line = Line(section, _("Letter grades"), [scale_text(scale) or _("none")], "letters")
-        await _set_rule(plan, line, scale, old.letters)
-
-
-async def _set_rule(plan: Plan, line: Line, new: Any, old: object) -> None:
-    """The key of the line is the name of the rule."""
-    rule, lms = line.key, plan.lms
-    settings = {rule: digest(new)}
-    origin = Origin(item_id=rule, settings=encoded(settings))
-    differences = compare(settings, {rule: digest(old)}, plan.origins.get(rule), plan.calendar.now())
-    plan.keep(COURSE_FILE, [line.name] if differences.from_chat else [])
-    if not differences.from_folder:
-        plan.remember(origin)
-        return
-
-    async def preview(request_id: str) -> None:
-        await lms.set_course_rules(request_id, dry_run=True, **{rule: new})
-
-    async def run(request_id: str) -> None:
-        await lms.set_course_rules(request_id, **{rule: new})
-        await lms.record_sync([origin])
-
-    details = [*line.details, *overwritten([line.name] if differences.from_both else [])]
-    await plan.add(Step(line.section, line.name, details, rule, run=run, decides_points=True), preview)
 
 
 class _Weights:
@@ -72,15 +28,15 @@ class _Weights:
         tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
         wanted = {ids[each.place]: each.group for each in tasks if each.group is not None}
         current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
-        settings, stored = _settings(plan.contents.syllabus.groups, wanted), plan.origins.get(_WEIGHTS)
-        rules = [_with_ids(each, ids) for each in plan.contents.syllabus.rules or ()]
-        if plan.contents.syllabus.rules is not None:
+        settings, stored = _settings(plan.contents.weights.groups, wanted), plan.origins.get(_WEIGHTS)
+        rules = [_with_ids(each, ids) for each in plan.contents.weights.rules or ()]
+        if plan.contents.weights.rules is not None:
             settings = {**settings, _RULES: digest(rules)}
         in_course = {**_settings(old, current), _RULES: digest(old_rules)}
         self.differences = compare(settings, in_course, stored, plan.calendar.now())
         self.rules = rules if _RULES in self.differences.from_folder else None
         """None if those of the course stay."""
-        groups = plan.contents.syllabus.groups if _WEIGHTS in self.differences.from_folder else old
+        groups = plan.contents.weights.groups if _WEIGHTS in self.differences.from_folder else old
         names = {"", *(each.name for each in groups)}
         # Either side can have removed or renamed a group.
         for id_, name in wanted.items():
@@ -113,7 +69,7 @@ def _settings(groups: Sequence[GradeGroup], names_by_id: Mapping[str, str]) -> S
 
 async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     """Adds the step for the weights, if they differ. `ids` is the result of `plan_assignments`."""
-    if not plan.contents.syllabus.groups:
+    if not plan.contents.weights.groups:
         return
     lms, stored = plan.lms, await plan.lms.grade_weights()
     old, old_rules = (stored.groups, stored.rules) if stored else ((), ())
@@ -146,7 +102,7 @@ async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     ]
     if weights.rules is not None:
         titles = {each.place: each.content.title for each in plan.contents.assignments}
-        details += [rule_line(each, titles) for each in plan.contents.syllabus.rules or ()] or [_("no rules")]
+        details += [rule_line(each, titles) for each in plan.contents.weights.rules or ()] or [_("no rules")]
     details += overwritten([_("Weights")] if weights.differences.from_both else [])
     section = Section.CHANGE if old else Section.PUBLISH
     await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run, decides_points=True), preview)

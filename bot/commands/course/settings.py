@@ -1,0 +1,141 @@
+"""/course: the present settings of the course, each with a button that changes it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments.letter_scales import exact_percent
+from bot.chat import Chat
+from bot.client import GradeGroup
+from bot.commands.course import router
+from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
+from bot.commands.routing import menu_button
+from bot.core.blocks import BULLET, Listing, Row
+from bot.core.command import ADMINISTRATORS, MAY_END_TERM, STAFF, Arg
+from bot.core.context import PAST_TERM
+from bot.core.i18n import N_, _
+from bot.core.messages import Button, Reply, Role
+from bot.replies import button, card
+from bot.replies.rule_lines import rule_row
+from bot.replies.setting_buttons import change_button
+from bot.settings.course import CONTACT, COURSE_GROUPS, LETTERS
+from bot.settings.groups import SettingGroup
+
+
+class CourseArgs(TypedDict):
+    group: str | None
+
+
+@router.command(
+    "course",
+    N_("show or change the settings of the course"),
+    "/course",
+    STAFF | ADMINISTRATORS,
+    Arg(
+        "group",
+        N_("Which settings? Name their command, such as latedays or tutor."),
+        arguments.one_of(*(group.command for group in COURSE_GROUPS)),
+        required=False,
+    ),
+    aside=True,
+    label=N_("Settings"),
+)
+async def course_settings(chat: Chat, values: CourseArgs) -> Reply:
+    """A button for each setting would fill a phone's screen, so the first card has one for each group."""
+    lists = await setting_lists(chat)
+    if chosen := lists.get(values["group"] or ""):
+        return card(chosen.heading, Listing(chosen.rows), buttons=[menu_button("course")]).at("course")
+    shown, buttons = [], []
+    for command, listing in lists.items():
+        shown.append(Listing([replace(row, actions=()) for row in listing.rows], listing.heading))
+        actions = [action for row in listing.rows for action in row.actions]
+        buttons += [button(listing.heading, "course", command)] if len(actions) > 1 else actions
+    buttons += other_buttons(chat)
+    return card(_("Course settings"), *limits_of_role(chat), *shown, buttons=buttons).at("course")
+
+
+async def setting_lists(chat: Chat) -> dict[str, Listing]:
+    """The groups that the user sees, by their commands."""
+    lists = {}
+    for group in COURSE_GROUPS:
+        if chat.role is Role.ADMINISTRATOR and not group.may_change(chat):
+            continue
+        rows = await _declared_rows(chat, group)
+        if group is CONTACT:
+            rows = [_course_row(chat), await _term_row(chat), *rows]
+        if group is LETTERS:
+            rows = [*await _total_rows(chat), *rows]
+        if rows:
+            lists[group.command] = Listing(rows, str(group.heading))
+    return lists
+
+
+def limits_of_role(chat: Chat) -> list[str]:
+    """Says why settings or their buttons are missing."""
+    if PAST_TERM.get():
+        return [_("The settings of a past term cannot be changed.")]
+    if chat.role is Role.ADMINISTRATOR:
+        return [_("Instructors set the rules for late work, grades and the forum.")]
+    if Role.ASSISTANT in chat.roles:
+        return [_("Ask an instructor to change a setting that has no button.")]
+    return []
+
+
+def other_buttons(chat: Chat) -> list[Button]:
+    teach = [menu_button("teach")] if chat.role is Role.ADMINISTRATOR else []
+    return [*teach, button(_("Your notifications and language"), "settings")]
+
+
+async def _declared_rows(chat: Chat, group: SettingGroup) -> list[Row]:
+    if PAST_TERM.get() and not group.source.is_per_term:
+        return []
+    record = await group.source.read(chat.lms)
+    rows = []
+    for setting in group.table:
+        if group.applies(setting, record):
+            change = change_button(setting.short_label, group.command, setting.name)
+            rows.append(_row(chat, group, change, [setting.shown(record, chat.calendar)]))
+    return rows
+
+
+def _row(chat: Chat, group: SettingGroup, change: Button, values: Sequence[str]) -> Row:
+    if PAST_TERM.get() or not group.may_change(chat):
+        return Row(change.label, values)
+    return Row(change.label, values, actions=[change], action_label=_("Change"))
+
+
+def _course_row(chat: Chat) -> Row:
+    where = _("The operator sets both in cluster.toml.")
+    return Row(_("Name and time zone"), [chat.course_title, chat.calendar.course_zone.key, where])
+
+
+async def _term_row(chat: Chat) -> Row:
+    if PAST_TERM.get():
+        shown = await past_term_named(chat, str(PAST_TERM.get()))
+        return Row(_("Term"), [term_label(shown)], actions=[button(_("Current term"), "term", CURRENT)])
+    name = await latest_term_name(chat)
+    actions = [button(_("Past terms"), "term")] if name else []
+    if chat.roles & (MAY_END_TERM | ADMINISTRATORS):
+        actions.append(button(_("New term"), "newterm"))
+    return Row(_("Term"), [name or _("The first term")], actions=actions)
+
+
+async def _total_rows(chat: Chat) -> list[Row]:
+    weights = await chat.lms.grade_weights()
+    change_groups = change_button(_("Weights"), "weights", "groups")
+    if weights is None:
+        return [_row(chat, LETTERS, change_groups, [_("none, so all points are added up")])]
+    rules = [row.text.plain.removeprefix(BULLET) for row in map(rule_row, weights.rules)]
+    change_rules = change_button(_("Rules"), "weights", "rules")
+    return [
+        _row(chat, LETTERS, change_groups, [*map(_weight, weights.groups)]),
+        _row(chat, LETTERS, change_rules, rules or [_("none")]),
+    ]
+
+
+def _weight(group: GradeGroup) -> str:
+    sign = "+" if group.extra_credit else ""
+    return f"{group.name} {sign}{exact_percent(100 * group.weight + group.weight_hundredths)}"

@@ -1,0 +1,25 @@
+"""The write that /latedays, /regradewindow and /letters share."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from bot.chat import Chat
+from bot.client import ChangedRules, Receipt
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.messages import Role
+from bot.settings.groups import SettingGroup
+
+
+def refuse_student(chat: Chat, group: SettingGroup) -> None:
+    if chat.role is Role.STUDENT:
+        command = f"/{group.command}"
+        raise BadValue(_("Only instructors can change this. {command} shows it.", command=command))
+
+
+async def set_rules(chat: Chat, group: SettingGroup, words: Mapping[str, object]) -> Receipt[ChangedRules]:
+    """Settings that are not given keep their values. For a card, it only previews the write."""
+    refuse_student(chat, group)
+    parts = await group.new_parts(chat, words)
+    return await chat.lms.set_course_rules(chat.request_id, dry_run=chat.dry_run, **parts)

@@ -1,0 +1,46 @@
+"""The steps for the settings of the course. Each part has an origin, under the key of its first setting."""
+
+from __future__ import annotations
+
+from bot.client import Origin
+from bot.content.course_folder.folder import COURSE_FILE
+from bot.content.course_folder.folder_settings import FolderPart
+from bot.content.course_folder.lines import Section, Step
+from bot.content.course_folder.origins import compare, digest, encoded
+from bot.content.course_folder.steps import Plan, overwritten
+from bot.settings.groups import part_of
+from bot.settings.table import SettingTable
+
+
+async def plan_settings(plan: Plan) -> None:
+    for part in plan.contents.settings:
+        await _plan_part(plan, part)
+
+
+async def _plan_part(plan: Plan, part: FolderPart) -> None:
+    first, *others = part.settings
+    source, field, key, name = part.group.source, part_of(first), first.key, str(first.short_label)
+    stored = await source.read(plan.lms)
+    new = getattr(part.record, field)
+    in_folder, in_course = {key: digest(new)}, {key: digest(getattr(stored, field))}
+    origin = Origin(item_id=key, settings=encoded(in_folder))
+    differences = compare(in_folder, in_course, plan.origins.get(key), plan.calendar.now())
+    plan.keep(COURSE_FILE, [name] if differences.from_chat else [])
+    if not differences.from_folder:
+        plan.remember(origin)
+        return
+
+    async def preview(request_id: str) -> None:
+        await source.write(plan.lms.previewing, request_id, {field: new})
+
+    async def run(request_id: str) -> None:
+        await source.write(plan.lms, request_id, {field: new})
+        await plan.lms.record_sync([origin])
+
+    details = [
+        first.shown(part.record, plan.calendar),
+        *SettingTable(*others).changes(stored, part.record, plan.calendar),
+        *overwritten([name] if differences.from_both else []),
+    ]
+    section = Section.CHANGE if first.of(stored) else Section.PUBLISH
+    await plan.add(Step(section, name, details, key, run=run, decides_points=True), preview)

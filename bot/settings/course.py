@@ -1,0 +1,234 @@
+"""The settings of the course as a whole. The weights are not here, because they refer to assignments."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from bot.client import (
+    CourseRules,
+    Forum,
+    ForumMode,
+    LateDayBudget,
+    LetterScale,
+    LmsClient,
+    Tutoring,
+    TutorPolicy,
+)
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_ASSIGN
+from bot.core.i18n import N_
+from bot.settings import course_kinds, kinds
+from bot.settings.groups import SettingGroup, Source
+from bot.settings.setting import Setting
+from bot.settings.table import SettingTable
+from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX, SUPPORT_CONTACT_CHARACTERS_MAX
+
+
+@dataclass(frozen=True, slots=True)
+class SupportContact:
+    text: str = ""
+
+
+async def _read_contact(lms: LmsClient) -> SupportContact:
+    return SupportContact(await lms.read_support_contact())
+
+
+_RULES = Source(
+    CourseRules(late_days=LateDayBudget(), letters=LetterScale()),
+    lambda lms: lms.course_rules(),
+    lambda lms, request_id, parts: lms.set_course_rules(request_id, **parts),
+    MAY_ASSIGN,
+    is_per_term=True,
+)
+
+CONTACT = SettingGroup(
+    "contact",
+    N_("Course and term"),
+    Source(
+        SupportContact(),
+        _read_contact,
+        lambda lms, request_id, parts: lms.set_support_contact(request_id, **parts),
+        INSTRUCTORS | ADMINISTRATORS,
+    ),
+    SettingTable(
+        Setting(
+            "text",
+            "text",
+            kinds.text(SUPPORT_CONTACT_CHARACTERS_MAX),
+            N_("Contact for students in distress"),
+            N_("Whom can students in distress contact? A hyphen (-) removes the contact."),
+            example="Student counselling, 0123 456789",
+            default="",
+            hint=N_("Such as a name, a phone number and the hours. Anybody can read it."),
+            released_key="contact",
+        ),
+    ),
+)
+
+LATE_WORK = SettingGroup(
+    "latedays",
+    N_("Late work"),
+    _RULES,
+    SettingTable(
+        Setting(
+            "days",
+            "late_days.days",
+            kinds.days(LATE_DAYS_MAX),
+            N_("Free late days of each student"),
+            N_("How many free late days does each student have? With a student: how many more?"),
+            example="5",
+            default=0,
+            default_text=N_("none"),
+            hint=N_("For the whole term."),
+            card_label=N_("Late days"),
+            released_key="late_days",
+        ),
+        Setting(
+            "max",
+            "late_days.per_assignment",
+            kinds.days(LATE_DAYS_MAX),
+            N_("At most on one assignment"),
+            N_("How many can be spent on one assignment? 0 means all."),
+            example="2",
+            default=0,
+            default_text=N_("no limit"),
+            needs="days",
+            released_key="late_days_per_assignment",
+        ),
+    ),
+)
+
+REGRADES = SettingGroup(
+    "regradewindow",
+    N_("Regrades"),
+    _RULES,
+    SettingTable(
+        Setting(
+            "days",
+            "regrade_days",
+            kinds.days(REGRADE_DAYS_MAX),
+            N_("Days after each release"),
+            N_("For how many days after a release can students request a regrade? 0 means no limit."),
+            example="7",
+            default=0,
+            default_text=N_("until the term ends"),
+            card_label=N_("Regrade window"),
+            released_key="regrade_days",
+        ),
+    ),
+)
+
+FORUM = SettingGroup(
+    "forum",
+    N_("Forum"),
+    Source(
+        Forum(mode=ForumMode.OPEN),
+        lambda lms: lms.forum(),
+        lambda lms, request_id, parts: lms.set_forum_mode(request_id, **parts),
+        INSTRUCTORS,
+    ),
+    SettingTable(
+        Setting(
+            "mode",
+            "mode",
+            course_kinds.FORUM_MODE,
+            N_("Posts to the class"),
+            N_("Posts to the class: open, held or off?"),
+            example="held",
+            default=ForumMode.OPEN,
+            released_key="forum",
+        ),
+    ),
+)
+
+TUTOR = SettingGroup(
+    "tutor",
+    N_("Tutor"),
+    Source(
+        Tutoring(policy=TutorPolicy.QUOTE),
+        lambda lms: lms.tutoring(),
+        lambda lms, request_id, parts: lms.set_tutoring(request_id, **parts),
+        INSTRUCTORS | ADMINISTRATORS,
+    ),
+    SettingTable(
+        Setting(
+            "policy",
+            "policy",
+            course_kinds.TUTOR_POLICY,
+            N_("Answers"),
+            N_("Quote, hint or off?"),
+            example="hint",
+            default=TutorPolicy.QUOTE,
+            released_key="tutor_policy",
+        ),
+        Setting(
+            "code",
+            "code_check_off",
+            course_kinds.ON_OR_OFF,
+            N_("Check Python code for errors"),
+            N_("Point out errors in students' Python code: on or off?"),
+            example="off",
+            default=True,
+            hint=N_("The code is not run."),
+            is_negated=True,
+            released_key="tutor_code",
+        ),
+        Setting(
+            "protect",
+            "protection_off",
+            course_kinds.ON_OR_OFF,
+            N_("A language model gives only hints for open assignments"),
+            N_("Tell a language model to give only hints for open assignments: on or off?"),
+            example="off",
+            default=True,
+            hint=N_("Only if the course has a model that explains. It may not always obey."),
+            is_negated=True,
+            released_key="tutor_protect",
+        ),
+    ),
+)
+
+LETTERS = SettingGroup(
+    "letters",
+    N_("Total and letters"),
+    _RULES,
+    SettingTable(
+        Setting(
+            "scale",
+            "letters.letters",
+            course_kinds.SCALE,
+            N_("Letters"),
+            N_(
+                "Each letter with the lowest total that gets it. "
+                "“standard” is A 93, A- 90 and so on; “none” removes them."
+            ),
+            example="A 90; B 80; C 70; F 0",
+            default=(),
+            hint=N_("Each with the lowest total that gets it, such as: A 90; B 80; C 70; D 60; F 0"),
+            card_label=N_("Letter grades"),
+            released_key="letters",
+        ),
+        Setting(
+            "round",
+            "letters.rounded",
+            kinds.SWITCH,
+            N_("Round the total to a whole percent"),
+            N_("Round the total to a whole percent first? Type yes or no."),
+            example="yes",
+            default=False,
+            needs="scale",
+        ),
+        Setting(
+            "exact",
+            "letters.exact",
+            kinds.SWITCH,
+            N_("Use all decimals of the total"),
+            N_("Use all decimals of the total, instead of two? Type yes or no."),
+            example="yes",
+            default=False,
+            needs="scale",
+        ),
+    ),
+)
+
+COURSE_GROUPS = (CONTACT, LATE_WORK, REGRADES, FORUM, TUTOR, LETTERS)
+"""In the order of the place Settings."""
