@@ -14,9 +14,10 @@ from bot.core.richtext import Content, plain
 _MINIMUMS = (RuleKind.MINIMUM, RuleKind.MISSED)
 
 
-def rule_line(rule: TotalRule, titles: Mapping[str, str]) -> str:
-    """For a rule whose assignments need not exist yet."""
-    return f"{_label(rule.work, titles.__getitem__)}: {_sentence(rule, titles.__getitem__)}"
+def rule_line(rule: TotalRule, titles: Mapping[str, str] | None = None) -> str:
+    """With `titles`, the rule's assignments need not exist yet."""
+    title_of = item_label if titles is None else titles.__getitem__
+    return f"{_label(rule.work, title_of)}: {_sentence(rule, title_of)}"
 
 
 def rule_row(rule: TotalRule) -> Row:

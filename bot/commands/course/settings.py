@@ -13,13 +13,13 @@ from bot.client import GradeGroup
 from bot.commands.course import router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
-from bot.core.blocks import BULLET, Listing, Row
+from bot.core.blocks import Listing, Row
 from bot.core.command import ADMINISTRATORS, MAY_END_TERM, STAFF, Arg
 from bot.core.context import PAST_TERM
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card
-from bot.replies.rule_lines import rule_row
+from bot.replies.rule_lines import rule_line
 from bot.replies.setting_buttons import change_button
 from bot.settings.course import CONTACT, COURSE_GROUPS, LETTERS
 from bot.settings.groups import SettingGroup
@@ -128,7 +128,7 @@ async def _total_rows(chat: Chat) -> list[Row]:
     change_groups = change_button(_("Weights"), "weights", "groups")
     if weights is None:
         return [_row(chat, LETTERS, change_groups, [_("none, so all points are added up")])]
-    rules = [row.text.plain.removeprefix(BULLET) for row in map(rule_row, weights.rules)]
+    rules = [rule_line(rule) for rule in weights.rules]
     change_rules = change_button(_("Rules"), "weights", "rules")
     return [
         _row(chat, LETTERS, change_groups, [*map(_weight, weights.groups)]),
