@@ -75,7 +75,7 @@ PEOPLE = Topic(
         *("erase", "audit", "newterm", "linkgroup", "unlinkgroup", "reconnect"),
     ),
 )
-SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants"))
+SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants", "teach"))
 INVITATION = Topic(
     "invitation", N_("Invitation"), ("invite", "approve", "reject", "join", "maillogin", "mailinvite")
 )
@@ -84,7 +84,7 @@ CHAT = Topic(
     N_("Sign-in and settings"),
     (
         *("settings", "course", "login", "logout", "password", "whoami", "start", "help", "cancel"),
-        *("term", "teach", "status", "cluster", "backup"),
+        *("term", "status", "cluster", "backup"),
     ),
 )
 TOPICS = (

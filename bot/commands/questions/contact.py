@@ -13,7 +13,7 @@ from bot.core.messages import Reply
 from bot.core.richtext import quote
 from bot.replies import button, card, saved_card
 from bot.replies.setting_buttons import change_buttons
-from bot.settings.course import CONTACT
+from bot.settings.course import CONTACT, SupportContact
 from bot.settings.setting import means_none
 
 _PUBLIC = N_("Anybody who writes to the bot can read it, also without signing in.")
@@ -46,8 +46,10 @@ async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
 async def contact(chat: Chat, values: ContactArgs) -> Reply:
     if values["text"] is None:
         return _current(chat, await chat.client.read_support_contact())
-    receipt = await CONTACT.save(chat, values)
-    if means_none(values["text"]):
+    # Reading the old contact would end the rehearsal of this write.
+    new = CONTACT.table.with_words(SupportContact(), values, chat.calendar)
+    receipt = await chat.lms.set_support_contact(chat.request_id, new.text)
+    if not new.text:
         return saved_card(receipt, _("Removed the contact"), _WITHOUT)
     return saved_card(receipt, _("Students in distress get this contact"), quote(values["text"]), _PUBLIC)
 
