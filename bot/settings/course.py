@@ -203,7 +203,7 @@ LETTERS = SettingGroup(
             ),
             example="A 90; B 80; C 70; F 0",
             default=(),
-            hint=N_("Each with the lowest total that gets it, such as: A 90; B 80; C 70; D 60; F 0"),
+            hint=N_("For example: A 90; B 80; C 70; D 60; F 0"),
             card_label=N_("Letter grades"),
             released_key="letters",
         ),
