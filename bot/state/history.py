@@ -49,6 +49,8 @@ class Message:
     opened_by: str = ""
     """The data of the button that has asked for this list or item."""
     place: Json | None = None
+    task: Json | None = None
+    """Set if its request began in a place of the page, and not in the conversation."""
 
     @property
     def text(self) -> str:

@@ -197,6 +197,8 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     # The documents change too: a chat has `sign_in_until`, and a dialog's question can include its card.
     "CREATE TABLE writing (adapter TEXT NOT NULL, chat TEXT NOT NULL, until REAL NOT NULL,"
     " served_at REAL NOT NULL, PRIMARY KEY (adapter, chat))",
+    # Only the documents change: a message has `task`.
+    "SELECT 1",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 

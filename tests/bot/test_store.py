@@ -156,7 +156,7 @@ def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_ag
     store = BotStore(path, "web")
     (kept,) = store.load("1").drafts
     assert (kept, kept.words["text"], kept.timing.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
-    assert store.database.execute("PRAGMA user_version").fetchone() == (10,)
+    assert store.database.execute("PRAGMA user_version").fetchone() == (11,)
 
 
 def test_only_chats_with_a_session_are_listed(tmp_path: Path) -> None:

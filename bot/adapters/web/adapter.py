@@ -14,7 +14,7 @@ from itertools import takewhile
 from typing import Any, TypeVar
 
 from bot.adapters.local import is_notification
-from bot.adapters.web import drawing, forms
+from bot.adapters.web import drawing, forms, tasks
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.idle_time import IdleTime
@@ -86,11 +86,15 @@ class _Turn:
     """What the fields get instead of a message."""
     is_transient: bool = False
     has_saved: bool = False
+    changes_place: bool = False
+    """A new or an edited reply says that something was saved."""
     waits: bool = False
     """A reply waits for the next message. That ends the open dialog without saving it."""
     edited: set[str] = field(default_factory=set)
     form: str = ""
     """The message whose form was sent. The reply takes its place."""
+    step: tasks.Step | None = None
+    """Set while a request of a task is handled."""
 
 
 _turn: ContextVar[_Turn | None] = ContextVar("turn", default=None)
@@ -166,10 +170,10 @@ class WebAdapter:
             await self.serve(self)
         finally:
             # Their pages send them again.
-            tasks = list(self._running.values())
-            for task in tasks:
+            running = list(self._running.values())
+            for task in running:
                 task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
+            await asyncio.gather(*running, return_exceptions=True)
 
     async def prepare_stop(self) -> None:
         """Call it while the server still listens: after that, browsers look for their drafts elsewhere."""
@@ -223,13 +227,17 @@ class WebAdapter:
         command = self.registry.commands[draft.command]
         return replace(press, press=draft_versions.including(press.press, command, draft, own))
 
-    def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[Json | None]:
+    def receive(
+        self, incoming: Incoming, *, hides_replies: bool = False, page_task: str = ""
+    ) -> asyncio.Task[Json | None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the
         connection is lost. It returns the result for the fields that have written the message, if any."""
         chat, state = incoming.chat, self.store.load(incoming.chat)
         replied, turn = self._find(chat, incoming.reply_to), _Turn(self.timelines.new_id(), hides_replies)
         command = self.registry.command_of(incoming.press)
-        if command and not command.confirm and _PLAIN_CALL.fullmatch(incoming.press):
+        if page_task:
+            turn.step = tasks.step_of(self.registry, state, incoming, page_task, turn.first_id)
+        elif command and not command.confirm and _PLAIN_CALL.fullmatch(incoming.press):
             turn.opens = incoming.press
         incoming = replace(
             incoming,
@@ -251,7 +259,9 @@ class WebAdapter:
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.
-            self.timelines.add(chat, self._own_message(incoming, state, replied), transient=True)
+            own = self._own_message(incoming, state, replied)
+            stamp = turn.step.stamp() if turn.step else None
+            self.timelines.add(chat, replace(own, task=stamp), transient=True)
         return self._start(chat, self._answer(incoming, state, turn))
 
     def act(self, incoming: Incoming, call: ActionCall) -> asyncio.Task[ActionOutcome]:
@@ -291,10 +301,13 @@ class WebAdapter:
             if turn.opens and not (incoming.pressed_on or before.dialog or after.dialog):
                 self._delete_earlier_copy(chat, turn)
             self._remove_outdated_form(chat, before, after, turn)
+            if turn.step and turn.changes_place:
+                self.overviews.note_change(chat)
             if after.settings.language != before.settings.language:
                 self.timelines.reset(chat)
             await self.store.sync()
         finally:
+            turn.step = None  # work in the background inherits the turn
             self._syncing.discard(chat)
             if turn.result is None:
                 self.timelines.wake(chat)
@@ -363,7 +376,7 @@ class WebAdapter:
             turn.result = drawing.result(reply)
             return ()
         message = await self._message(chat, reply)
-        if reply.is_summary:
+        if reply.is_summary and not message.task:
             recent = self.timelines.before(chat)[0][-RECENT_MESSAGES:]
             if any(each.spans == message.spans for each in recent):
                 return ()
@@ -390,6 +403,8 @@ class WebAdapter:
             new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons)
         if turn := _turn.get():
             turn.edited.add(message)
+        else:
+            new = replace(new, task=old.task)
         self.timelines.replace(chat, new)
         return (message,)
 
@@ -458,6 +473,7 @@ class WebAdapter:
         """The reply as a message without an id. Raises Refused if its files cannot be kept."""
         if turn := _turn.get():
             turn.is_transient |= reply.transient
+            turn.changes_place |= reply.saved
             turn.waits |= bool(reply.next_message)
         reader = self.browsers.reader(
             chat, self.store.username(chat) if reply.reader is None else reply.reader
@@ -478,6 +494,7 @@ class WebAdapter:
             place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
+            task=turn.step.stamp(reply) if turn and turn.step and not is_notification(reply) else None,
         )
 
     async def _kept(self, chat: str, username: str, file: OutgoingFile) -> Json:

@@ -13,7 +13,7 @@ from dataclasses import asdict, replace
 from aiohttp import web
 
 from bot import arguments
-from bot.adapters.web import forms, limits, provider_routes, static
+from bot.adapters.web import forms, limits, provider_routes, static, tasks
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.field_times import FieldTimes, typed_at
@@ -176,6 +176,7 @@ class ChatRoutes:
             "secret": self._adapter.asked_secret(state),
             "writing": self._timelines.writing.get(chat),
             "asks": bool(state.open_question) or self._has_open_dialog(state),
+            "prompt": tasks.open_prompt(self._adapter.registry, state, self._adapter.clock()),
             "overview": self._adapter.overviews.version(chat),
             "poll": self._adapter.polls.shown_in(chat),
         }
@@ -331,7 +332,7 @@ class ChatRoutes:
         if dialog and signs_in(adapter.registry.commands[dialog.command]) and not _leaves_dialog(incoming):
             username = arguments.username(dialog.words["username"])
             return self._attempt_sign_in(incoming, address_of(request), username)
-        return adapter.receive(incoming)
+        return adapter.receive(incoming, page_task=_task_in(body))
 
     def _from_fields(self, incoming: Incoming, line: str, message: str) -> Incoming:
         """The line is always a command, so it never answers a question that has come meanwhile."""
@@ -429,6 +430,13 @@ def _text_in(body: Json, state: ChatState) -> str:
     return command if command != line and state.session is None else text
 
 
+def _task_in(body: Json) -> str:
+    task = field_of(body, "task", "")
+    if task and not REQUEST_ID.fullmatch(task):
+        raise bad_request()
+    return task
+
+
 def _view_in(body: Json) -> View | None:
     """Pages of 0.5.0 name only the last message that they had when the user sent this one."""
     if "view" not in body:
@@ -494,5 +502,6 @@ def _shown(message: Message, is_transient: bool) -> Json:
         "takesReply": message.takes_reply,
         "openedBy": message.opened_by,
         "place": message.place,
+        "task": message.task,
         "transient": is_transient,
     }

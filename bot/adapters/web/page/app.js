@@ -1,24 +1,27 @@
 // The page's layout, and its start.
 
-import { GRADEBOOK, PROJECTOR } from "./addresses.js";
+import { CHAT, isThreads, PROJECTOR } from "./addresses.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
-import { icon } from "./icons.js";
-import { followAddress, go, navigation } from "./navigation.js";
+import { IconButton, icon } from "./icons.js";
+import { followAddress, go, navigation, shownTask } from "./navigation.js";
+import { followNotices, Notice } from "./notice.js";
 import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedProjector } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
 import { followRecipient } from "./recipient.js";
-import { followDocuments, openFromChat, Side, side } from "./side.js";
+import { followDocuments, openFromMessage, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
 import { keepSignOut } from "./sign_out.js";
 import { spokenText } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
+import { askingTask } from "./tasks/steps.js";
+import { Task } from "./tasks/task.js";
 import { Term } from "./term.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
@@ -32,7 +35,8 @@ function App() {
   const { subject, opener, isWide } = useStore(side);
   const { address, place, isBeside } = useStore(navigation);
   /** Where the messages are, if a place is shown. */
-  const layout = showsPlace() ? (isBeside && address !== GRADEBOOK ? "beside" : "behind") : "";
+  const layout = showsPlace() ? (address === CHAT ? "beside" : "behind") : "";
+  const task = shownTask();
   const { items } = useStore(outbox);
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
@@ -43,6 +47,9 @@ function App() {
   if (user && PROJECTOR.test(address)) return html`<${LoadedProjector} key=${address} />`;
   if (showsDesk()) return html`<${LoadedDesk} /><${DropZone} />`;
   const covered = subject !== null && !isWide;
+  // While the bot waits for a password, it would take any message for that.
+  const taskHasInput = secret && askingTask()?.id === task;
+  const hasOtherField = task || isThreads(address);
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
     <div class="frame" inert=${covered}>
@@ -51,15 +58,18 @@ function App() {
         <main onKeyDown=${typeIntoInput}>
           <${Connection} />
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
-          <div class="panes ${layout} ${place && address === place ? "in-place" : ""}">
+          <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
             ${layout && !place && html`<${Overview} />`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${place}" address=${place} isShown=${Boolean(layout)} />`}
-            <${History} key=${owner} covered=${covered || layout === "behind"} onOpen=${openFromChat}>
+            ${task && html`<${Task} key=${task} id=${task} />`}
+            ${layout === "beside" && html`<${ChatHeader} />`}
+            <${History} key=${owner} shownTask=${task} covered=${covered || layout === "behind"} onOpen=${openFromMessage}>
               ${offersAccounts && html`<${AccountsCard} />`}
             <//>
             <div class="below">
               <${LinkCard} />
-              <${Composer} />
+              <${Notice} />
+              ${!taskHasInput && html`<${Composer} label=${hasOtherField ? _("Message to Homeroom") : _("Message")} />`}
             </div>
           </div>
         </main>
@@ -83,6 +93,14 @@ function WaysBack({ toPlace }) {
     <div class="ways-back">
       ${isOpen && owner === chat.state.owner && way(_("Back to the desk"), returnToDesk)}
       ${toPlace && way(title ? _("Back to {place}", { place: title }) : _("Back"), () => go(place))}
+    </div>`;
+}
+
+function ChatHeader() {
+  return html`
+    <div class="chat-header">
+      <h2>${_("Chat")}</h2>
+      <${IconButton} name="close" label=${_("Close the chat")} onClick=${() => go(navigation.state.place)} />
     </div>`;
 }
 
@@ -136,9 +154,11 @@ function Announcements() {
   useChanges(chat, (before) => {
     const { news, generation } = chat.state;
     if (news === before.news) return;
-    const added = news.map(({ spans, files, place }) => ({
-      text: place ? spans[0].text : [spokenText(spans), ...files.map(({ name }) => name)].join(" "),
-    }));
+    const added = news
+      .filter(({ task }) => !task?.isCancelled)
+      .map(({ spans, files, place }) => ({
+        text: place ? spans[0].text : [spokenText(spans), ...files.map(({ name }) => name)].join(" "),
+      }));
     const keepsOld = generation === before.generation;
     setLines((old) => [...(keepsOld ? old : []), ...added].slice(-ANNOUNCED_MAX));
   });
@@ -176,6 +196,7 @@ keepSignOut();
 followDocuments();
 followAddress();
 followRecipient();
+followNotices();
 followDesk();
 followOverview();
 followPolls();

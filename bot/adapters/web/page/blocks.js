@@ -21,6 +21,7 @@ import { html, useEffect, useState } from "./ui.js";
  * @property {((command: string) => void) | undefined} onCommand for a command within a text
  * @property {boolean} isWhole whether what the panel has is shown too
  * @property {() => void} [openPanel]
+ * @property {() => void} [closeTask] only if a task shows the message
  */
 
 /**
@@ -95,7 +96,7 @@ export function ReplyButton({ button: { label, data, weight }, controls, class: 
   return html`
     <button type="button" class="${name ?? `button ${weight ?? ""}`} ${controls.pressed === data ? "pressed" : ""}"
       aria-disabled=${controls.pressed !== undefined} aria-label=${text && label.includes(text) ? label : undefined}
-      onKeyDown=${pressOnce} onClick=${() => controls.press(data)}>${text || label}</button>`;
+      data-press=${data} onKeyDown=${pressOnce} onClick=${() => controls.press(data)}>${text || label}</button>`;
 }
 
 /**

@@ -45,6 +45,7 @@ export const chat = new Store(
     secret: "",
     writing: null,
     asks: false,
+    prompt: null,
     recipient: null,
     overview: 0,
     poll: null,

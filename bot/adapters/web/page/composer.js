@@ -194,7 +194,8 @@ export function DropZone() {
       if (event.type === "dragleave") setDepth((n) => Math.max(0, n - 1));
       if (event.type !== "drop") return;
       setDepth(0);
-      const picker = document.querySelector(".in-place .takes-drops");
+      const picker =
+        document.querySelector("#task input[type=file]") ?? document.querySelector(".in-place .takes-drops");
       if (picker instanceof HTMLInputElement) {
         picker.files = event.dataTransfer.files;
         return void picker.dispatchEvent(new Event("change"));

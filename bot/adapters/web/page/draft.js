@@ -13,8 +13,8 @@ import { beginView, currentRecipient } from "./view.js";
  * @property {{id: number, text: string} | null} replyTo
  * @property {import("./view.js").View} [view]
  *
- * @typedef {Omit<import("./protocol.js").Recipient, "showing"> & {address?: string}} Addressee
- *   with an `address`, a form in that place shows the draft
+ * @typedef {Omit<import("./protocol.js").Recipient, "showing"> & {address?: string, isOfTask?: boolean}} Addressee
+ *   with an `address`, a form in that place shows the draft; with `isOfTask`, the field of a task
  * @typedef {Content & {to: Addressee, choices?: Record<string, string | boolean>}} Parked
  */
 

@@ -35,6 +35,11 @@ export function keepFilled(added) {
   filled.set({ forms: [...others, ...added].slice(-FORMS_MAX) });
 }
 
+/** @param {Filled} form */
+export function hasInput({ edits, files }) {
+  return files.length > 0 || Object.values(edits).some(({ before, value }) => value !== before);
+}
+
 /** @param {(form: Filled) => boolean} isObsolete */
 export function discardFilled(isObsolete) {
   const { forms } = filled.state;

@@ -17,33 +17,49 @@ export function focusChat() {
   (cell ?? (isTouch() ? shown : input()))?.focus({ preventScroll: true });
 }
 
+/**
+ * The button that has replaced one that is gone.
+ * @param {Element} element
+ * @param {Element | null} area
+ */
+export function successorOf(element, area) {
+  const buttons = area?.isConnected ? [...area.querySelectorAll("button")] : [];
+  const samePress = buttons.find((button) => button.dataset.press === element.getAttribute("data-press"));
+  return samePress ?? buttons.find((button) => button.textContent === element.textContent);
+}
+
 /** Moves the focus on when its element disappears: to the button that replaces it, or else to the chat. */
 export function keepFocus() {
   /** @type {{element: Element, area: Element | null} | null} */
   let last = null;
   addEventListener("focusin", ({ target }) => {
-    if (target instanceof Element) last = { element: target, area: target.closest(".message, .side, .pane") };
+    if (target instanceof Element)
+      last = { element: target, area: target.closest("#task") ?? target.closest(".message, .side, .pane") };
   });
   new MutationObserver(() => {
     if (!last || last.element.isConnected || document.activeElement !== document.body) return;
     const { element, area } = last;
     last = null;
     if (document.querySelector(".desk")) return; // its keys must not end in the message box
-    const buttons = area?.isConnected ? [...area.querySelectorAll("button")] : [];
-    const successor = buttons.find((button) => button.textContent === element.textContent);
-    if (element.id === "input") input()?.focus();
+    // In a task, a button with the same label can confirm the next step.
+    const successor = area?.id === "task" ? null : successorOf(element, area);
+    if (element.id === "input" && area?.id !== "task") input()?.focus();
     else if (successor) successor.focus({ preventScroll: true });
-    else if (area?.isConnected && area.matches(".side, #place")) /** @type {HTMLElement} */ (area).focus();
+    else if (area?.isConnected && area.matches(".side, #place, #task"))
+      /** @type {HTMLElement} */ (area).focus();
     else focusChat();
   }).observe(document.body, { childList: true, subtree: true });
 }
 
 /**
- * Typing or pasting anywhere in the chat, except in a field, goes into the input.
+ * Typing or pasting anywhere in the chat, except in a field, goes into the input. In a task it goes into that
+ * task's field.
  * @param {KeyboardEvent} event
  */
 export function typeIntoInput({ key, ctrlKey, metaKey, altKey, target }) {
   if (target instanceof Element && target.matches("input, select, textarea")) return;
   const isShortcut = altKey || ((ctrlKey || metaKey) && key !== "v");
-  if (key?.length === 1 && key !== " " && !isShortcut) input()?.focus();
+  const isInTask = target instanceof Element && target.closest("#task");
+  const field = isInTask ? document.getElementById("task-answer") : input();
+  if (key?.length === 1 && key !== " " && !isShortcut) field?.focus();
 }

@@ -2,6 +2,7 @@
 
 import { chat } from "./chat.js";
 import { discardFilled, filled, formsIn, keepFilled } from "./filled.js";
+import { isTouch } from "./focus.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
 import { filledCells, RowsField, unfinishedRows } from "./form_rows.js";
 import { icon } from "./icons.js";
@@ -28,7 +29,7 @@ export function Form({ block, controls }) {
   const kept = useStore(filled).forms.find((each) => each.tag === tag);
   const entered = kept ?? { tag, isOpen: false, edits: {}, files: [], removed: [] };
   const isReply = useMemo(() => controls.id > sent.id && outbox.state.actions === sent.actions, []);
-  const [takesFocus, setTakesFocus] = useState(isReply);
+  const [takesFocus, setTakesFocus] = useState(isReply || (Boolean(controls.closeTask) && !isTouch()));
   const opener = useRef(/** @type {HTMLElement | null} */ (null));
   // A typed answer can lead to a card that lacks the edits. Confirming it would lose them.
   const isOpen = stage === "asking" || entered.isOpen || (stage === "checking" && hasEdits(block, entered));
@@ -40,11 +41,12 @@ export function Form({ block, controls }) {
   function close() {
     discardFilled((each) => each.tag === tag);
     if (stage === "asking") controls.press(block.cancel);
+    else if (block.opens && controls.closeTask) controls.closeTask();
     else requestAnimationFrame(() => opener.current?.focus());
   }
   useLayoutEffect(() => {
     if (isReply && stage === "ended") open();
-    else if (block.opens && isNewest(controls.id)) open();
+    else if (block.opens && (controls.closeTask || isNewest(controls.id))) open();
   }, []);
 
   if (isOpen) return html`<${OpenForm} ...${{ block, controls, entered, takesFocus }} onClose=${close} />`;

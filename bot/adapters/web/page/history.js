@@ -8,6 +8,7 @@ import { navigation } from "./navigation.js";
 import { outbox } from "./outbox.js";
 import { Scrolling } from "./scrolling.js";
 import { useChanges, useStore } from "./store.js";
+import { conversation } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { dayName, dayOf, zones } from "./times.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
@@ -26,20 +27,20 @@ function useArrivals(scrolling) {
   const expectsReply = useRef(false);
   useLayoutEffect(() => {
     const { messages } = chat.state;
-    const firstUnread = messages.find(({ id }) => id > storedLastRead());
+    const firstUnread = messages.find(({ id, task }) => id > storedLastRead() && !task);
     const first = firstUnread ?? messages.at(-1);
     if (first) scrolling.show(first.id);
     expectsReply.current = outbox.state.items.some((item) => item.press);
   }, []);
   useChanges(outbox, (before) => {
     const added = outbox.state.items.at(-1);
-    if (!added || outbox.state.items.length <= before.items.length) return;
+    if (!added || added.task || outbox.state.items.length <= before.items.length) return;
     expectsReply.current = true;
     if (!added.pressedOn) scrolling.toEnd();
   });
   useChanges(chat, (before) => {
     const { news, writing } = chat.state;
-    const arrivals = news === before.news ? [] : news;
+    const arrivals = news === before.news ? [] : news.filter(({ task }) => !task);
     const newest = before.messages.at(-1)?.id ?? 0;
     const added = arrivals.find(({ id }) => id > newest);
     const reply = (added?.kind !== "notification" && added) || arrivals.findLast(({ id }) => id <= newest);
@@ -58,7 +59,7 @@ function useArrivals(scrolling) {
  * Whether a new message may just have put another button under the pointer. The second half of a double
  * click would answer the next question of a quiz.
  */
-function useSettling() {
+export function useSettling() {
   const [isSettling, setSettling] = useState(false);
   const hasTyped = useRef(false);
   const timer = useRef(0);
@@ -80,20 +81,22 @@ function useSettling() {
 /**
  * @param {object} props
  * @param {boolean} props.covered by the panel or the overview
+ * @param {string} props.shownTask
  * @param {(subject: Subject) => void} props.onOpen
  * @param {unknown} props.children below the messages
  */
-export function History({ covered, onOpen, children }) {
-  const { course, user, messages, more, writing, failure } = useStore(chat);
+export function History({ covered, shownTask, onOpen, children }) {
+  const { course, user, more, writing, failure } = useStore(chat);
+  const messages = conversation(shownTask);
   useStore(zones);
-  const { items } = useStore(outbox);
+  const items = useStore(outbox).items.filter(({ task }) => !task || task !== shownTask);
   const scrolling = useMemo(() => new Scrolling(), []);
   const list = useRef(/** @type {HTMLElement | null} */ (null));
   const [lastRead, setLastRead] = useState(storedLastRead);
   const [isAtEnd, setAtEnd] = useState(true);
   const [older, setOlder] = useState(/** @type {"idle" | "loading" | "failed"} */ ("idle"));
   const isSettling = useSettling();
-  const unread = messages.filter(({ id, own, place }) => id > lastRead && !own && !place);
+  const unread = messages.filter(({ id, own, place, task }) => id > lastRead && !own && !place && !task);
 
   function showOlder() {
     if (older === "loading") return;
@@ -110,7 +113,8 @@ export function History({ covered, onOpen, children }) {
     scrolling.update();
     setAtEnd(scrolling.isAtEnd);
     if (!document.hidden && !covered) setLastRead(Math.max(lastRead, scrolling.lastInView()));
-    if (more && older === "idle" && (list.current?.scrollTop ?? 0) < LOAD_OLDER_PIXELS) showOlder();
+    if (more && !covered && older === "idle" && (list.current?.scrollTop ?? 0) < LOAD_OLDER_PIXELS)
+      showOlder();
   };
   useArrivals(scrolling);
   useLayoutEffect(() => update.current());
@@ -145,7 +149,7 @@ export function History({ covered, onOpen, children }) {
       ? [row]
       : [html`<h2 key="day-${message.id}" class="day">${dayName(message.time)}</h2>`, row];
   });
-  const arrived = new Set(messages.map((message) => message.request));
+  const arrived = new Set(chat.state.messages.map((message) => message.request));
   const unsent = items.filter(
     (item) =>
       !item.hidden &&

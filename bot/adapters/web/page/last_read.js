@@ -6,7 +6,7 @@ const KEY = "homeroom-last-read";
 
 /** A user has seen the reply to their last action. A notice that came unasked has no buttons. */
 function lastReply() {
-  const said = chat.state.messages.filter(({ kind }) => kind !== "notification");
+  const said = chat.state.messages.filter(({ kind, task }) => kind !== "notification" && !task);
   return said.findLast(({ own, buttons }, at) => own || buttons.length > 0 || said[at - 1]?.own)?.id ?? 0;
 }
 

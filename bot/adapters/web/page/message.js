@@ -6,7 +6,7 @@ import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
 import { icon } from "./icons.js";
-import { choose, openPlace } from "./navigation.js";
+import { choose, openPlace, setTask } from "./navigation.js";
 import { hasUnsent, outbox, sendCommand, sendLine, takeBack } from "./outbox.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
@@ -94,8 +94,11 @@ function waitsForUnsent(data) {
   return true;
 }
 
-/** @param {{message: Message, pressed: string | undefined, onOpen: (subject: Subject) => void}} props */
-export function SentMessage({ message, pressed, onOpen }) {
+/**
+ * In a task, `field` takes the answer to the message.
+ * @param {{message: Message, pressed: string | undefined, onOpen: (subject: Subject) => void, task?: string, field?: unknown}} props
+ */
+export function SentMessage({ message, pressed, onOpen, task, field }) {
   const language = locale();
   const [isWhole, setWhole] = useState(!side.state.isWide);
   return useMemo(() => {
@@ -126,6 +129,7 @@ export function SentMessage({ message, pressed, onOpen }) {
       send: (line, files, values) => sendLine(line, id, files, values),
       onCommand: own ? undefined : sendCommand,
       isWhole: isWhole || !subject,
+      closeTask: task ? () => setTask("") : undefined,
       openPanel: () => subject && onOpen(subject),
     };
     /** @param {Message["buttons"][0][0]} each */
@@ -153,11 +157,12 @@ export function SentMessage({ message, pressed, onOpen }) {
           ${loose.filter(turnsPage).map(buttonRow)}
           <${Blocks} blocks=${blocks.slice(end)} controls=${controls} />
           ${label && html`<div class="buttons"><button type="button" class="button" onClick=${controls.openPanel}>${icon("panel")}${label}</button></div>`}
+          ${field}
           ${loose.filter((row) => !turnsPage(row)).map(buttonRow)}
           <div class="meta">
             ${subject && !hasOpener && !label && !("file" in subject) && action([icon("panel"), _("Open")], () => onOpen(subject))}
             ${repeatsPanel && action(toggleLabel, () => setWhole(!isWhole))}
-            ${message.takesReply && action([icon("reply"), _("Reply")], () => replyTo(message))}
+            ${message.takesReply && !field && action([icon("reply"), _("Reply")], () => replyTo(message))}
             <span class="state">
               ${mark && html`<span key=${mark} class="mark-${mark}">${mark === "saved" && icon("check")}${marks[mark]}</span>`}
               <time datetime=${time.toISOString()}>${clockText(message.time)}</time>
@@ -165,7 +170,12 @@ export function SentMessage({ message, pressed, onOpen }) {
           </div>
         </div>
       </div>`;
-  }, [message, pressed, onOpen, language, zones.state, isWhole]);
+  }, [message, pressed, onOpen, language, zones.state, isWhole, field]);
+}
+
+/** @param {Message} message */
+export function otherMeanings({ buttons }) {
+  return buttons.flat().filter(({ data }) => /^(repeat|instead):/.test(data));
 }
 
 /**
@@ -174,8 +184,9 @@ export function SentMessage({ message, pressed, onOpen }) {
  * @param {import("./protocol.js").PlaceLink} place
  * @param {(row: Message["buttons"][0]) => unknown} buttonRow
  */
-function linkMessage({ id, spans, buttons }, place, buttonRow) {
-  const offers = buttons.flat().filter(({ data }) => /^(repeat|instead):/.test(data));
+function linkMessage(message, place, buttonRow) {
+  const { id, spans } = message;
+  const offers = otherMeanings(message);
   return html`
     <div class="message bot" data-id=${id}>
       <div class="body">

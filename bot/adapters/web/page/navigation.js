@@ -1,9 +1,10 @@
 // What the page shows, its address, and the browser's history. No other module writes that history.
 
-import { addressIn, CHAT, DESK, GRADEBOOK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
+import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
-import { outbox, press } from "./outbox.js";
+import { cancelDialog, editedForms, isSignOut, origin, outbox, press } from "./outbox.js";
 import { Store } from "./store.js";
+import { askingTask, taskOf } from "./tasks/steps.js";
 
 /** @import { PlaceLink } from "./protocol.js" */
 
@@ -15,13 +16,15 @@ export const navigation = new Store({
   address: OVERVIEW,
   /** The address of the place that the user is in. It stays while the chat is in front of it. */
   place: OVERVIEW,
+  /** The id of the task that is open in the place. It has an entry of its own in the history. */
+  task: "",
   /** The panel covers the chat, and has an entry of its own in the history. */
   isCovered: false,
   /** The title of the place, once it is read. */
   title: "",
   /** What has opened the place. It is null after Back, a reload, and a link from outside the page. */
   link: /** @type {PlaceLink | null} */ (null),
-  /** The screen has room for both the place and the chat. */
+  /** The screen has room for the chat or a task beside the place. */
   isBeside: false,
   /** A new object after each Back, Forward and reload. */
   arrival: {},
@@ -29,8 +32,10 @@ export const navigation = new Store({
   unread: 0,
 });
 
-/** The browser is leaving the panel's entry. */
+/** The browser is leaving the entry of the panel or of a task. */
 let isReturning = false;
+/** The task that this tab's last request has begun. */
+let untouchedTask = "";
 
 /**
  * @param {string} address
@@ -40,7 +45,20 @@ function setAddress(address, changes = {}) {
   const place =
     address === OVERVIEW || isPlace(address) ? address : (changes.place ?? navigation.state.place);
   const ofOldPlace = place !== navigation.state.place && { title: "", link: null };
-  navigation.set({ ...ofOldPlace, ...changes, address, place });
+  const keepsTask = !ofOldPlace && address !== DESK && [address, navigation.state.address].includes(CHAT);
+  navigation.set({ ...ofOldPlace, task: keepsTask ? navigation.state.task : "", ...changes, address, place });
+}
+
+/** The task on the screen. It waits while the conversation is open. */
+export function shownTask() {
+  const { address, place, task } = navigation.state;
+  return address === place && chat.state.user ? task : "";
+}
+
+/** @param {string} task to show in the place; empty for none */
+export function setTask(task) {
+  setAddress(navigation.state.place, { task });
+  writeHistory();
 }
 
 function url() {
@@ -50,18 +68,27 @@ function url() {
 
 /** Also removes a link's code or a provider's response from the address. */
 export function rewriteAddress() {
-  history.replaceState({ place: navigation.state.place }, "", url());
+  const { place, task } = navigation.state;
+  history.replaceState(
+    { place, task, followsPlace: Boolean(task && history.state?.followsPlace) },
+    "",
+    url(),
+  );
 }
 
 function writeHistory() {
-  const { address, place, isCovered } = navigation.state;
+  const { address, place, task, isCovered } = navigation.state;
   if (isReturning) return;
-  if (history.state?.panel && !isCovered) {
+  const entry = history.state ?? {};
+  const hasMoved = address !== addressIn(location.hash);
+  if ((entry.panel && !isCovered) || (entry.followsPlace && !task && !hasMoved)) {
     isReturning = true;
     return history.back();
   }
-  if (address !== addressIn(location.hash)) history.pushState({ place }, "", url());
-  if (isCovered && !history.state?.panel) history.pushState({ place, panel: true }, "");
+  if (hasMoved) history.pushState({ place, task }, "", url());
+  else if (task && !entry.task) history.pushState({ place, task, followsPlace: true }, "");
+  else if (entry.task && task !== entry.task) history.replaceState({ ...entry, task }, "");
+  if (isCovered && !history.state?.panel) history.pushState({ place, task, panel: true }, "");
 }
 
 /** @param {string} address */
@@ -77,14 +104,15 @@ export function openPlace(link) {
 }
 
 /**
- * Opens the button's place, or sends the press if it has none.
+ * Opens the button's place, or sends the press if it has none. Without a message, that begins a task.
  * @param {string} data
  * @param {number} [pressedOn]
  */
 export function choose(data, pressedOn) {
   const link = chat.state.user && linkOf(data);
-  if (link) openPlace(link);
-  else press(data, pressedOn);
+  if (link) return openPlace(link);
+  if (!pressedOn && navigation.state.address === CHAT) setTask("");
+  press(data, pressedOn);
 }
 
 /** @param {string} address which takes the place of the current one */
@@ -128,18 +156,39 @@ function arrive() {
   if (data && !secret) press(data);
 }
 
-/** Shows the chat for what the user sends, and then the place to which its reply leads. */
+/**
+ * Decides where the replies to a new request appear. Returns their task, or nothing for the conversation.
+ * @param {import("./outbox.js").Item} item
+ */
+function taskFor(item) {
+  const { address, place, task } = navigation.state;
+  if (!chat.state.user || address !== place || isSignOut(item)) return "";
+  if (item.pressedOn) return taskOf(item.pressedOn)?.id === task ? task : "";
+  if (chat.state.secret && !item.press) return askingTask()?.id === task ? task : "";
+  if (item.signsIn || item.press === "start") return "";
+  cancelUntouched();
+  setTask(item.id);
+  return item.id;
+}
+
+/** Otherwise the next task would begin with the remark that a form was cancelled which the user has only opened. */
+function cancelUntouched() {
+  const asking = askingTask();
+  const cancel = chat.state.prompt?.cancel;
+  if (!asking || !cancel || editedForms.size > 0 || outbox.state.items.length > 0) return;
+  if (untouchedTask === asking.id) cancelDialog(cancel, asking.id);
+}
+
+/** Shows the chat for what the user writes, and the place to which a reply leads. */
 function followRequests() {
   /** @type {import("./outbox.js").Item | null} the latest one of this tab, until its reply or the next move */
   let asked = null;
   outbox.subscribe((before) => {
     const item = outbox.state.items.at(-1);
     if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
-    const { address, isBeside } = navigation.state;
-    // A question beside a place does not move the text that the user is reading.
-    const stays = isBeside && isPlace(address) && address !== GRADEBOOK && (!item.press || item.pressedOn);
-    const isResumedAtDesk = address === DESK && item.posted;
-    if (!stays && !isResumedAtDesk) go(CHAT);
+    untouchedTask = item.task === item.id ? item.id : "";
+    const isResumedAtDesk = navigation.state.address === DESK && item.posted;
+    if (!item.task && !isResumedAtDesk) go(CHAT);
     asked = item;
   });
   navigation.subscribe((before) => {
@@ -149,10 +198,15 @@ function followRequests() {
     const { news, messages } = chat.state;
     const reply = news === before.news ? undefined : news.findLast(({ kind }) => kind !== "notification");
     if (!reply || !asked?.posted) return;
-    const { id, text } = asked;
+    const { id, text, task = "" } = asked;
+    if (task !== (reply.task?.id ?? "")) return;
     if (text && !messages.some((each) => each.request === id && each.id < reply.id)) return;
     asked = null;
-    if (reply.place) openPlace(reply.place);
+    if (!reply.place) return;
+    if (!task) return openPlace(reply.place);
+    // Back must not return to a task that was only a link.
+    setAddress(reply.place.address, { link: { ...reply.place }, task: reply.kind === "saved" ? task : "" });
+    history.replaceState({ place: navigation.state.place, task: navigation.state.task }, "", url());
   });
 }
 
@@ -161,7 +215,11 @@ export function followAddress() {
   const isReload = history.state !== null;
   let usesLink = false;
   const kept = takeKeptAddress();
-  setAddress(addressIn(location.hash || (location.search && kept) || ""), { place: history.state?.place });
+  setAddress(addressIn(location.hash || (location.search && kept) || ""), {
+    place: history.state?.place,
+    task: history.state?.task ?? "",
+  });
+  origin.taskFor = taskFor;
 
   addEventListener("popstate", ({ state }) => {
     if (isReturning) {
@@ -171,7 +229,7 @@ export function followAddress() {
     if (location.hash.startsWith("#start=")) return;
     const address = addressIn(location.hash);
     const closesPanel = navigation.state.isCovered && address === navigation.state.address;
-    setAddress(address, { place: state?.place, isCovered: false });
+    setAddress(address, { place: state?.place, task: state?.task ?? "", isCovered: false });
     if (!closesPanel) arrive();
   });
 
@@ -181,11 +239,12 @@ export function followAddress() {
     if (isOther && before.user) redirect(OVERVIEW);
     if (!user) return;
     const isOwn = isReload && !before.loaded;
-    if (isOther) arrive();
+    if (!isOther) return;
+    arrive();
     // A question of the bot, the result of a link, or that of a command that has waited for the sign-in.
-    const needsEye = isOther ? !isOwn && (asks || usesLink || before.hasEnded) : asks && !before.asks;
-    if (isOther) usesLink = false;
-    if (needsEye && navigation.state.address === OVERVIEW) (isOther ? redirect : go)(CHAT);
+    const needsEye = !isOwn && ((asks && !askingTask()) || usesLink || before.hasEnded);
+    usesLink = false;
+    if (needsEye && navigation.state.address === OVERVIEW) redirect(CHAT);
   });
 
   outbox.subscribe((before) => {

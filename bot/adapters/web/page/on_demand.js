@@ -83,6 +83,6 @@ export function LoadedPlace(props) {
   if (module && module !== "failed") return html`<${module.Place} ...${props} />`;
   return html`
     <div class="pane" inert=${!props.isShown}>
-      <p class="quiet-text ${module ? "" : "is-loading"}" role="status">${module ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>
+      <p class="quiet-text" role="status">${module ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>
     </div>`;
 }

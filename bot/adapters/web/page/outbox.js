@@ -3,7 +3,7 @@
 import { lastingActions } from "./actions.js";
 import { RequestError, randomId } from "./api.js";
 import { chat, refresh, wake } from "./chat.js";
-import { draft, EMPTY, isEmpty, parked } from "./draft.js";
+import { draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { advance, Kind } from "./queue.js";
 import { _ } from "./texts.js";
 import { uploads } from "./uploads.js";
@@ -26,6 +26,8 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {string} [line] a command that the fields of the message `pressedOn` have written
  * @property {import("./protocol.js").FormValues} [values] of a form, whose `line` only names its command
  * @property {number} [pressedOn]
+ * @property {string} [task] the id of the task that shows its replies; empty for the conversation
+ * @property {import("./draft.js").Addressee} [to] the question of a task that it answers
  * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
  * @property {string} [provider] the query with which the OpenID provider has sent the browser back
@@ -44,6 +46,9 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  */
 export const outbox = new Kind({ next, isUrgent: isSignOut, request, settle, refuse, wait }, { actions: 0 });
 uploads.subscribe(advance);
+
+/** `navigation` knows where a request begins, and sets this function. It imports this module. */
+export const origin = { taskFor: (/** @type {Item} */ _item) => "" };
 
 /** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
 export const editedCards = new Set();
@@ -89,10 +94,44 @@ export function sendDraft() {
   const hidden = mayHoldCredentials(text);
   const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());
+  const sentMs = timeOfSending(draft.state);
+  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden, sentMs, task: "" })) draft.set(EMPTY);
+}
+
+/** @param {Content} content */
+function timeOfSending({ text, files }) {
   const isUnchanged = takenBack?.text === text && files.every((file) => takenBack?.files.includes(file));
   const sentMs = isUnchanged ? takenBack?.sentMs : Date.now();
   takenBack = null;
-  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden, sentMs })) draft.set(EMPTY);
+  return sentMs;
+}
+
+/**
+ * Sends the field of a task. Returns false if the queue is full.
+ * @param {Content} content
+ * @param {import("./draft.js").Addressee} to
+ * @param {string} task
+ */
+export function sendAnswer(content, to, task) {
+  const { text, files } = content;
+  const view = { ...endView(beginView()), left: "" };
+  return add({
+    text,
+    files,
+    view,
+    to,
+    task,
+    hidden: mayHoldCredentials(text),
+    sentMs: timeOfSending(content),
+  });
+}
+
+/**
+ * @param {string} data of the button that cancels the dialog
+ * @param {string} task
+ */
+export function cancelDialog(data, task) {
+  add({ press: data, task });
 }
 
 /** @param {string} text */
@@ -190,6 +229,8 @@ export function takeBack(item) {
   if (isQueued(item)) dropPressesAfter(item);
   outbox.remove(item);
   takenBack = item;
+  const to = item.task && (item.to ?? chat.state.recipient);
+  if (to) return park({ ...EMPTY, text: item.text, files: item.files, to: { ...to, isOfTask: true } });
   draft.set({
     text: [item.text, text].filter(Boolean).join("\n"),
     files: [...item.files, ...files],
@@ -213,10 +254,11 @@ function add(fields) {
     if (!confirm(_("Signing out deletes the text and files that you have not sent. Sign out anyway?")))
       return false;
   }
+  item.task ??= origin.taskFor(item);
   noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
-  outbox.replace([...items, { sentMs: Date.now(), ...item }]);
+  outbox.replace([...outbox.state.items, { sentMs: Date.now(), ...item }]);
   wake();
   return true;
 }
@@ -302,9 +344,11 @@ function bodyOf(item) {
   if (provider) return { id, provider };
   const waitedMs = item.sentMs && Date.now() - item.sentMs;
   const ids = files.map((file) => file.state.id);
+  const task = item.task || undefined;
   if (line)
     return {
       id,
+      task,
       line,
       values: item.values,
       pressedOn,
@@ -316,5 +360,5 @@ function bodyOf(item) {
   const content = press
     ? { press, pressedOn, view }
     : { text, files: ids, replyTo: replyTo?.id, seen, view, secret };
-  return { id, ...content, waitedMs, wasOffline, blocks: true };
+  return { id, task, ...content, waitedMs, wasOffline, blocks: true };
 }

@@ -155,7 +155,16 @@ export interface Message {
   replyTo: { id: number; text: string } | null;
   takesReply: boolean;
   place?: PlaceLink | null;
+  task?: { id: string; step: number; title: string; isCancelled: boolean } | null;
   transient?: boolean;
+}
+
+export interface Prompt {
+  message: number;
+  cancel: string;
+  text: "line" | "text" | "";
+  files: boolean;
+  adds: boolean;
 }
 
 export interface Account {
@@ -190,6 +199,7 @@ export interface Snapshot {
   secret: "current" | "new" | "";
   writing: Span[] | null;
   asks: boolean;
+  prompt: Prompt | null;
   recipient: Recipient | null;
   overview: number;
   poll: import("./action_types.js").PollView | null;
@@ -200,7 +210,16 @@ export interface Snapshot {
 export interface Changes
   extends Pick<
     Snapshot,
-    "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "recipient" | "overview" | "poll"
+    | "cursor"
+    | "moment"
+    | "messages"
+    | "secret"
+    | "writing"
+    | "asks"
+    | "prompt"
+    | "recipient"
+    | "overview"
+    | "poll"
   > {
   deleted: number[];
 }

@@ -5,9 +5,10 @@ import { chat } from "./chat.js";
 import { draft, EMPTY, isEmpty, park, parked, unpark } from "./draft.js";
 import { input } from "./focus.js";
 import { IconButton, icon } from "./icons.js";
-import { CHAT, DESK, go, navigation, OVERVIEW } from "./navigation.js";
-import { mayHoldCredentials, press } from "./outbox.js";
+import { CHAT, choose, DESK, go, navigation, OVERVIEW, setTask, shownTask } from "./navigation.js";
+import { mayHoldCredentials, outbox, press } from "./outbox.js";
 import { useStore } from "./store.js";
+import { askingTask } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
 import { currentRecipient, left } from "./view.js";
@@ -53,12 +54,16 @@ function returnTo(to) {
   if (to.address) return go(to.address);
   const entry = parked.state.drafts.find((each) => each.to.key === to.key);
   const isOpen = to.key === chat.state.recipient?.key;
+  const asking = askingTask();
+  if (asking && (isOpen || to.key === asking.id)) return setTask(asking.id);
   if (entry) unpark(entry);
   parkDraft(addressee() ?? { key: "", name: _("Message"), press: "" });
   if (isOpen) left.set({ showing: "" });
   if (!to.key) leave(true);
   if (entry && to.press && !isOpen) {
     park({ ...entry, to: { ...to, press: "" } }); // if the bot refuses, the next tap returns the text
+    if (to.isOfTask) return choose(to.press);
+    go(CHAT);
     press(to.press);
   } else if (entry) restore(entry);
   go(CHAT);
@@ -81,6 +86,8 @@ export function followRecipient() {
   });
   chat.subscribe((before) => {
     const recipient = currentRecipient();
+    // A task has its own field, so the box is for new messages.
+    if (recipient && askingTask()) return left.set({ showing: recipient.showing, offersReturn: false });
     if (!recipient || recipient.showing === before.recipient?.showing || !isEmpty(draft.state)) return;
     const entry = parked.state.drafts.find(({ to }) => to.key === recipient.key);
     if (entry) restore(entry);
@@ -89,17 +96,25 @@ export function followRecipient() {
 
 /** The lines above the message box. */
 export function Recipient() {
-  const { recipient: open } = useStore(chat);
+  const { recipient: open, prompt } = useStore(chat);
   const { offersReturn } = useStore(left);
   const { drafts } = useStore(parked);
   const { replyTo } = useStore(draft);
   const { address } = useStore(navigation);
   const recipient = currentRecipient();
+  const asking = askingTask();
+  const hasField = asking?.id === shownTask();
   const ways = drafts
-    .filter(({ to }) => to.address !== address)
+    .filter(({ to }) => to.address !== address && !(hasField && to.key === open?.key))
     .map(({ to }) => ({ to, label: _("Draft: {recipient}", { recipient: to.name }) }));
   if (open && !recipient && offersReturn && address === CHAT && !ways.some(({ to }) => to.key === open.key))
     ways.push({ to: open, label: _("Continue: {recipient}", { recipient: open.name }) });
+  const isCancelling = useStore(outbox).items.some((item) => item.press === prompt?.cancel);
+  const isLeft = asking && !hasField && !isCancelling && (open || prompt?.cancel);
+  if (isLeft && !ways.some(({ to }) => to.key === open?.key)) {
+    const to = open ?? { key: asking.id, name: asking.title, press: "" };
+    ways.push({ to, label: _("Continue: {recipient}", { recipient: to.name }) });
+  }
 
   function close() {
     if (replyTo) draft.set({ replyTo: null });

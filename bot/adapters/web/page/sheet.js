@@ -6,7 +6,7 @@ import { withinLimits } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { IconButton, icon } from "./icons.js";
 import { commandLine, outbox, takeBack } from "./outbox.js";
-import { closePanel, openFromChat, side } from "./side.js";
+import { closePanel, openFromMessage, side } from "./side.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
@@ -66,7 +66,7 @@ export function Sheet({ block, controls }) {
     // The response to an upload can overtake its card.
     if (!awaited.state.isCurrent) return void refresh().then(() => awaited.set({ isCurrent: true }));
     awaited.set({ draft: "" });
-    openFromChat({ document: /** @type {MessageDocument} */ ({ item }) });
+    openFromMessage({ document: /** @type {MessageDocument} */ ({ item }) });
   }, [isAwaited, isChanging, awaited.state.isCurrent]);
   // An element that moves loses the focus.
   useLayoutEffect(() => {

@@ -3,7 +3,7 @@
 import { importInTurn } from "./api.js";
 import { chat, subjectOf } from "./chat.js";
 import { focusChat } from "./focus.js";
-import { CHAT, choose, DESK, go, navigation, setCovered } from "./navigation.js";
+import { CHAT, choose, DESK, navigation, setCovered, shownTask } from "./navigation.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
@@ -23,13 +23,12 @@ export const side = new Store({
 let shown = "";
 
 /**
- * The panel takes the room of the place, so the chat stays.
+ * Opens what a message of the chat or of a task shows.
  * @param {Subject} subject
  * @param {Element | null} [opener]
  */
-export function openFromChat(subject, opener) {
+export function openFromMessage(subject, opener) {
   if (subject.document?.item === "gradebook") return choose("gradebook");
-  if (navigation.state.address !== DESK) go(CHAT);
   openPanel(subject, opener);
 }
 
@@ -66,7 +65,7 @@ export function followDocuments() {
     const { isCovered, address, place, link } = navigation.state;
     const leavesChat = address !== before.address && address !== CHAT;
     const hasMoved = leavesChat || place !== before.place || link !== before.link;
-    if (hasMoved) shown = "";
+    if (hasMoved || navigation.state.task !== before.task) shown = "";
     if (hasMoved || (before.isCovered && !isCovered && !wide.matches)) closePanel();
   });
   chat.subscribe((before) => {
@@ -84,7 +83,10 @@ export function followDocuments() {
     const opens = wide.matches || (!document.hidden && latest?.blocks?.some((block) => block.opener));
     const subject = latest && opens && subjectOf(latest);
     if (!subject || JSON.stringify(subject) === shown) return;
-    openFromChat(subject, null);
+    const isInView = latest.task
+      ? latest.task.id === shownTask()
+      : [CHAT, DESK].includes(navigation.state.address);
+    if (isInView) openFromMessage(subject, null);
   });
 }
 

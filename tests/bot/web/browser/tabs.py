@@ -22,12 +22,13 @@ PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touc
 SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
 
 _BACKGROUND = re.compile(r"api/(overview|actions/(assignments|materials|grades|pending|gradebook_rows)$)")
+_MESSAGES = "#task, .panes:not(.with-task) #history"
 _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
     (event) => console.error(`CSP: ${event.violatedDirective} ${event.blockedURI}`))"""
 _RUN_AXE = """async () => (await axe.run({resultTypes: ["violations"], preload: false})).violations.flatMap(
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
-    "#place, " +
+    "#place, .task-step, " +
     "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-card-body, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
 
@@ -82,6 +83,8 @@ class Tab:
         self.box = page.locator("textarea#input")
         self.password = page.locator("input[type=password]")
         self.history = page.locator("#history")
+        self.task = page.locator("#task")
+        self.notice = page.locator(".arrived")
         self.overview = page.locator("#overview")
         self.view = page.locator("#place, #grid-place")
         self.reader = self.view.locator(".panel")
@@ -105,7 +108,8 @@ class Tab:
             self.problems.append(f"a request to {request.url}")
 
     def replies(self, words: str = "") -> Locator:
-        return self.history.locator(".message.bot:not([data-id=writing])", has_text=words)
+        """Those of the open task, or else those of the conversation."""
+        return self.page.locator(_MESSAGES).locator(".message.bot:not([data-id=writing])", has_text=words)
 
     def own(self, words: str = "") -> Locator:
         return self.history.locator(".message.own", has_text=words)
@@ -153,12 +157,21 @@ class Tab:
         await self.send(text)
         return await self.shows(reply)
 
+    async def answer(self, text: str, reply: str) -> Locator:
+        """Answers the question of the open task in its field."""
+        await self.task.locator("#task-answer").fill(text)
+        await self.task.locator(".task-answer .primary").click()
+        return await self.shows(reply)
+
+    async def open_chat(self) -> None:
+        await self.place("Chat").click()
+
     async def press(self, label: str, reply: str) -> Locator:
         await self.button(label).click()
         return await self.shows(reply)
 
     async def attach(self, name: str, content: bytes, media_type: str = "text/plain") -> None:
-        picker = self.page.locator("input[type=file][multiple]")
+        picker = self.page.locator(".composer input[type=file][multiple]")
         await picker.set_input_files({"name": name, "mimeType": media_type, "buffer": content})
 
     async def route(self, path: str, handle: Callable[[Route], Awaitable[None]]) -> None:

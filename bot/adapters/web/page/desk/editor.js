@@ -1,6 +1,5 @@
 // The editor of a comment. It does not block the work, so the grader can scroll, and click another place.
 
-import { CHAT, go } from "../navigation.js";
 import { press } from "../outbox.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
@@ -8,6 +7,7 @@ import { placeWords } from "../viewer/places.js";
 import { chooseInEditor, closeEditor, editing, writeComment } from "./actions.js";
 import { CommentText } from "./card.js";
 import { commentNumbered } from "./digits.js";
+import { leaveDesk } from "./entrance.js";
 import { readPoints, shownChange, shownPoints, textOf } from "./points.js";
 import { take } from "./steps.js";
 import { keepTyped, typedAt } from "./typed.js";
@@ -248,7 +248,7 @@ function Known({ comments, label, onChoose }) {
 function OtherChanges({ others, call, onDelete }) {
   const [merges, setMerges] = useState(false);
   function listWork() {
-    go(CHAT);
+    leaveDesk();
     press(call);
   }
   return html`

@@ -20,6 +20,7 @@ import { dropTyped } from "./typed.js";
  * @property {Pile} pile
  * @property {Check | null} check while the grader goes through graded work
  * @property {string} origin the address to return to after this one submission
+ * @property {boolean} isFromChat the conversation has opened the desk, and not a place
  * @property {Typing | null} typing where the grader was before a reload
  *
  * @typedef {{piece: string, editor: string, field: string, beginning: import("./prose.js").Beginning}} Typing
@@ -44,6 +45,7 @@ function storedBookmark() {
     pile: { assignment: "" },
     check: null,
     origin: "",
+    isFromChat: true,
     typing: null,
   };
   try {
@@ -103,12 +105,18 @@ export function openWork(assignment, submissionId) {
  * @param {{block?: Desk}} visit
  */
 function enter(bookmark, visit) {
+  const { address } = navigation.state;
+  if (address !== DESK) setBookmark({ isFromChat: address === CHAT });
   setBookmark({ owner: chat.state.owner, ...bookmark });
   entrance.set({ visit });
   go(DESK);
 }
 
 export const returnToDesk = () => enter({}, {});
+
+export function leaveDesk() {
+  go(entrance.state.bookmark.isFromChat ? CHAT : navigation.state.place);
+}
 
 export function showsDesk() {
   const { user, owner } = chat.state;
@@ -150,6 +158,6 @@ export function followDesk() {
     if (address !== DESK || arrival === before.arrival || !chat.state.user) return;
     // A link must not claim a piece.
     if (showsDesk() && entrance.state.bookmark.isOpen) entrance.set({ visit: {} });
-    else redirect(CHAT);
+    else redirect(entrance.state.bookmark.isFromChat ? CHAT : navigation.state.place);
   });
 }

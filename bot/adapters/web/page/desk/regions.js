@@ -3,7 +3,6 @@
 import { act, query } from "../actions.js";
 import { RequestError } from "../api.js";
 import { IconButton } from "../icons.js";
-import { CHAT, go } from "../navigation.js";
 import { press } from "../outbox.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useState } from "../ui.js";
@@ -12,6 +11,7 @@ import { RANKS, useKept } from "../viewer/kept.js";
 import { contentOf, nameCover } from "../viewer/leaves.js";
 import { Status } from "../viewer/loading.js";
 import { RegionPicker } from "../viewer/region_picker.js";
+import { leaveDesk } from "./entrance.js";
 
 /** @import { Desk, DeskWork, MarkedRegions, Region, SetRegion } from "../action_types.js" */
 /** @import { Box } from "../viewer/view.js" */
@@ -23,8 +23,8 @@ const rowsOf = ({ nameField, questions }) => [{ criterion: "", region: nameField
 const labelOf = (criterion) => criterion || _("Name field");
 
 /** @param {string} data */
-function pressInChat(data) {
-  go(CHAT);
+function leaveAndPress(data) {
+  leaveDesk();
   press(data);
 }
 
@@ -113,7 +113,7 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
       <div role="alert">${problem && html`<p class="desk-problem">${problem}</p>`}</div>
       <div class="buttons">
         <button type="button" class="button primary" onClick=${onDone}>${_("Done")}</button>
-        ${addQuestions && html`<button type="button" class="button" onClick=${() => pressInChat(addQuestions.data)}>${addQuestions.label}</button>`}
+        ${addQuestions && html`<button type="button" class="button" onClick=${() => leaveAndPress(addQuestions.data)}>${addQuestions.label}</button>`}
         ${rows.some((row) => row.criterion === chosen && row.region) && html`<button type="button" class="button" onClick=${() => save(null)}>${_("Remove")}</button>`}
       </div>
     </div>

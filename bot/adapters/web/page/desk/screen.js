@@ -5,7 +5,7 @@ import { chat } from "../chat.js";
 import { Composer } from "../composer.js";
 import { input } from "../focus.js";
 import { IconButton, icon } from "../icons.js";
-import { CHAT, choose, go } from "../navigation.js";
+import { choose } from "../navigation.js";
 import { QuizPictures } from "../quiz_pictures.js";
 import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
@@ -37,7 +37,7 @@ import { checked } from "./checked_work.js";
 import { Dialog, Interruption } from "./dialogs.js";
 import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
-import { entrance, setBookmark } from "./entrance.js";
+import { entrance, leaveDesk, setBookmark } from "./entrance.js";
 import { ignoreHeldEnter, KeyTable, onKey, onPaste, typeEarlyKeys } from "./keys.js";
 import { shownScore, textOf } from "./points.js";
 import { beginning, forgetBeginning, forgetText, restoreBeginning, showWaitingText } from "./prose.js";
@@ -203,7 +203,7 @@ function Header({ desk, onExplain }) {
     take("open_piece", { piece: desk.work.piece, hidesNames: !desk.hidesNames }, { leaves: true });
   return html`
     <header class="desk-header">
-      <${IconButton} name="chat" label=${_("Back to the chat")} onClick=${() => go(CHAT)} />
+      <${IconButton} name=${entrance.state.bookmark.isFromChat ? "chat" : "previous"} label=${exitLabel()} onClick=${leaveDesk} />
       <div class="titles" aria-live="polite">
         <h1 key=${title} title=${title}>${title}</h1>
         ${desk?.work && html`<p key=${desk.progress}>${[desk.part, desk.progress].filter(Boolean).join(" · ")}</p>`}
@@ -364,6 +364,10 @@ function Outcome() {
     </div>`;
 }
 
+function exitLabel() {
+  return entrance.state.bookmark.isFromChat ? _("Back to the chat") : _("Leave the desk");
+}
+
 /**
  * A button that leads to the chat or to a place.
  * @param {Button} button
@@ -371,8 +375,9 @@ function Outcome() {
  */
 function chatButton({ label, data }, look) {
   function onClick() {
-    go(CHAT);
-    choose(data, entrance.state.bookmark.message || undefined);
+    const { isFromChat, message } = entrance.state.bookmark;
+    leaveDesk();
+    choose(data, (isFromChat && message) || undefined);
   }
   return html`<button type="button" class=${look} onClick=${onClick}>${label}</button>`;
 }
@@ -406,7 +411,7 @@ function End({ desk }) {
         ${desk?.buttons.map((each) => chatButton(each, `button ${each.weight ?? ""}`))}
         ${desk && !entrance.state.bookmark.check && html`<button type="button" class="button" onClick=${beginCheck}>${_("Check graded work")}</button>`}
         ${desk?.previousPiece && followsPile() && html`<button type="button" class="button" aria-keyshortcuts="Alt+B" onClick=${goBack}>${_("Previous submission")}${keyCap("Alt+B")}</button>`}
-        <button type="button" class="button" onClick=${() => go(CHAT)}>${_("Back to the chat")}</button>
+        <button type="button" class="button" onClick=${leaveDesk}>${exitLabel()}</button>
       </div>
     </main>`;
 }

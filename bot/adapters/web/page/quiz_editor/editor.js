@@ -1,7 +1,6 @@
 // The editor of a quiz: its settings, its questions, and the screens before a save.
 
 import { actions, query } from "../actions.js";
-import { CHAT } from "../addresses.js";
 import { randomId } from "../api.js";
 import { unfinishedDates } from "../form_fields.js";
 import { IconButton, icon } from "../icons.js";
@@ -168,7 +167,6 @@ function Form({ editing }) {
     const typed = Object.entries({ title, opens, closes, minutes, attempts }).filter(([, value]) =>
       value.trim(),
     );
-    go(CHAT);
     sendCommand(commandLine(["newquiz", ...typed]));
   }
   return html`

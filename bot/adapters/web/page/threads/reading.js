@@ -80,7 +80,7 @@ export function useSettled(typed) {
 
 /** @param {{result: unknown, failure: string}} props */
 export function Progress({ result, failure }) {
-  if (!failure) return !result && html`<p class="quiet-text is-loading">${_("Loading…")}</p>`;
+  if (!failure) return !result && html`<p class="quiet-text">${_("Loading…")}</p>`;
   const text = result ? _("This may be out of date. {reason}", { reason: failure }) : failure;
   return html`<p class="problem" role="alert">${text}</p>`;
 }

@@ -1,7 +1,7 @@
 // Stylesheets that only some modules need.
 
 /** @type {Map<string, Promise<void>>} */
-const loaded = new Map();
+const loaded = new Map([...document.querySelectorAll("link")].map(({ href }) => [href, Promise.resolve()]));
 
 /**
  * Resolves when the stylesheet applies, or has failed to load. A later call then tries again.

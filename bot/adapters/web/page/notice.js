@@ -1,0 +1,71 @@
+// One line above the message box, for a message that arrives while the conversation is closed.
+
+import { chat, plainText } from "./chat.js";
+import { IconButton } from "./icons.js";
+import { otherMeanings } from "./message.js";
+import { CHAT, go, navigation, setTask, shownTask } from "./navigation.js";
+import { outbox, press } from "./outbox.js";
+import { Store, useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html } from "./ui.js";
+
+const TASKS_MAX = 50;
+
+const notice = new Store({ id: 0 });
+const dismiss = () => notice.set({ id: 0 });
+
+/** Call it after `followAddress`, which decides whether a reply is in view. */
+export function followNotices() {
+  /** @type {string[]} the latest ones for which this tab has sent something */
+  let ownTasks = [];
+  outbox.subscribe(() => {
+    const sending = outbox.state.items.flatMap(({ task }) => task || []);
+    ownTasks = [...new Set([...ownTasks, ...sending])].slice(-TASKS_MAX);
+  });
+
+  /** @param {import("./protocol.js").Message} message */
+  function isMissed(message) {
+    const { task, place, blocks } = message;
+    if (place) return otherMeanings(message).length > 0;
+    if (blocks?.some(({ kind }) => kind === "Desk")) return false;
+    return !task || (ownTasks.includes(task.id) && task.id !== shownTask() && !task.isCancelled);
+  }
+
+  chat.subscribe((before) => {
+    const { news, user } = chat.state;
+    if (user !== before.user) return dismiss();
+    if (!user || news === before.news || navigation.state.address === CHAT) return;
+    const missed = news.findLast(isMissed);
+    if (missed) notice.set({ id: missed.id });
+  });
+  navigation.subscribe((before) => {
+    const { address } = navigation.state;
+    const message = chat.state.messages.find(({ id }) => id === notice.state.id);
+    const isOutdated = message?.place && address !== before.address;
+    if (address === CHAT || isOutdated || message?.task?.id === shownTask()) dismiss();
+  });
+}
+
+/** Screen readers get the message from `Announcements`. */
+export function Notice() {
+  const { id } = useStore(notice);
+  const message = useStore(chat).messages.find((each) => each.id === id);
+  if (!message) return null;
+  const open = () => (message.task ? setTask(message.task.id) : go(CHAT));
+  const text = plainText(message.spans)
+    .trim()
+    .split(/\n+/, message.place ? 1 : 2)
+    .join(" · ");
+  return html`
+    <div class="arrived ${message.kind}">
+      <button key=${text} type="button" class="arrived-text" dir="auto" onClick=${open}>${text || _("Chat")}</button>
+      ${
+        message.place &&
+        otherMeanings(message).map(
+          ({ label, data }) =>
+            html`<button type="button" class="button" onClick=${() => press(data, id)}>${label}</button>`,
+        )
+      }
+      <${IconButton} name="close" label=${_("Hide this message")} onClick=${dismiss} />
+    </div>`;
+}

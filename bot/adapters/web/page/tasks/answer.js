@@ -1,0 +1,96 @@
+// The field for the question of a task. What the user writes is a parked draft, so it survives a reload.
+
+import { chat } from "../chat.js";
+import { EMPTY, isEmpty, parked, withinLimits } from "../draft.js";
+import { UploadingFile } from "../files.js";
+import { isTouch } from "../focus.js";
+import { icon } from "../icons.js";
+import { sendAnswer } from "../outbox.js";
+import { useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { html, useRef, useState } from "../ui.js";
+import { Upload } from "../uploads.js";
+
+/** @import { Content } from "../draft.js" */
+/** @import { Prompt, Recipient } from "../protocol.js" */
+
+/** @param {{task: string, prompt: Prompt, recipient: Recipient, hasSheet: boolean}} props */
+export function Answer({ task, prompt, recipient, hasSheet }) {
+  useStore(parked);
+  const [problem, setProblem] = useState("");
+  /** White space alone is not parked. */
+  const [blank, setBlank] = useState("");
+  const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
+  const to = { ...recipient, isOfTask: true };
+  const written = () =>
+    parked.state.drafts.find((each) => each.to.key === to.key) ?? { ...EMPTY, text: blank };
+  const { text, files } = written();
+
+  /** @param {Partial<Content>} changes */
+  function change(changes) {
+    const next = { ...written(), ...changes, to };
+    const others = parked.state.drafts.filter((each) => each.to.key !== to.key);
+    setBlank(isEmpty(next) ? next.text : "");
+    setProblem("");
+    parked.set({ drafts: isEmpty(next) ? others : [...others, next] });
+  }
+
+  /** @param {Event} [event] */
+  function send(event) {
+    event?.preventDefault();
+    const count = [...written().text].length;
+    const limit = chat.state.limits.textCharacters;
+    if (isEmpty(written())) setProblem(_("Please write something first."));
+    else if (count > limit)
+      setProblem(
+        _("The message has {count} characters; the limit is {limit}. Send it as a file.", { count, limit }),
+      );
+    else if (sendAnswer(written(), to, task)) change(EMPTY);
+  }
+
+  /** @param {{target: HTMLInputElement}} event */
+  function addFiles({ target }) {
+    const chosen = withinLimits([...(target.files ?? [])], files.length);
+    target.value = "";
+    change({ files: [...files, ...chosen.fitting.map((file) => new Upload(file))] });
+    if (chosen.problem) setProblem(chosen.problem);
+    else if (chosen.fitting.length > 0 && (hasSheet || !prompt.text)) send();
+  }
+
+  /** @param {Upload} file */
+  function remove(file) {
+    file.cancel();
+    change({ files: files.filter((other) => other !== file) });
+  }
+
+  /** @param {KeyboardEvent} event */
+  function onKeyDown(event) {
+    if (event.key !== "Enter" || event.isComposing) return;
+    const endsLine = prompt.text === "line" && !event.shiftKey && !isTouch();
+    if (endsLine || event.ctrlKey || event.metaKey) send(event);
+  }
+
+  const label = prompt.adds ? _("Text to add") : _("Your answer");
+  const offersSend = !isEmpty(written()) || (prompt.text && !prompt.adds);
+  return html`
+    <form class="field task-answer" onSubmit=${send}>
+      ${
+        prompt.text &&
+        html`<label class="field-label" for="task-answer">${label}</label>
+          <textarea id="task-answer" class="input ${prompt.adds ? "" : `is-asked is-${prompt.text}`}" rows="1" dir="auto" value=${text}
+            aria-invalid=${Boolean(problem)} onKeyDown=${onKeyDown}
+            onInput=${(/** @type {{target: HTMLTextAreaElement}} */ { target }) => change({ text: target.value })} />`
+      }
+      ${files.map((file) => html`<${UploadingFile} key=${file} upload=${file} onRemove=${() => remove(file)} />`)}
+      ${problem && html`<p class="field-error" role="alert">${problem}</p>`}
+      ${prompt.files && html`<input ref=${picker} type="file" hidden multiple onChange=${addFiles} />`}
+      <div class="buttons">
+        ${offersSend && html`<button class="button primary">${prompt.adds ? _("Add") : _("Send")}</button>`}
+        ${
+          prompt.files &&
+          !hasSheet &&
+          html`<button type="button" class="button" onClick=${() => picker.current?.click()}>${icon("attach")}${_("Add files")}</button>`
+        }
+      </div>
+    </form>`;
+}

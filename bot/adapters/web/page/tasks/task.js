@@ -1,0 +1,134 @@
+// The current step of a request that began in a place: its form, question, preview or result.
+
+import { chat } from "../chat.js";
+import { Composer } from "../composer.js";
+import { discardFilled, filled, formsIn, hasInput } from "../filled.js";
+import { isTouch, successorOf } from "../focus.js";
+import { useSettling } from "../history.js";
+import { IconButton } from "../icons.js";
+import { SentMessage, UnsentMessage, Writing } from "../message.js";
+import { navigation, setTask } from "../navigation.js";
+import { cancelDialog, outbox } from "../outbox.js";
+import { openFromMessage, side } from "../side.js";
+import { useChanges, useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { html, useLayoutEffect, useMemo, useRef } from "../ui.js";
+import { Answer } from "./answer.js";
+import { askingTask, currentStep, messagesOf } from "./steps.js";
+
+/** @import { Message } from "../protocol.js" */
+
+/** @param {{id: string}} props */
+export function Task({ id }) {
+  const { writing, failure, secret, prompt, recipient } = useStore(chat);
+  const sending = useStore(outbox).items.filter(({ task }) => task === id);
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const isSettling = useSettling();
+  const step = currentStep(id);
+  const replies = step.filter(({ own }) => !own);
+  const last = replies.at(-1);
+  const asks = askingTask()?.id === id;
+  const asking = asks ? (replies.find((reply) => reply.id === prompt?.message) ?? last) : undefined;
+  const field =
+    asking &&
+    prompt &&
+    recipient &&
+    !hasOwnFields(asking) &&
+    html`<${Answer} key=${recipient.key} task=${id} prompt=${prompt} recipient=${recipient} hasSheet=${hasBlock(asking, "Sheet")} />`;
+  const title = (asks && recipient?.name) || messagesOf(id).findLast(({ task }) => task?.title)?.task?.title;
+
+  useFocus(frame, `${last?.id} ${last?.kind} ${Boolean(field)}`);
+  useChanges(chat, (before) => {
+    const now = currentStep(id);
+    const hasMoved = now.length === 0 && before.messages.some(({ task, own }) => task?.id === id && !own);
+    const isOver = hasMoved || now.at(-1)?.task?.isCancelled;
+    if (isOver && navigation.state.task === id) setTask("");
+  });
+
+  /** @param {KeyboardEvent} event */
+  function onKeyDown(event) {
+    const isUsed = event.defaultPrevented || event.isComposing || side.state.subject;
+    if (event.key === "Escape" && !isUsed) close(id);
+  }
+
+  // The user may want to copy an answer that was not accepted.
+  const shown = replies.some(({ kind, transient }) => kind === "refusal" || transient) ? step : replies;
+  const unsent = sending.filter((item) => item.to || item.reason);
+  const isWaiting = sending.some(({ status }) => status === "waiting");
+  return html`
+    <section id="task" ref=${frame} role="dialog" tabindex="-1" aria-labelledby="task-title" onKeyDown=${onKeyDown}>
+      <div class="task-header">
+        <h2 id="task-title" key=${title} dir="auto">${title || _("Your request")}</h2>
+        <${IconButton} name="close" label=${_("Close")} onClick=${() => close(id)} />
+      </div>
+      <div class="task-step ${isSettling ? "settling" : ""}" tabindex="0" role="group" aria-labelledby="task-title">
+        ${shown.map((message) => {
+          const pressed = sending.find((item) => item.press && item.pressedOn === message.id)?.press;
+          return html`<${SentMessage} key=${message.id} message=${message} pressed=${pressed} onOpen=${openFromMessage}
+            task=${id} field=${message === asking && field} />`;
+        })}
+        ${asks && secret && html`<${Composer} />`}
+        ${unsent.map((item) => html`<${UnsentMessage} key=${item.id} item=${item} />`)}
+        ${sending.length > 0 && !failure && !isWaiting && html`<${Writing} spans=${writing} />`}
+        ${isWaiting && unsent.length === 0 && html`<p class="quiet-text" role="status">${_("Waiting for the connection")}</p>`}
+      </div>
+    </section>`;
+}
+
+/** @type {(message: Message, kind: string) => boolean} */
+const hasBlock = ({ blocks = [] }, kind) => blocks.some((block) => block.kind === kind);
+
+/** @param {Message} message */
+function hasOwnFields(message) {
+  if (formsIn([message]).some(({ stage }) => stage === "asking")) return true;
+  return ["QuizPage", "FolderTree", "Desk"].some((kind) => hasBlock(message, kind));
+}
+
+/**
+ * Also cancels the task's dialog. A draft stays, and so does a request that is on its way.
+ * @param {string} task
+ */
+function close(task) {
+  if (outbox.state.items.some((item) => item.task === task)) return setTask("");
+  const step = currentStep(task);
+  const forms = formsIn(step);
+  const entered = filled.state.forms.filter(({ tag }) => forms.some((form) => form.tag === tag));
+  const cancel = askingTask()?.id === task ? chat.state.prompt?.cancel : "";
+  const hasEdits = entered.some(hasInput);
+  const isPreview = forms.some(({ stage }) => stage === "checking") || step.some(({ own }) => own);
+  if ((hasEdits || (cancel && isPreview)) && !confirm(_("Close without saving?"))) return;
+  discardFilled((form) => entered.includes(form));
+  if (cancel) cancelDialog(cancel, task);
+  setTask("");
+}
+
+/**
+ * Moves the focus into each new step, unless the user has gone elsewhere, and back to the button at the end.
+ * @param {{current: HTMLElement | null}} frame
+ * @param {string} step changes with the step
+ */
+function useFocus(frame, step) {
+  const opener = useMemo(() => document.activeElement, []);
+  useLayoutEffect(() => {
+    frame.current?.focus();
+    return () => queueMicrotask(() => returnFocus(opener));
+  }, []);
+  useLayoutEffect(() => {
+    const task = /** @type {HTMLElement} */ (frame.current);
+    task.querySelector(".task-step")?.scrollTo(0, 0);
+    if (document.activeElement !== document.body && document.activeElement !== task) return;
+    const field = isTouch() ? null : task.querySelector(".is-asked");
+    (field instanceof HTMLElement ? field : task).focus();
+  }, [step]);
+}
+
+/** @param {Element | null} opener */
+function returnFocus(opener) {
+  const { address, place } = navigation.state;
+  const pane = document.querySelector(".pane");
+  if (address !== place || document.activeElement !== document.body) return;
+  const button = opener?.isConnected ? opener : opener && successorOf(opener, pane);
+  const target =
+    button && button !== document.body ? button : (pane?.querySelector("[aria-selected]") ?? pane);
+  if (target instanceof HTMLElement) target.focus({ preventScroll: true });
+}

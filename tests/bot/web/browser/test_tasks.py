@@ -1,0 +1,130 @@
+"""A request that begins in a place stays there."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.client import text_of
+from tests.bot.web.room import announce, handed_in, set_assignment
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+REASON = "My proof is on page 2."
+
+
+async def stays_at(tab: Tab, address: str) -> None:
+    await expect(tab.page).to_have_url(tab.url + address)
+    await expect(tab.history).to_be_hidden()
+    await expect(tab.box).to_be_in_viewport()
+
+
+async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversation(site: Site) -> None:
+    grace = await site.other("grace")
+    await set_assignment(grace)
+    phone = PHONE | {"viewport": {"width": 390, "height": 844}}
+    ada = await site.open("ada", fragment="#assignments/A1", **phone)
+    page, field = ada.page, ada.task.get_by_role("textbox")
+    await ada.view_button("Hand in").tap()
+    await expect(ada.task.get_by_role("heading")).to_have_text("Your work for Essay")
+    async with page.expect_file_chooser() as dialog:
+        await ada.button("Add files").tap()
+    await (await dialog.value).set_files({"name": "proof.txt", "mimeType": "text/plain", "buffer": b"QED"})
+    await ada.shows("Hand in Essay")
+    await ada.answer("My essay.", "My essay.")
+    await announce(grace, "No lecture today.")
+    await expect(ada.notice).to_contain_text("No lecture today.")
+    await expect(ada.replies()).to_have_count(1)
+    await ada.check_screen("task-sheet-phone")
+
+    # Closing keeps the draft. A result that comes after the task was closed is reported.
+    await ada.button("Close").tap()
+    await ada.press("Continue: Your work for Essay", "My essay.")
+    ada.failures_allowed = "ERR_"
+    await page.context.set_offline(True)
+    await ada.button("Hand in").tap()
+    await expect(ada.task).to_contain_text("Waiting for the connection")
+    await page.go_back()
+    await expect(ada.task).to_be_hidden()
+    await page.context.set_offline(False)
+    await expect(ada.notice).to_contain_text("Handed in Essay")
+    await expect(ada.view).to_contain_text("Handed in")
+    await stays_at(ada, "#assignments/A1")
+    assert await handed_in(site.client) == [("My essay.", [b"QED"])]
+
+    await grace.say("/grade S1 6 Fine.")
+    await grace.press("Release it to Ada")
+    await page.goto(f"{ada.url}#grades/A1")
+    await ada.view.get_by_role("button", name="regrade").tap()
+    await field.fill(REASON)
+    await ada.screenshot("task-question-phone")
+    await page.reload()
+    await expect(field).to_have_value(REASON)
+
+    # The message box does not answer the task.
+    await ada.say("why do clocks drift?", "Ask the instructor")
+    assert "No open regrade requests" in text_of(await grace.say("/regrades"))
+    await ada.button("Draft: Regrade request for Essay").tap()
+    await ada.task.get_by_role("button", name="Send").tap()
+    await ada.shows("Requested a regrade")
+    await expect(ada.view).to_contain_text("Waiting")
+    await stays_at(ada, "#grades/A1")
+    assert REASON in text_of(await grace.say("/regrades R1"))
+
+
+async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
+    grace = await site.open("grace", viewport={"width": 1366, "height": 768})
+    page = grace.page
+    await expect(grace.place("Students")).to_be_visible()
+    await grace.screenshot("task-none")
+    await grace.place("Students").click()
+    await grace.view_button("Import a roster").click()
+    roster = "username,name\n" + "".join(f"s{number},Student {number}\n" for number in range(30))
+    file = {"name": "class.csv", "mimeType": "text/csv", "buffer": roster.encode()}
+    await expect(grace.button("Add files")).to_be_visible()
+    await grace.screenshot("task-file")
+    await grace.task.locator("input[type=file]").set_input_files(file)
+    await grace.task.locator("[data-press^=confirm]").first.click()
+    await expect(grace.view).to_contain_text("33 students")
+    await grace.screenshot("task-result")
+
+    search, invite = grace.view.get_by_role("searchbox"), grace.view_button("Invite the class")
+    await search.fill("Student")
+    await expect(grace.view).not_to_contain_text("Linus")
+    await grace.view.evaluate("(place) => place.scrollTo(0, 30)")
+    await invite.press("Enter")
+    await expect(grace.task.get_by_role("heading").first).to_have_text("Invite the class")
+    await grace.screenshot("task-invite")
+    await page.keyboard.press("Escape")
+    await expect(invite).to_be_focused()
+    await expect(search).to_have_value("Student")
+    assert await grace.view.evaluate("(place) => place.scrollTop") == 30
+    await stays_at(grace, "#progress")
+
+    # A form survives Back and Forward, and another tab only offers it.
+    await grace.place("Assignments").click()
+    await grace.view_button("New assignment").click()
+    title = grace.task.get_by_label("Title")
+    await expect(title).to_be_focused()
+    await title.fill("Clocks")
+    await page.go_back()
+    await expect(grace.task).to_be_hidden()
+    await page.go_forward()
+    await grace.press("Continue", "This is required.")
+    await expect(title).to_have_value("Clocks")
+    await grace.check_screen("task-form")
+    second = Tab(await page.context.new_page(), grace.url)
+    await second.page.goto(grace.url)
+    await expect(second.button("Continue: New assignment")).to_be_visible()
+    await stays_at(second, "")
+    await grace.button("Cancel").click()
+    await expect(grace.task).to_be_hidden()
+    await expect(second.button("Continue: New assignment")).to_be_hidden()
+
+    await grace.say("/whoami", "Download my data")
+    await expect(grace.replies("New assignment").locator(".form, .form-opener")).to_have_count(0)
+    await grace.screenshot("task-chat")
+    await grace.button("Close the chat").click()
+    await stays_at(grace, "#assignments")
