@@ -127,7 +127,10 @@ class Tab:
         return self.page.locator(".bar a", has_text=label)
 
     async def shows(self, words: str) -> Locator:
-        """Waits for a reply with the words, and returns the last one."""
+        """Waits for a reply with the words, and returns the last one. Opens the conversation for a notification."""
+        await expect(self.replies(words).last).to_be_attached()
+        if await self.replies(words).last.and_(self.page.locator(".behind .notification")).count():
+            await self.open_chat()
         await expect(self.replies(words).last).to_be_visible()
         return self.replies(words).last
 
