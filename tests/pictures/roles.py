@@ -98,7 +98,7 @@ async def _teaching(tab: Tab) -> Pictures:
     threads = await tab.visit("/inbox", "Unanswered")
     yield "inbox.png", await _settled(tab, threads.locator(".place-content"))
 
-    form = await tab.say("new homework Elections due in 14 days", "Create an assignment")
+    form = await tab.say("new homework Elections due in 14 days", "Due date")
     await form.get_by_label("Points").fill("20")
     await form.get_by_label("Instructions").fill("Why can a term not have two leaders?")
     yield "assignment.png", await _settled(tab, form)

@@ -127,10 +127,14 @@ class Tab:
         return self.page.locator(".bar a", has_text=label)
 
     async def shows(self, words: str) -> Locator:
-        """Waits for a reply with the words, and returns the last one. Opens the conversation for a notification."""
-        await expect(self.replies(words).last).to_be_attached()
-        if await self.replies(words).last.and_(self.page.locator(".behind .notification")).count():
+        """Returns the last reply with the words, once it is there. Opens the conversation if that has it."""
+        reply = self.replies(words).last
+        await expect(reply).to_be_attached()
+        if await reply.and_(self.page.locator(".behind #history .message")).count():
             await self.open_chat()
+        return await self._shows_unasked(words)
+
+    async def _shows_unasked(self, words: str) -> Locator:
         await expect(self.replies(words).last).to_be_visible()
         return self.replies(words).last
 
@@ -158,20 +162,21 @@ class Tab:
 
     async def say(self, text: str, reply: str) -> Locator:
         await self.send(text)
-        return await self.shows(reply)
+        return await self._shows_unasked(reply)
 
     async def answer(self, text: str, reply: str) -> Locator:
         """Answers the question of the open task in its field."""
         await self.task.locator("#task-answer").fill(text)
         await self.task.locator(".task-answer .primary").click()
-        return await self.shows(reply)
+        return await self._shows_unasked(reply)
 
     async def open_chat(self) -> None:
-        await self.place("Chat").click()
+        """Leaves the focus where it is."""
+        await self.page.locator(".bar a[href='#chat']").dispatch_event("click")
 
     async def press(self, label: str, reply: str) -> Locator:
         await self.button(label).click()
-        return await self.shows(reply)
+        return await self._shows_unasked(reply)
 
     async def attach(self, name: str, content: bytes, media_type: str = "text/plain") -> None:
         picker = self.page.locator(".composer input[type=file][multiple]")

@@ -94,7 +94,7 @@ async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothi
     is_cut = False
     await expect(banner).to_be_visible()
     await site.start()
-    await ada.shows("No materials")
+    await expect(ada.view).to_contain_text("no materials")
     await expect(page.get_by_text("Please reload")).to_be_visible()
     await ada.screenshot("upgraded")
     await announce(grace, "The room has changed.")
@@ -113,7 +113,7 @@ async def test_the_reader_keeps_their_place_while_older_and_new_messages_arrive(
     await same.load()
     for _ in range(40):
         await same.say("/whoami")
-    await page.goto(ada.url)
+    await page.goto(f"{ada.url}#chat")
     messages = page.locator(".message")
     await expect(messages).to_have_count(50)
     await expect(messages.last).to_be_in_viewport()
@@ -154,7 +154,7 @@ async def test_the_reader_keeps_their_place_while_older_and_new_messages_arrive(
 
 
 async def test_a_reply_is_shown_while_it_is_written_and_counted_while_the_tab_is_hidden(site) -> None:
-    ada = await site.open("ada")
+    ada = await site.open("ada", fragment="#chat")
     page, adapter, pieces = ada.page, site.served.adapter, asyncio.Queue[str]()
     (chat,) = (chat for chat in adapter.store.chats() if adapter.store.username(chat) == "ada")
     whole = "It begins here." + "\nIt goes on." * 60

@@ -73,14 +73,13 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     await ada.place("Overview").tap()
     await is_at(ada, "")
 
-    # A file: four taps.
+    # A file: three taps.
     await ada.overview.get_by_role("button", name=f"Hand in {TITLES[0]}").tap()
     await ada.shows("Send your work")
     async with page.expect_file_chooser() as dialog:
-        await ada.button("Attach files").tap()
+        await ada.button("Add files").tap()
     await (await dialog.value).set_files({"name": "clocks.txt", "mimeType": "text/plain", "buffer": b"Tick."})
-    await ada.button("Send").tap()
-    await ada.history.get_by_role("button", name="Hand in", exact=True).tap()
+    await ada.task.get_by_role("button", name="Hand in", exact=True).tap()
     await ada.shows(f"Handed in {TITLES[0]}")
     await ada.place("Overview").tap()
     await expect(rows.first).to_contain_text(TITLES[1])
@@ -151,7 +150,7 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
 
     await row.get_by_role("button", name="Message these students").click()
     await grace.shows("announcement")
-    await grace.say("It is due soon.", f"Send this to 2 students who have not handed in {TITLES[0]}?")
+    await grace.answer("It is due soon.", f"Send this to 2 students who have not handed in {TITLES[0]}?")
     await grace.press("Confirm", "Sent announcement")
     await edsger.shows("It is due soon.")
     assert "due soon" not in text_of(await linus.say("/announcements"))
@@ -169,10 +168,10 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
     card = ada.view
     await ada.press("Hand in", "Send your work")
-    await ada.say("My essay.", "My essay.")
+    await ada.answer("My essay.", "My essay.")
     await ada.press("Hand in", "Handed in Essay")
     await ada.check_screen("task-phone")
-    await ada.button("Back to Essay").tap()
+    await ada.button("Close").tap()
     await expect(card).to_contain_text("Handed in")
     await elsewhere.say("/submit A1 A better essay.")
     await elsewhere.press("Hand in")
@@ -184,4 +183,4 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     await expect(ada.overview.get_by_role("listitem").first).to_contain_text("In progress")
     assert "In progress" not in text_of(await (await site.other("linus")).say("/assignments"))
     await ada.overview.get_by_role("button", name="Raft").tap()
-    await expect(ada.history.get_by_label("voters").last).to_be_checked()
+    await expect(ada.task.get_by_label("voters")).to_be_checked()

@@ -20,7 +20,7 @@ FILLED = """import(new URL("filled.js", document.querySelector("script[src]").sr
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
     grace = await site.open("grace", **PHONE, timezone_id="Asia/Tokyo")
     form = grace.page.locator("form.form")
-    await grace.say("new homework Essay due 3 nov 2037", "Create an assignment")
+    await grace.say("new homework Essay due 3 nov 2037", "Due date")
     await expect(form.get_by_label("Title")).to_have_value("Essay")
     await form.get_by_label("Points").press_sequentially("many")
     await form.get_by_label("Due date: time").fill("18:00")
@@ -61,11 +61,11 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(grace.button("Edit")).to_have_count(0)
     await expect(grace.box).to_have_value("")
 
-    await grace.say("/changeassignment Essay 1", "Change a published assignment")
+    await grace.say("/changeassignment Essay 1", "Assignment settings")
     await expect(form.get_by_label("Instructions")).to_have_value(TEXT)
     await grace.press("Continue", "You have changed nothing.")
     await form.get_by_label("Percent").fill("")
-    await grace.say("/extend", "Extend a due date")
+    await grace.say("/extend", "Extension")
     await expect(form).to_have_count(1)
     await grace.press("Cancel", "Cancelled /extend")
     await expect(form).to_have_count(0)
@@ -77,7 +77,7 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
     tab = await site.open("grace")
     tab.failures_allowed = "401|409"
     form, titles = tab.page.locator("form.form"), tab.page.locator(".titles")
-    await tab.say("/newassignment Essay 5 2037-11-03", "Create an assignment")
+    await tab.say("/newassignment Essay 5 2037-11-03", "Due date")
     await form.get_by_label("Title").fill("Unannounced test")
     tab.page.once("dialog", lambda question: question.dismiss())
     await tab.send("done")
@@ -179,7 +179,7 @@ async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) 
     grace = await site.open("grace", **PHONE)
     await grace.say('/newassignment "Sheet 8" 10 "2037-11-01 12:00" Add.', "Publish the assignment")
     await grace.press("Confirm", "Published Sheet 8")
-    await grace.say('/upload "Sheet 8 solutions" notify=no', "Publish a material")
+    await grace.say('/upload "Sheet 8 solutions" notify=no', "Upload a material")
     async with grace.page.expect_response("**/api/uploads?*"):
         file = {"name": "sums.txt", "mimeType": "text/plain", "buffer": b"Forty."}
         await grace.page.locator("form.form input[type=file]").set_input_files(file)
@@ -191,7 +191,7 @@ async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) 
 async def test_the_upload_form_needs_only_a_file(site) -> None:
     grace = await site.open("grace")
     form = grace.history.locator("form").last
-    await grace.say("/upload", "Publish a material")
+    await grace.say("/upload", "Upload a material")
     file = {"name": "raft.md", "mimeType": "text/markdown", "buffer": b"A leader is elected."}
     async with grace.page.expect_response("**/api/uploads?*"):
         await form.locator("input[type=file]").set_input_files(file)

@@ -57,7 +57,7 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
     grade = tab.page.get_by_role("region", name="Essay")
     await expect(grade).to_contain_text("Waiting")
     await grade.get_by_role("button", name="Withdraw the request").click()
-    await expect(tab.page.get_by_role("region", name="Messages")).to_contain_text("Withdrew your regrade")
+    await expect(tab.task).to_contain_text("Withdrew your regrade")
     await tab.page.go_back()
     await expect(grade).to_contain_text("Withdrawn")
 
