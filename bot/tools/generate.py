@@ -1,4 +1,4 @@
-"""`python -m bot.tools.generate` updates docs/commands.md, and the translations in `bot/locale/`.
+"""`python -m bot.tools.generate` updates the references of commands and settings, and `bot/locale/`.
 
 Texts without a translation are shown in English.
 """
@@ -28,6 +28,7 @@ from bot.core.messages import PERMISSIONS, Role
 from bot.core.phrases import capitalize, names_together
 from bot.core.registry import Registry
 from bot.core.shown_answers import ShownAnswers
+from bot.tools.settings_page import SETTINGS_PAGE, settings_page
 from bot.understanding.intents import intents
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.texts import TEXTS, WORDS
@@ -142,7 +143,9 @@ def extract_texts(template: Path) -> None:
 
 
 def main() -> None:
-    COMMANDS_PAGE.write_text(commands_page(full_registry()), "utf-8")
+    registry = full_registry()
+    COMMANDS_PAGE.write_text(commands_page(registry), "utf-8")
+    SETTINGS_PAGE.write_text(settings_page(registry), "utf-8")
     with TemporaryDirectory() as folder:
         template = Path(folder) / f"{DOMAIN}.pot"
         extract_texts(template)
