@@ -166,7 +166,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         kinds.RUBRIC,
         N_("Rubric"),
         N_("What is the rubric? For example clarity:8,proof:12."),
-        example="code:8,style:2",
+        example="clarity:8,proof:12",
         default=(),
     ),
     Setting(

@@ -59,6 +59,7 @@ QUIZ_SETTINGS = SettingTable(
         N_("Hold scores until the close"),
         N_("Hold scores until the quiz closes? That is the default with a time limit."),
         example="yes",
+        hint=N_("That is the default with a time limit."),
     ),
     Setting(
         "tutor",

@@ -1,10 +1,11 @@
 """Takes the example of each setting through its commands and forms, an export, a sync and a new term.
 
-A new setting needs no change here, unless it can only be set together with others.
+A new setting needs no change here, unless it excludes another one.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from zoneinfo import ZoneInfo
@@ -41,8 +42,19 @@ REQUIRED = {
     "upload": {"notify": "yes"},
 }
 """The commands that create an item, with the arguments that they need."""
-TOGETHER_WITH = {("assignment", "latedays"): "late", ("material", "notify"): "at"}
-"""Late days need a penalty, and only a scheduled material stores whether it notifies."""
+TOGETHER_WITH = {
+    ("newassignment", "latedays"): "late",
+    ("newassignment", "rubric"): "points",
+    ("upload", "notify"): "at",
+}
+"""Besides `Setting.needs`. Only a scheduled material stores whether it notifies."""
+APART = {
+    "newassignment": ("paper", "title"),
+    "newquiz": ("practice", "title"),
+    "upload": ("at", "notify", "tutor"),
+    "letters": ("exact",),
+}
+"""These are not set together with the others of their table. A sync needs the title to recognise an item."""
 ENDS_WITH_THE_TERM = {("material", "at"), ("material", "notify"), ("material", "tutor")}
 """A new term cancels what is scheduled, and leaves solutions behind."""
 OF_QUIZZES = Listed("", SHARED_WITH_QUIZZES, ("newquiz", "changeassignment"), "quiz")
@@ -52,9 +64,9 @@ def example_of(setting: Setting) -> object:
     return setting.from_file(setting.example, FileDates(Weeks(CALENDAR.course_zone, START)))
 
 
-def typed_example(setting: Setting) -> dict[str, str]:
+def typed_example(setting: Setting) -> str:
     is_date = isinstance(setting.kind, DateKind)
-    return {setting.name: CALENDAR.canonical(example_of(setting)) if is_date else setting.example}
+    return CALENDAR.canonical(example_of(setting)) if is_date else setting.example
 
 
 async def instructor(client: LmsClient) -> Chat:
@@ -66,20 +78,26 @@ async def only_assignment(lms: LmsClient) -> str:
     return item_id
 
 
-async def stored(chat: Chat, listed: Listed, setting: Setting) -> object:
-    """The value that the nodes have for the course, or for its only item."""
+async def stored(chat: Chat, listed: Listed, settings: Sequence[Setting]) -> dict[str, object]:
+    """The values that the nodes have for the course, or for its only item."""
     lms = chat.lms
     if not listed.entry:
         command = chat.command(listed.commands[-1])
-        present = await command.present(chat, dict.fromkeys(arg.name for arg in command.args))
-        return setting.parse(present.words[setting.name] or "none", CALENDAR)
+        words = (await command.present(chat, dict.fromkeys(arg.name for arg in command.args))).words
+        return {setting.name: setting.parse(words[setting.name] or "none", CALENDAR) for setting in settings}
     if listed.entry == "material":
         found = [Publication(each.material, each.at) for each in await lms.scheduled()]
         found += [Publication(content_of(each)) for each in await lms.materials() if not each.withdrawn]
-        return setting.of(*found)
-    if listed.table is QUIZ_SETTINGS:
-        return setting.of(await lms.quiz(await only_assignment(lms)))
-    return setting.of((await lms.assignment(await only_assignment(lms))).content)
+        (record,) = found
+    elif listed.table is QUIZ_SETTINGS:
+        record = await lms.quiz(await only_assignment(lms))
+    else:
+        record = (await lms.assignment(await only_assignment(lms))).content
+    return {setting.name: setting.of(record) for setting in settings}
+
+
+def examples(settings: Sequence[Setting]) -> dict[str, object]:
+    return {setting.name: example_of(setting) for setting in settings}
 
 
 @dataclass
@@ -110,26 +128,29 @@ class Course:
             await self.page.say(f"/{command} {options}", files=files)
         if any(button["label"] == "Confirm" for button in buttons_of(self.page.last)):
             await self.page.press("Confirm")
-        if in_form and command not in REQUIRED:
-            reply = self.page.last
-            assert words.keys() - {"assignment"} <= column(await self.page.say(line), "present").keys()
-            await self.page.say("/cancel")
-            return reply
         return self.page.last
 
-    async def reset(self, listed: Listed, setting: Setting) -> None:
-        """Afterwards the setting is not set, but those that it needs are."""
-        needed = needed_for(listed, setting)
+    async def shown_in_form(self, command: str, settings: Sequence[Setting]) -> dict[str, object]:
+        item = await only_assignment(self.chat.lms) if self.chat.command(command).arg("assignment") else ""
+        words = column(await self.page.say(f"/{command} {item}"), "value")
+        await self.page.say("/cancel")
+        return {setting.name: setting.parse(words[setting.name], CALENDAR) for setting in settings}
+
+    async def reset(self, listed: Listed, settings: Sequence[Setting]) -> None:
+        """Afterwards the settings are not set, but those that they need are."""
+        words = needed_for(listed, settings)
         if listed.entry:
             creates = self.chat.command(listed.commands[0])
-            later = {name: needed.pop(name) for name in list(needed) if not creates.arg(name)}
-            await self.send(creates.name, needed)
-            if later:
-                await self.send(listed.commands[-1], later)
+            await self.send(
+                creates.name, {name: words.pop(name) for name in list(words) if creates.arg(name)}
+            )
         else:
-            default = setting.default is not None and setting.kind.typed(setting.default)
-            await self.send(listed.commands[-1], needed | {setting.name: default or "none"})
-        assert await stored(self.chat, listed, setting) != example_of(setting)
+            for setting in settings:
+                is_choice = bool(setting.kind.input.choices)
+                words[setting.name] = setting.kind.typed(setting.default) if is_choice else "none"
+        if words:
+            await self.send(listed.commands[-1], words)
+        assert not (await stored(self.chat, listed, settings)).items() & examples(settings).items()
 
     async def _remove_item(self) -> None:
         lms = self.chat.lms
@@ -143,52 +164,63 @@ class Course:
             await lms.change_schedule(request_id(), waiting.id, None)
 
 
-def needed_for(listed: Listed, setting: Setting) -> dict[str, str]:
-    name = TOGETHER_WITH.get((listed.entry, setting.name), setting.needs)
-    return typed_example(listed.table[name]) if name else {}
+def needed_for(listed: Listed, settings: Sequence[Setting]) -> dict[str, str]:
+    names = {TOGETHER_WITH.get((listed.commands[0], setting.name), setting.needs) for setting in settings}
+    return {
+        other.name: typed_example(other)
+        for other in listed.table
+        if other.name in names and other not in settings
+    }
 
 
-@pytest.mark.parametrize(
-    ("listed", "setting"),
-    [
-        pytest.param(listed, setting, id=f"{listed.entry or 'course'}-{setting.key}")
-        for listed in (*CATALOG, OF_QUIZZES)
-        for setting in listed.table
-    ],
-)
-async def test_a_setting_keeps_its_value_on_every_way(room: Room, listed: Listed, setting: Setting) -> None:
-    chat = await instructor(room.classroom.client)
-    course, expected = Course(await room.open("grace"), chat), example_of(setting)
-    await course.reset(listed, setting)
-    without_it = await exported_contents(chat)
+def cases() -> Iterator[object]:
+    """To save time, only the long tests take each setting alone."""
+    for listed in (*CATALOG, OF_QUIZZES):
+        apart = [setting for setting in listed.table if setting.name in APART.get(listed.commands[0], ())]
+        together = [setting for setting in listed.table if setting not in apart]
+        alone = [[setting] for setting in listed.table if [setting] not in (together, apart)]
+        for settings in filter(None, (together, apart, *alone)):
+            name = "-".join([listed.entry or "course", *(setting.key for setting in settings)])
+            yield pytest.param(listed, settings, id=name, marks=pytest.mark.long if settings in alone else ())
 
-    commands = [name for name in listed.commands if chat.command(name).arg(setting.name)]
-    assert commands
-    for command in commands:
+
+async def set_in_every_command(course: Course, listed: Listed, settings: Sequence[Setting]) -> None:
+    for command in listed.commands:
+        options = [setting for setting in settings if course.chat.command(command).arg(setting.name)]
+        if not options:
+            continue
+        words = {setting.name: typed_example(setting) for setting in options}
         for in_form in (False, True):
-            words = typed_example(setting)
             if command in REQUIRED:
-                words |= needed_for(listed, setting)
+                words |= needed_for(listed, options)
             else:
-                await course.reset(listed, setting)
-            reply = await course.send(command, words, in_form=in_form)
-            assert await stored(chat, listed, setting) == expected, (command, in_form, text_of(reply))
-            if command == "changeassignment":
-                assert "→" in text_of(reply)
+                await course.reset(listed, settings)
+            reply = text_of(await course.send(command, words, in_form=in_form))
+            assert await stored(course.chat, listed, options) == examples(options), (command, in_form, reply)
+        if command not in REQUIRED:
+            assert await course.shown_in_form(command, options) == examples(options)
 
-    with_it = await exported_contents(chat)
+
+@pytest.mark.parametrize(("listed", "settings"), list(cases()))
+async def test_settings_keep_their_values(room: Room, listed: Listed, settings: Sequence[Setting]) -> None:
+    chat = await instructor(room.classroom.client)
+    course, expected = Course(await room.open("grace"), chat), examples(settings)
+    await course.reset(listed, settings)
+    export_before = await exported_contents(chat)
+
+    await set_in_every_command(course, listed, settings)
+
     await check_export(chat)
     async with seated() as other_classroom:
         other = await instructor(other_classroom.client)
-        await synced(other, without_it)
-        assert await stored(other, listed, setting) != expected
-        plan = await synced(other, with_it, withdraw=True)
-        assert await stored(other, listed, setting) == expected, plan
+        await synced(other, export_before)
+        assert not (await stored(other, listed, settings)).items() & expected.items()
+        plan = await synced(other, await exported_contents(chat))
+        assert await stored(other, listed, settings) == expected, plan
 
-    if (listed.entry, setting.name) not in ENDS_WITH_THE_TERM:
-        reply = await course.send(
-            "newterm", {"term": "Next", "starts": f"{START + TERM}", "began": f"{START}"}
-        )
-        assert "has started" in text_of(reply)
-        moved = expected + TERM if isinstance(expected, datetime) else expected
-        assert await stored(chat, listed, setting) == moved
+    if any((listed.entry, name) in ENDS_WITH_THE_TERM for name in expected):
+        return
+    reply = await course.send("newterm", {"term": "Next", "starts": f"{START + TERM}", "began": f"{START}"})
+    assert "has started" in text_of(reply)
+    moved = {name: value + TERM for name, value in expected.items() if isinstance(value, datetime)}
+    assert await stored(chat, listed, settings) == expected | moved

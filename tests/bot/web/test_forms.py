@@ -8,6 +8,7 @@ from bot.core import dialog
 from bot.core.command import FIELDS_MIN
 from bot.core.forms import asks_secret
 from bot.core.parser import quote
+from bot.settings.catalog import CATALOG
 from bot.tools.generate import full_registry
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 
@@ -99,6 +100,12 @@ WITHOUT_FORM = {
 """The commands that have many arguments and need no form, by the reason."""
 
 
+def declared_settings(command: str) -> set[str]:
+    """tests/bot/settings fills these fields, so a new one needs no value here."""
+    commands = {command, "newassignment"} if command == "newquiz" else {command}
+    return {name for listed in CATALOG if commands & set(listed.commands) for name in listed.table.names}
+
+
 def form_of(message: Json) -> Json:
     (form,) = (block for block in message["blocks"] if block["kind"] == "Form")
     return form
@@ -175,7 +182,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         empty = await page.say(line)
         assert kept.items() <= dict(form_of(empty)["kept"]).items()
         typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
-        assert typed == words.keys(), line
+        assert words.keys() <= typed <= words.keys() | declared_settings(form_of(empty)["command"]), line
         reply = await submit(page, empty, **kept, **words)
         if line in {"/latedays", "/regradewindow", "/weights", "/letters", "/finalgrade ada"}:
             assert column(reply, "value") == words

@@ -15,12 +15,14 @@ from bot.arguments.assignment_rules import late_words
 from bot.client import LmsError
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.core.command import PREPARED, BadFiles, Card
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
 Chats = Callable[[str], Awaitable[Chat]]
 VALUES = {
+    **{setting.name: setting.example for setting in ASSIGNMENT_SETTINGS},
     "due": "+9d",
     "title": "Leaders",
     "instructions": "Why odd?",
