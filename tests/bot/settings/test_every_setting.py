@@ -16,6 +16,7 @@ from bot.arguments.weeks import Weeks
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
+from bot.core.inputs import Kind
 from bot.core.parser import quote
 from bot.core.shown_answers import ShownAnswers
 from bot.settings.assignments import SHARED_WITH_QUIZZES
@@ -84,7 +85,7 @@ async def stored(chat: Chat, listed: Listed, settings: Sequence[Setting]) -> dic
     if not listed.entry:
         command = chat.command(listed.commands[-1])
         words = (await command.present(chat, dict.fromkeys(arg.name for arg in command.args))).words
-        return {setting.name: setting.parse(words[setting.name] or "none", CALENDAR) for setting in settings}
+        return parsed(words, settings)
     if listed.entry == "material":
         found = [Publication(each.material, each.at) for each in await lms.scheduled()]
         found += [Publication(content_of(each)) for each in await lms.materials() if not each.withdrawn]
@@ -93,11 +94,23 @@ async def stored(chat: Chat, listed: Listed, settings: Sequence[Setting]) -> dic
         record = await lms.quiz(await only_assignment(lms))
     else:
         record = (await lms.assignment(await only_assignment(lms))).content
-    return {setting.name: setting.of(record) for setting in settings}
+    return {setting.name: comparable(setting, setting.of(record)) for setting in settings}
+
+
+def comparable(setting: Setting, value: object) -> object:
+    """The typed value lacks the parts that are settings of their own."""
+    return value if value is None or isinstance(setting.kind, DateKind) else setting.kind.typed(value)
+
+
+def parsed(words: dict[str, str], settings: Sequence[Setting]) -> dict[str, object]:
+    return {
+        setting.name: comparable(setting, setting.parse(words[setting.name] or "none", CALENDAR))
+        for setting in settings
+    }
 
 
 def examples(settings: Sequence[Setting]) -> dict[str, object]:
-    return {setting.name: example_of(setting) for setting in settings}
+    return {setting.name: comparable(setting, example_of(setting)) for setting in settings}
 
 
 @dataclass
@@ -134,7 +147,7 @@ class Course:
         item = await only_assignment(self.chat.lms) if self.chat.command(command).arg("assignment") else ""
         words = column(await self.page.say(f"/{command} {item}"), "value")
         await self.page.say("/cancel")
-        return {setting.name: setting.parse(words[setting.name], CALENDAR) for setting in settings}
+        return parsed(words, settings)
 
     async def reset(self, listed: Listed, settings: Sequence[Setting]) -> None:
         """Afterwards the settings are not set, but those that they need are."""
@@ -146,7 +159,7 @@ class Course:
             )
         else:
             for setting in settings:
-                is_choice = bool(setting.kind.input.choices)
+                is_choice = setting.kind.input.kind in {Kind.CHOICE, Kind.SWITCH}
                 words[setting.name] = setting.kind.typed(setting.default) if is_choice else "none"
         if words:
             await self.send(listed.commands[-1], words)
