@@ -48,6 +48,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
 
 
 def _polls(course: LocalCourse, size: Size) -> None:
+    course.send(INSTRUCTOR, prepare_poll=lms.NewPreparedPoll(text="Is it new?", choices=["Yes", "No"]))
     poll = course.send(INSTRUCTOR, open_poll=lms.NewPoll(text="Is it clear?", choices=["Yes", "No"])).item
     *others, last = size.usernames[4:]
     for student in others:

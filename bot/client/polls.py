@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Part, Receipt, Window
-from bot.client.values import Lecture, LivePoll, Presence
+from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence
 from protos import lms_pb2
 
 
@@ -14,8 +14,8 @@ class PollCalls(Calls):
     async def poll(self, poll_id: str) -> LivePoll:
         return await self._one(LivePoll, lms_pb2.KIND_LIVE_POLL, poll_id)
 
-    async def polls_part(self, part: Part) -> Window[LivePoll]:
-        return await self._window(LivePoll, lms_pb2.KIND_LIVE_POLL, lms_pb2.Filter(), part)
+    async def polls_part(self, part: Part, sections: Sequence[str] = ()) -> Window[LivePoll]:
+        return await self._window(LivePoll, lms_pb2.KIND_LIVE_POLL, lms_pb2.Filter(sections=sections), part)
 
     async def latest_poll(self, sections: Sequence[str] = ()) -> LivePoll | None:
         return next(iter(await self.latest_polls(1, sections)), None)
@@ -33,6 +33,18 @@ class PollCalls(Calls):
     ) -> Receipt[LivePoll]:
         """Opens a poll, changes it, or votes in it."""
         return await self._write(LivePoll, request_id, new)
+
+    async def prepared_poll(self, prepared_id: str) -> PreparedPoll:
+        return await self._one(PreparedPoll, lms_pb2.KIND_PREPARED_POLL, prepared_id)
+
+    async def prepared_polls_part(self, part: Part, sections: Sequence[str]) -> Window[PreparedPoll]:
+        """Lists the polls that the sections, or else the class, have not been asked yet."""
+        wanted = lms_pb2.Filter(sections=sections)
+        return await self._window(PreparedPoll, lms_pb2.KIND_PREPARED_POLL, wanted, part)
+
+    async def prepare_poll(self, request_id: str, new: lms_pb2.NewPreparedPoll) -> Receipt[PreparedPoll]:
+        """Adds, changes or removes a prepared poll."""
+        return await self._write(PreparedPoll, request_id, new)
 
     async def lecture(self, lecture_id: str) -> Lecture:
         return await self._one(Lecture, lms_pb2.KIND_LECTURE, lecture_id)

@@ -121,6 +121,7 @@ __all__ = [
     "Placement",
     "PollBar",
     "PostState",
+    "PreparedPoll",
     "Presence",
     "QueryState",
     "QuestionGroup",
@@ -1253,6 +1254,13 @@ class PostState(Enum):
     HELD = "held"
     HIDDEN = "hidden"
     PRIVATE = "private"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PreparedPoll:
+    id: str = ""
+    question: QuizQuestion
+    changeable: bool = False
 
 
 class Presence(Enum):

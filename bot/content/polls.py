@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from string import ascii_lowercase
 
-from bot.client import LivePoll
+from bot.client import LivePoll, QuizQuestion
 from bot.content.quiz_formats.display import (
     explanation_lines,
     in_a_row,
@@ -18,7 +18,7 @@ from bot.content.quiz_formats.display import (
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.quiz_formats.pictures import QuestionPicture, for_page
 from bot.core.i18n import _, ngettext
-from bot.core.richtext import Text, lines, plain
+from bot.core.richtext import Block, Text, lines, plain
 from protos.limits import POLL_SHOWN_MS
 
 BAR_CHARACTERS = 10
@@ -51,6 +51,17 @@ class PollView:
     bars: Sequence[ShownBar]
     right_answer: Text
     explanation: Text
+
+
+@dataclass(frozen=True, slots=True)
+class PollPreview(Block):
+    """The card that students get, in a place of the staff."""
+
+    poll: PollView
+
+    @property
+    def text(self) -> Text:
+        return self.poll.question
 
 
 def poll_view(poll: LivePoll) -> PollView:
@@ -103,11 +114,15 @@ def vote_count(poll: LivePoll) -> str:
     return ngettext("{count} vote", "{count} votes", poll.votes)
 
 
+def with_choices(question: QuizQuestion) -> Text:
+    return lines(question_text(question), *lettered_choices(question))
+
+
 def poll_text(poll: LivePoll) -> Text:
     """The question, with its choices or its result."""
     question, key = poll.question, _typed_key(poll)
     if poll.open:
-        return lines(question_text(question), *lettered_choices(question))
+        return with_choices(question)
     bars = [
         lines(
             in_a_row(

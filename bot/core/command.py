@@ -422,7 +422,8 @@ class Command:
     @property
     def has_form(self) -> bool:
         needed = (arg for arg in self.args if arg.required and not (arg.secret or arg.replaced_by))
-        is_worth_it = len(self.fields) >= FIELDS_MIN or self.present is not None
+        has_rows = any(arg.declared_input.rows for arg in self.fields)
+        is_worth_it = len(self.fields) >= FIELDS_MIN or has_rows or self.present is not None
         return is_worth_it and all(arg.label for arg in needed) and not self.collects
 
     def arg(self, name: str) -> Arg | None:

@@ -81,6 +81,8 @@ def grid(rows: Rows, word: str, stored: str, rejected: Mapping[int, str]) -> Gri
         return None
     errors = _errors(rows, sent) if sent else [[""] * len(rows.columns)] * len(shown)
     drawn = [GridRow(cells, errors[at], rejected.get(at, "")) for at, cells in enumerate(shown)]
+    empty = GridRow([column.preset for column in rows.columns], [""] * len(rows.columns), "")
+    drawn += [empty] * (rows.shown_min - len(drawn))
     columns = [*map(_drawn, rows.columns)]
     return Grid(columns, drawn, present, str(rows.add), str(rows.hint), rows.is_ordered)
 

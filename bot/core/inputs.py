@@ -85,6 +85,8 @@ class Rows:
     most: int = 1
     hint: AnyText = ""
     is_ordered: bool = False
+    shown_min: int = 0
+    """A form adds empty rows until it has so many."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,6 +30,10 @@ _STATEMENTS = (
 """The group of each is the password."""
 
 
+def names_password(text: str) -> bool:
+    return re.search(rf"\b{_NAME}\b|{_SIGN_IN}", text, re.IGNORECASE) is not None
+
+
 def states_password(text: str) -> bool:
     """False for "my password is not working"."""
     return (

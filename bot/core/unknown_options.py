@@ -2,8 +2,8 @@
 
 Students write `x=5` in questions and solutions, so they are asked only about names that resemble an option
 of the command. Instructors and administrators write for the class: they are also asked about any name in
-the command's line, or at the end of their text. Nobody is asked about code in backticks, or a text in
-quotes.
+the command's line, or at the end of their text. Nobody is asked about code in backticks, a formula
+between dollar signs, or a text in quotes.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import shorten
 from bot.core.richtext import lines
+from documents.formulas import FORMULA
 
 KEEP, LEAVE_OUT = "keep", "omit"
 """The answers, in the data of their buttons."""
@@ -134,9 +135,9 @@ def _text_with_all(command: Command, dialog: Dialog) -> Arg | None:
 
 
 def _options(text: str) -> Iterator[re.Match[str]]:
-    code = [found.span() for found in _CODE.finditer(text)]
+    literal = [found.span() for pattern in (_CODE, FORMULA) for found in pattern.finditer(text)]
     for option in _OPTION.finditer(text):
-        if not any(start <= option.start() < end for start, end in code):
+        if not any(start <= option.start() < end for start, end in literal):
             yield option
 
 

@@ -22,6 +22,7 @@ from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
+from bot.understanding.formulas import is_formula
 from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, about_person, guess, respelled
 from bot.understanding.ignored import orders_an_action
 from bot.understanding.intents import NONE, QUESTION, family, intents
@@ -309,6 +310,7 @@ class _Message:
         is_unlearned = is_foreign_sentence(text) and language_of(text) != GERMAN
         is_no_secret = (is_unlearned or ends_with_question_mark(text)) and is_no_password(text)
         is_no_secret |= is_unlearned and self._chat.signed_in and not self._chat.may_get_unseen_password
+        is_no_secret |= is_formula(text)
         guessed = guess(self._model, sentence, self._allowed - {SECRET} if is_no_secret else self._allowed)
         return self._only_offered(guessed) if is_unlearned and self._has_tutor else guessed
 

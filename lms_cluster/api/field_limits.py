@@ -76,7 +76,7 @@ LENGTHS: Mapping[str, int] = {
     "own_feedback": limits.FEEDBACK_CHARACTERS_MAX,
     "part": NAME,
     "path": limits.PATH_CHARACTERS_MAX,
-    **dict.fromkeys(("poll_id", "lecture_id"), NAME),
+    **dict.fromkeys(("poll_id", "prepared_poll_id", "lecture_id"), NAME),
     "quotes": limits.TEXT_CHARACTERS_MAX,
     "resolved_names": limits.QUESTION_CHARACTERS_MAX,
     "reason": limits.REGRADE_REASON_CHARACTERS_MAX,

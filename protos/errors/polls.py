@@ -4,6 +4,10 @@ from google.rpc.code_pb2 import Code
 
 ERRORS = {
     "POLL_CLOSED": (Code.FAILED_PRECONDITION, "This poll has closed."),
+    "NOT_OWN_POLL": (
+        Code.PERMISSION_DENIED,
+        "Somebody else has prepared this poll. Ask an instructor to change it.",
+    ),
     "NOT_FOR_POLL": (
         Code.INVALID_ARGUMENT,
         "An essay or a matching question cannot be a poll. Choose another question.",

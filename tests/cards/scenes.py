@@ -70,6 +70,7 @@ SCENES = {
         "grace: /questions Q4", "alan: /setteams A2 edsger dora | [Confirm]", "Dora", "Grant"
     ),
     "allowattempt": Scene("grace: /allowattempt A6 ada", "alan: /setteams A6 ada dora | [Confirm]", "Dora"),
+    "removepoll": Scene("grace: /preparepoll Clear? yes / no | /removepoll F1"),
     "gradeattendance": Scene(
         "grace: /poll Clear? yes / no | /attendance ada present | /gradeattendance 10",
         "alan: /attendance linus present",

@@ -37,6 +37,7 @@ from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.replies.python_check.pasted import find_python, last_line_of_traceback
+from bot.understanding.formulas import is_formula
 from documents.archives import ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.exercises.github import CLASSROOM_FILE
@@ -368,7 +369,13 @@ PARSERS = (
         lambda words: Reply.of("DATA", 554, words).cause("class@example.org"),
         ["5.7.1 <ann@example.org>: Email address is not verified.\n5.7.1 See mail.example.org"],
     ),
-    Parser("poll", split_sentence, ["Who? one, two or three", "Who?\na) one\nb) two", "So? yes/no"], str),
+    Parser("typed formula", is_formula, ["dx/dt=x^2", r"$\frac{1}{2}$", "(a+b)/|c|"], str),
+    Parser(
+        "poll",
+        split_sentence,
+        ["Who? one, two or three", "Who?\na) one\nb) two", "So? yes/no", "So? $1 / x$ / (a / b)"],
+        str,
+    ),
     Parser("thread-title", title_of, ["Is $x_1$ in `f`?\n```c\nf()\n```"], str),
     Parser("metadata", without_metadata, [samples.NOTEBOOK, drawn_pdf.document("").decode()]),
     Parser("metadata-docx", without_metadata, [samples.WORD], _as_member("word/document.xml")),

@@ -25,6 +25,12 @@ def open_poll(story: Story) -> None:
 
 
 @move()
+def prepare_poll(story: Story) -> None:
+    text, *choices = (story.mark(is_staff) for _ in range(3))
+    story.send("prepare_poll", text=text, choices=choices)
+
+
+@move()
 def vote(story: Story) -> None:
     """A poll with choices stores no text. test_polls.py covers typed answers."""
     story.send("vote", poll_id=_ask(story).id, choices=[0], text=story.mark())

@@ -54,6 +54,7 @@ class StaticFile:
 
 def add_routes(routes: web.RouteTableDef) -> None:
     routes.get("/")(_serve)
+    routes.get("/projector")(_serve_projector)
     routes.get("/static/{path:.+}")(_serve)
 
 
@@ -62,6 +63,10 @@ async def _serve(request: web.Request) -> web.Response:
     if path is None:
         raise web.HTTPNotFound
     return _read(path).response(request)
+
+
+async def _serve_projector(request: web.Request) -> web.Response:
+    return _read(_paths()["projector.html"]).response(request)
 
 
 @cache

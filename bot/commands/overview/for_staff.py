@@ -68,7 +68,7 @@ async def _teaching(chat: Chat) -> Screen:
         Place(button(_("Gradebook"), "gradebook")),
     )
     others = (
-        *map(menu_button, ("assignments", "submissions", "materials")),
+        *map(menu_button, ("assignments", "submissions", "materials", "polls")),
         button(_("Students"), "progress"),
     )
     users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
@@ -114,7 +114,7 @@ def _course(chat: Chat) -> Listing:
         (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
         (menu_button("materials"), menu_button("upload"), menu_button("sync")),
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
-        (menu_button("polls"), menu_button("poll"), menu_button("attendance")),
+        (menu_button("polls"), menu_button("preparepoll"), menu_button("attendance")),
         (people, menu_button("invite"), menu_button("teams")),
         (menu_button("course"),),
     )

@@ -78,6 +78,8 @@ class PlaceView:
     document: Document | None = None
     notes_look: bool = False
     """The page sends the action `note_look` when the user has opened it."""
+    fresh_seconds: int = 0
+    """The page reads the place again after this time. 0: only after a change."""
 
 
 def name_term(chat: ChatConversation, reply: Reply) -> Reply:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import timedelta
-from typing import Literal, TypedDict, get_args
+from typing import TypedDict, get_args
 
 from bot import arguments
 from bot.arguments.sections import SECTION, chosen_sections, listed, section_option
@@ -12,42 +12,33 @@ from bot.chat import Chat
 from bot.client import LivePoll, Part, Receipt
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.polls import router
-from bot.commands.polls.sentences import parse_choices, split_sentence
-from bot.commands.polls.voting import POLL_ID
+from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, prepared_card, prepared_row
+from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
+from bot.commands.polls.sentences import without_choices
 from bot.commands.routing import menu_button
-from bot.content.polls import poll_text, vote_count
 from bot.content.quiz_formats.display import excerpt, question_text
-from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, Arg, BadValue, Choice, Option
+from bot.core.blocks import Listing, Row
+from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import PAGE, PAGE_ITEMS, as_saved, button, card, pager_buttons, paginate
-from bot.replies.links import browser_link
 from protos import lms_pb2 as lms
-from protos.limits import QUIZ_POOL_MAX, QUIZ_QUESTION_CHARACTERS_MAX
+from protos.limits import QUIZ_POOL_MAX
 
-Step = Literal["close", "again", "answer", "next", "code", "nocode"]
 SEARCHED_POLLS = 50
 DISCUSSION_TIME = timedelta(hours=1)
 """For so long after its close, staff may ask a poll again or show its answer without naming it."""
 
 
-class Asked(TypedDict):
-    question: str | None
-
-
 class PollArgs(Asked):
     choices: tuple[str, ...] | None
+    prepared: str | None
     quiz: str | None
     number: int | None
     code: bool | None
     section: str | None
     page: int | None
-
-
-async def _choices_in_sentence(chat: Chat, values: Asked) -> str | None:
-    return "\n".join(split_sentence(values["question"] or "")[1]) or None
 
 
 async def _usual_choices(chat: Chat, values: object) -> list[Choice]:
@@ -59,26 +50,14 @@ async def _usual_choices(chat: Chat, values: object) -> list[Choice]:
     N_("ask the class a question in the lecture"),
     "/poll Who elects a leader? the clients / a majority",
     STAFF,
-    replace(
-        arguments.text_arg(
-            "question", N_("What do you want to ask the class?"), QUIZ_QUESTION_CHARACTERS_MAX
-        ),
-        replaced_by=("quiz",),
-    ),
-    Arg(
-        "choices",
-        N_("What are the choices? For example: red / green"),
-        parse_choices,
-        named=True,
-        known=_choices_in_sentence,
-        choices=_usual_choices,
-        replaced_by=("quiz",),
-    ),
+    replace(QUESTION, label=None, replaced_by=("quiz", "prepared")),
+    replace(CHOICES, label=None, input=None, choices=_usual_choices, replaced_by=("quiz", "prepared")),
     Option("quiz", N_("Which practice quiz?"), arguments.item_id("A")),
     arguments.number_option("number", N_("Which of its questions? Its number."), 1, QUIZ_POOL_MAX),
     arguments.yes_no_option("code", N_("Does attendance need a code that is shown in the room? Yes or no.")),
     replace(SECTION, prompt=N_("Which section? Its name, or all.")),
     PAGE,
+    ButtonOption("prepared", PREPARED_ID),
     label=N_("New poll"),
 )
 async def open_poll(chat: Chat, values: PollArgs) -> Reply:
@@ -86,8 +65,11 @@ async def open_poll(chat: Chat, values: PollArgs) -> Reply:
     if len(sections) > 1:
         raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
     new = lms.NewPoll(sections=sections, has_code=values["code"])
-    if not values["quiz"]:
-        put_question(new, values["question"] or "", values["choices"] or ())
+    if values["prepared"]:
+        new.prepared_poll_id = values["prepared"]
+    elif not values["quiz"]:
+        choices = values["choices"] or ()
+        new.text, new.choices[:] = without_choices(values["question"] or "", choices), choices
     elif values["number"]:
         new.assignment_id, new.question_number = values["quiz"], values["number"]
     else:
@@ -95,12 +77,7 @@ async def open_poll(chat: Chat, values: PollArgs) -> Reply:
         options += [] if values["code"] is None else [f"code={'yes' if values['code'] else 'no'}"]
         return await _prepared_questions(chat, values["quiz"], values["page"], options)
     receipt = await chat.lms.post_poll(chat.request_id, new)
-    return as_saved(_poll_card(chat, receipt.item), receipt)
-
-
-def put_question(new: lms.NewPoll, sentence: str, choices: tuple[str, ...]) -> None:
-    question, own = split_sentence(sentence)
-    new.text, new.choices[:] = question if own == choices else sentence, choices
+    return as_saved(poll_card(chat, receipt.item, is_new=True), receipt)
 
 
 async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, options: list[str]) -> Reply:
@@ -127,20 +104,6 @@ async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, option
     return card(quiz.label, Listing(shown.items), *shown.place, pager=shown.pager)
 
 
-def steps_of(poll: LivePoll) -> dict[Step, str]:
-    """What staff can do next, with the labels of the buttons."""
-    steps: dict[Step, str] = {"close": _("Close the poll")} if poll.open else {"again": _("Ask again")}
-    if poll.hides_answer and not poll.open:
-        steps["answer"] = _("Show the answer")
-    if poll.next_question and not poll.open:
-        steps["next"] = _("Next question")
-    if poll.has_code:
-        steps["nocode"] = _("Do without the code")
-    elif poll.open:
-        steps["code"] = _("Require a room code")
-    return steps
-
-
 async def take_step(chat: Chat, poll_id: str, step: str) -> Receipt[LivePoll]:
     if step == "again":
         return await chat.lms.post_poll(chat.request_id, lms.NewPoll(poll_id=poll_id))
@@ -161,26 +124,6 @@ async def take_step(chat: Chat, poll_id: str, step: str) -> Receipt[LivePoll]:
     return await chat.lms.post_poll(chat.request_id, change)
 
 
-def page_address(chat: Chat) -> str:
-    """Empty if the course has no web chat."""
-    return browser_link(chat, "code").partition("#")[0]
-
-
-def _poll_card(chat: Chat, poll: LivePoll) -> Reply:
-    steps = steps_of(poll).items() if poll.lecture_id else ()
-    buttons = [button(label, "polls", f"{PAGE.name}=1", poll.id, step) for step, label in steps]
-    if poll.open:
-        buttons.append(button(_("Count the votes"), "polls", f"{PAGE.name}=1", poll.id))
-    if page_address(chat):
-        buttons.insert(0, button(_("Projector view"), "polls", poll.id, "projector").primary)
-    return card(
-        f"{_('The poll is open') if poll.open else _('Result of the poll')} · {vote_count(poll)}",
-        poll_text(poll),
-        facts((_("Section"), poll.section), (_("Room code"), poll.code)),
-        buttons=buttons,
-    )
-
-
 class PollsArgs(TypedDict):
     poll: str | None
     step: str | None
@@ -192,7 +135,7 @@ class PollsArgs(TypedDict):
     N_("list the polls, close one or ask it again"),
     "/polls",
     STAFF,
-    Arg("poll", N_("Which poll?"), POLL_ID, required=False),
+    Arg("poll", N_("Which poll?"), arguments.item_id("L", PREPARED_LETTER), required=False),
     Arg(
         "step",
         N_("What next? One of: close, again, answer, next, code, nocode, projector."),
@@ -206,9 +149,11 @@ class PollsArgs(TypedDict):
 )
 async def polls(chat: Chat, values: PollsArgs) -> Reply:
     poll_id, step = values["poll"], values["step"]
+    if poll_id and poll_id.startswith(PREPARED_LETTER):
+        return prepared_card(_("Prepared poll"), await chat.lms.prepared_poll(poll_id))
     if not step:
         return (
-            _poll_card(chat, await chat.lms.poll(poll_id))
+            poll_card(chat, await chat.lms.poll(poll_id))
             if poll_id
             else await _list(chat, values["page"] or 1)
         )
@@ -222,11 +167,11 @@ async def polls(chat: Chat, values: PollsArgs) -> Reply:
         if not meant:
             raise BadValue(_("Choose the poll in /polls."))
         if len(meant) > 1:
-            rows = [_row(chat, poll, step) for poll in meant]
+            rows = [poll_row(chat, poll, step) for poll in meant]
             return replace(card(_("Which poll?"), Listing(rows)), refused=True)
         poll_id = meant[0].id
     receipt = await take_step(chat, poll_id, step)
-    return as_saved(_poll_card(chat, receipt.item), receipt)
+    return as_saved(poll_card(chat, receipt.item, is_new=receipt.item.id != poll_id), receipt)
 
 
 async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
@@ -246,23 +191,14 @@ async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
 
 
 async def _list(chat: Chat, page: int) -> Reply:
-    found = await chat.lms.polls_part(Part((page - 1) * PAGE_ITEMS, PAGE_ITEMS, newest_first=True))
+    part = Part((page - 1) * PAGE_ITEMS, PAGE_ITEMS)
+    asked = await chat.lms.polls_part(replace(part, newest_first=True))
+    prepared = await chat.lms.prepared_polls_part(part, await chosen_sections(chat, None))
+    longest = max(asked.total, prepared.total)
     return card(
-        _("Polls") if found.total else _("There are no polls yet."),
-        Listing([_row(chat, each) for each in found.items]),
+        _("Polls") if longest else _("There are no polls yet."),
+        Listing([poll_row(chat, poll) for poll in asked.items]),
+        Listing([prepared_row(poll) for poll in prepared.items], _("Prepared")),
         buttons=[menu_button("poll"), menu_button("attendance")],
-        pager=pager_buttons(page, page * PAGE_ITEMS < found.total, "polls"),
-    )
-
-
-def _row(chat: Chat, poll: LivePoll, *step: str) -> Row:
-    title = excerpt(question_text(poll.question).plain)
-    return Row(
-        title,
-        [poll.section, vote_count(poll)],
-        None if poll.open else chat.calendar.when(poll.closes_at),
-        Badge(_("open"), Tone.NEW) if poll.open else None,
-        button=button(
-            f"{poll.section}: {title}" if step and poll.section else title, "polls", poll.id, *step
-        ),
-    )
+        pager=pager_buttons(page, page * PAGE_ITEMS < longest, "polls"),
+    ).at("polls")

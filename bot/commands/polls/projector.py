@@ -9,10 +9,13 @@ from typing import Annotated
 
 import segno
 
+from bot.arguments.sections import chosen_sections
 from bot.chat import Chat
-from bot.client import LivePoll
+from bot.client import LivePoll, Part
 from bot.commands.polls import router
-from bot.commands.polls.asking import Step, page_address, put_question, steps_of, take_step
+from bot.commands.polls.asking import take_step
+from bot.commands.polls.cards import Step, page_address, steps_of
+from bot.commands.polls.fields import PREPARED_ID
 from bot.commands.polls.sentences import parse_choices, split_sentence
 from bot.commands.polls.voting import POLL_ID
 from bot.content.polls import PollView, poll_view, shown_until
@@ -24,6 +27,8 @@ from protos import lms_pb2 as lms
 class Room:
     poll: str = ""
     """The view shows the latest poll for the same students as this one."""
+    section: str = ""
+    """Names these students instead, since a section may have had no poll yet."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +45,8 @@ class Projection:
     address: str
     qr_code: str
     """A picture as a data URL."""
+    next_prepared: str
+    """The id of the prepared poll that can be opened now, or empty."""
 
 
 @lru_cache(maxsize=16)
@@ -47,20 +54,27 @@ def _qr_code(address: str) -> str:
     return segno.make_qr(address, error="m").png_data_uri(scale=8)
 
 
-def _projection(chat: Chat, poll: LivePoll | None) -> Projection:
+def _projection(chat: Chat, poll: LivePoll | None, next_prepared: str = "") -> Projection:
     address, code = page_address(chat), poll.code if poll and chat.calendar.now() < shown_until(poll) else ""
     steps = [PollControl(*each) for each in steps_of(poll).items()] if poll else []
     qr_code = _qr_code(f"{address}#vote/{code}" if code else address)
-    return Projection(poll_view(poll) if poll else None, steps, code, address, qr_code)
+    return Projection(poll_view(poll) if poll else None, steps, code, address, qr_code, next_prepared)
 
 
 async def _section(chat: Chat, room: Room) -> str:
+    if room.section:
+        return min(await chosen_sections(chat, room.section), default="")
     return (await chat.lms.poll(POLL_ID(room.poll))).section if room.poll else ""
 
 
 @router.query("projection", STAFF)
 async def projection(chat: Chat, request: Room) -> Projection:
-    return _projection(chat, await chat.lms.latest_poll([await _section(chat, request)]))
+    sections = [await _section(chat, request)]
+    poll = await chat.lms.latest_poll(sections)
+    if poll and poll.open:
+        return _projection(chat, poll)
+    prepared = await chat.lms.prepared_polls_part(Part(0, 1), sections)
+    return _projection(chat, poll, prepared.items[0].id if prepared.items else "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,13 +91,19 @@ async def poll_step(chat: Chat, request: PollStep) -> Projection:
 @dataclass(frozen=True, slots=True)
 class OpenPoll:
     room: Room
-    question: str
-    choices: str
+    question: str = ""
+    choices: str = ""
     """Used unless the question is followed by its own."""
+    prepared: str = ""
+    """The id of a prepared poll, instead of a question."""
 
 
 @router.action("open_poll", STAFF)
 async def open_poll(chat: Chat, request: OpenPoll) -> Projection:
     new = lms.NewPoll(sections=filter(None, [await _section(chat, request.room)]))
-    put_question(new, request.question, split_sentence(request.question)[1] or parse_choices(request.choices))
+    if request.prepared:
+        new.prepared_poll_id = PREPARED_ID(request.prepared)
+    else:
+        question, choices = split_sentence(request.question)
+        new.text, new.choices[:] = question, choices or parse_choices(request.choices)
     return _projection(chat, (await chat.lms.post_poll(chat.request_id, new)).item)

@@ -10,7 +10,7 @@ from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.polls.attendance_grades import plan_grades
 from protos import lms_pb2 as lms
 
-without_effects("open_poll", "change_poll", "vote", "correct_attendance")
+without_effects("prepare_poll", "open_poll", "change_poll", "vote", "correct_attendance")
 
 
 @effects_of("grade_attendance")

@@ -12,6 +12,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import STAFF, require_allowed
 from lms_cluster.classroom.polls.lectures import running_lecture, students_of
 from lms_cluster.classroom.polls.poll_items import POLL, lecture_of, poll_item
+from lms_cluster.classroom.polls.preparing import existing_prepared_poll
 from lms_cluster.classroom.quiz_content.quiz_questions import check_question, quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
 from lms_cluster.classroom.section_members import SectionNames, sections_of
@@ -29,7 +30,13 @@ OPEN_IN_GROUP_MS = 365 * DAY_MS
 
 
 @command(
-    "open_poll", posted="poll", roles=STAFF, action="open polls", label="{author} opens a poll", since=13
+    "open_poll",
+    posted="poll",
+    roles=STAFF,
+    action="open polls",
+    label="{author} opens a poll",
+    since=13,
+    new_fields={"NewPoll.prepared_poll_id": 14},
 )
 def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -44,6 +51,9 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
             next_question=earlier.next_question,
             repeats=earlier.number,
         )
+    elif data.prepared_poll_id:
+        prepared = existing_prepared_poll(data.prepared_poll_id)
+        poll = Poll(content=prepared.content, prepared=prepared.number)
     elif data.assignment_id:
         poll = _from_quiz(data, context)
     else:
@@ -57,6 +67,8 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
         poll.save()
     else:
         _require_audience(section, context)
+        if running := _already_open(poll, section, context.now_ms):
+            return context.accepted(poll_item(running, context.author, context.now_ms))
         lecture = running_lecture(section, context)
         same = Lecture.select(Lecture.number).where(Lecture.section == section)
         closing = Poll.update(is_closed=True, closes_ms=context.now_ms)
@@ -66,6 +78,15 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
         _switch_code(lecture, poll, data)
         _notify(lms.EVENT_KIND_POLL_OPENED, poll, section, context)
     return context.accepted(poll_item(poll, context.author, context.now_ms))
+
+
+def _already_open(new: Poll, section: str, now_ms: int) -> Poll | None:
+    """A second press on a prepared poll must not close it and split its votes."""
+    if not new.prepared:
+        return None
+    asked = Poll.select().join(Lecture).where(Poll.prepared == new.prepared, Lecture.section == section)
+    last: Poll | None = asked.order_by(Poll.number.desc()).first()
+    return last if last and last.is_open(now_ms) and last.question == new.question else None
 
 
 def _from_quiz(data: lms.NewPoll, context: ApplyContext) -> Poll:

@@ -14,11 +14,11 @@ from peewee import (
 )
 
 from protos.lms_pb2 import QuizQuestion
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
-from storage.state.personal import Fate, Owned, impersonal, written
+from storage.state.personal import SHARED, Fate, Owned, impersonal, written
 
 
 class Lecture(BaseModel):
@@ -33,6 +33,25 @@ class Lecture(BaseModel):
 
     class Meta:
         since = 12
+
+
+class PreparedPoll(BaseModel):
+    """It belongs to no term, so the next class can be asked too."""
+
+    number = AutoField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    content = written(BlobField(), QuizQuestion)
+    is_removed = BooleanField(default=False)
+    """The row stays without its content, so that an old button never opens another poll."""
+
+    class Meta:
+        since = 13
+        personal = SHARED
+
+    @property
+    def question(self) -> QuizQuestion:
+        return QuizQuestion.FromString(bytes(self.content))
 
 
 class Poll(BaseModel):
@@ -53,6 +72,8 @@ class Poll(BaseModel):
     """Staff have closed it, so no node's clock matters."""
     shows_answer = BooleanField(default=False)
     revision = BigIntegerField()
+    prepared = since(13, IntegerField(default=0))
+    """The number of the prepared poll that it was opened from, or 0."""
 
     class Meta:
         since = 12

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.polls.sentences import requested_poll, split_sentence
+from bot.commands.polls.sentences import parse_choices, requested_poll, split_sentence, typed_choices
 
 
 @pytest.mark.parametrize(
@@ -14,6 +14,12 @@ from bot.commands.polls.sentences import requested_poll, split_sentence
         (" 1,5 oder 2,5", ("1,5", "2,5")),
         ("\na) this, or that\nb) -1", ("this, or that", "-1")),
         (" f(a, b); f(b, a)", ("f(a, b)", "f(b, a)")),
+        (" dx/dt", ()),
+        (" $1 / x$", ()),
+        (" Assume $x > 0$, $y > 0$", ()),
+        (" $5 / $10", ("$5", "$10")),
+        (" 5 $ / 10 $", ("5 $", "10 $")),
+        (" sad :( / glad :)", ("sad :(", "glad :)")),
         (" max(a, b)", ()),
         (" Think first, then vote.", ()),
         ("\n```\na = 1\nb = 2\n```", ()),
@@ -39,3 +45,26 @@ def test_only_a_list_after_the_question_becomes_its_choices(rest: str, choices: 
 )
 def test_a_plain_request_for_a_poll_keeps_its_question(message: str, words: list[str]) -> None:
     assert list(requested_poll(message).values()) == words
+
+
+@pytest.mark.parametrize("separator", [" / ", " | ", "; ", "\n", ", ", " or "])
+def test_no_separator_cuts_a_formula(separator: str) -> None:
+    choices = (
+        "$y = 1 / x$",
+        "$ 2 / x $",
+        "$$a; b$$",
+        "`a ? b / c : d`",
+        "P(A | B)",
+        "((a) / b)",
+        "[0, 1)",
+        "3/4",
+        "dx/dt=x^2",
+    )
+    assert parse_choices(separator.join(choices)) == choices
+    if separator not in {", ", " or "}:
+        assert split_sentence(f"Which? {separator.join(choices)}") == ("Which?", choices)
+
+
+@pytest.mark.parametrize("rows", [("1 / 2", "3 / 4"), ("- x", "- y"), ("a) one", "b) two"), ("$$", "$$$")])
+def test_the_rows_of_a_form_stay_as_they_are(rows: tuple[str, ...]) -> None:
+    assert parse_choices(typed_choices(rows)) == rows

@@ -42,6 +42,8 @@ FILLED = {
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
+    "/preparepoll": {"question": TEXT, "choices": "a) 1 / 2\nb) x=1"},
+    "/changepoll F1": {"poll": "F1", "question": "Which? a / b", "choices": "a) - 1\nb) - 2"},
     "/regradewindow": {"days": "7"},
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
@@ -189,6 +191,8 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
             reply = await page.press("Confirm")
         if line.startswith("/finalgrade"):
             reply = await page.say(line)
+        if line.startswith(("/preparepoll", "/changepoll")):
+            reply = await page.say("/changepoll F1")
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
         assert column(reply, "error").keys() <= ({"files"} if "/tests" in line else {"username", "file"}), (

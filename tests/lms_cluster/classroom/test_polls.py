@@ -7,10 +7,11 @@ import pytest
 from lms_cluster.classroom.chats.recipients import Recipient
 from lms_cluster.classroom.mail.notifications import unseen_events
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, quiz
 from tests.lms_cluster.classroom.quizzes.test_quizzes import HOUR, LEADER, TERM
-from tests.lms_cluster.course import Course, token
+from tests.lms_cluster.course import Course, at, token
 
 CLEAR = {"text": "Is it clear?", "choices": ["Yes", "No"]}
 
@@ -194,3 +195,42 @@ def test_a_lecture_earns_credit_from_a_share_of_its_polls_or_by_a_correction(cou
     correction = {"lecture_id": "D2", "student": "bob", "presence": lms.PRESENCE_PRESENT}
     course.accepted("grace", correct_attendance=correction)
     assert graded(course, polls_percent=76) == {"ann": 5, "bob": 10}
+
+
+def test_students_get_nothing_of_a_prepared_poll_until_it_is_opened(course: Course) -> None:
+    course.accepted("grace", prepare_poll=CLEAR)
+    course.accepted("grace", prepare_poll={"prepared_poll_id": "F1", "text": "Is it new?"})
+    assert (
+        course.events("ann")
+        == course.ids("ann", lms.KIND_LIVE_POLL)
+        == course.ids("ann", lms.KIND_LECTURE)
+        == []
+    )
+    with pytest.raises(LmsError):
+        course.one("ann", lms.KIND_PREPARED_POLL, "F1")
+    assert ask(course, prepared_poll_id="F1") == ask(course, prepared_poll_id="F1") == "L1"
+    course.accepted("grace", prepare_poll={"prepared_poll_id": "F1", "removed": True})
+    question = seen(course, "ann").question
+    assert (question.text, question.choices) == ("Is it new?", ["Yes", "No"])
+    assert course.accepted("grace", prepare_poll=CLEAR).item.id == "F2"
+    assert course.outcome("grace", open_poll={"prepared_poll_id": "F1"}).details.reason == "NO_SUCH_ITEM"
+    assert course.outcome("grace", prepare_poll={"text": "Why?"}).details.reason == "INVALID_FIELD"
+
+
+def test_a_prepared_poll_stays_ready_for_other_sections_and_the_next_term(course: Course) -> None:
+    def ready(*sections: str) -> list[str]:
+        return course.ids("grace", lms.KIND_PREPARED_POLL, filter={"sections": sections})
+
+    course.add("tess", lms.ROLE_ASSISTANT)
+    course.accepted("grace", set_sections={"usernames": ["ann", "tess"], "sections": ["Lab"]})
+    course.accepted("grace", set_sections={"usernames": ["bob"], "sections": ["Hall"]})
+    course.accepted("grace", prepare_poll=CLEAR)
+    removal = {"prepared_poll_id": "F1", "removed": True}
+    assert course.outcome("tess", prepare_poll=removal).details.reason == "NOT_OWN_POLL"
+    course.accepted("tess", open_poll={"prepared_poll_id": "F1", "sections": ["Lab"]})
+    assert ready("Lab") == []
+    assert ready() == ready("Hall") == ready("Hall", "Lab") == ["F1"]
+    ask(course, prepared_poll_id="F1")
+    assert ready() == ready("Hall") == []
+    course.accepted("grace", start_term={"name": "Spring", "starts": at(course.now_ms)})
+    assert ready() == ["F1"]

@@ -63,6 +63,7 @@ export interface Queries {
   pending: { data: PlaceRequest; result: PlaceView };
   people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
+  polls: { data: PlaceRequest; result: PlaceView };
   preview_post: { data: UnsentPost; result: PostPreview };
   preview_quiz: { data: QuizEdits; result: QuizPreview };
   progress: { data: PlaceRequest; result: PlaceView };
@@ -654,8 +655,9 @@ export interface OpenPiece {
 
 export interface OpenPoll {
   room: Room;
-  question: string;
-  choices: string;
+  question?: string;
+  choices?: string;
+  prepared?: string;
 }
 
 export interface OwnVote {
@@ -766,6 +768,7 @@ export interface PlaceView {
   files: PlaceFile[];
   document: Document | null;
   notesLook: boolean;
+  freshSeconds: number;
 }
 
 export interface PollControl {
@@ -828,6 +831,7 @@ export interface Projection {
   code: string;
   address: string;
   qrCode: string;
+  nextPrepared: string;
 }
 
 export interface QuestionPicture {
@@ -924,6 +928,7 @@ export interface RewordComment {
 
 export interface Room {
   poll?: string;
+  section?: string;
 }
 
 export interface RotateFile {

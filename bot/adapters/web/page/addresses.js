@@ -5,6 +5,7 @@ export const CHAT = "chat";
 export const DESK = "desk";
 /** This place takes the room of the messages too. */
 export const GRADEBOOK = "gradebook";
+/** It leads to the projector's page, after a sign-in if that is needed. */
 export const PROJECTOR = /^projector(?:\/(L\d{1,9}))?$/;
 /** The address in a poll's QR code, with the code of the room. */
 export const VOTE = /^vote\/(\d{4})$/;
@@ -18,6 +19,7 @@ const PLACES = {
   grades: "A\\d{1,9}",
   materials: "M\\d{1,9}",
   pending: "A\\d{1,9}",
+  polls: "[FL]\\d{1,9}",
   progress: USER,
   submissions: `[AS]\\d{1,9}|${USER}`,
   users: USER,
@@ -79,8 +81,6 @@ export function isPlace(address) {
  * @param {string} data
  */
 export function linkOf(data) {
-  const [, poll] = data.match(/^polls:(L\d{1,9}):projector$/) ?? [];
-  if (poll) return { address: `projector/${poll}`, section: "", words: "" };
   const [, name, section = "", item] =
     data.match(
       /^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|day=|student=|show=|about=(?=[AM]\d))?([^:]+))?$/,

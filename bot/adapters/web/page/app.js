@@ -10,10 +10,11 @@ import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice } from "./notice.js";
-import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedProjector } from "./on_demand.js";
+import { LoadedDesk, LoadedPlace, LoadedPoll } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
+import { BlockedProjector, ToProjector } from "./poll/window.js";
 import { followRecipient } from "./recipient.js";
 import { followDocuments, openFromMessage, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
@@ -44,7 +45,7 @@ function App() {
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
   if (user && items.some(isSignOut) && items.some(({ status }) => status === "waiting"))
     return html`<${SigningOut} />`;
-  if (user && PROJECTOR.test(address)) return html`<${LoadedProjector} key=${address} />`;
+  if (user && PROJECTOR.test(address)) return html`<${ToProjector} address=${address} />`;
   if (showsDesk()) return html`<${LoadedDesk} /><${DropZone} />`;
   const covered = subject !== null && !isWide;
   // While the bot waits for a password, it would take any message for that.
@@ -78,6 +79,7 @@ function App() {
     </div>
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
     <${LoadedPoll} />
+    <${BlockedProjector} />
     <${DropZone} />
     <${Announcements} />`;
 }

@@ -129,13 +129,13 @@ export function refresh() {
   });
 }
 
-/** Keeps the state up to date while the page is open. */
-export async function follow() {
+/** Keeps the state up to date while the page is open. Notifications count as seen only with `showsMessages`. */
+export async function follow({ showsMessages = true } = {}) {
   for (let failures = 0; ; ) {
     poll = new AbortController();
     const readsSnapshot = needsSnapshot || waitingForSnapshot.length > 0 || sentZone !== browserZone();
     try {
-      await (readsSnapshot ? readSnapshot() : readChanges(poll.signal));
+      await (readsSnapshot ? readSnapshot() : readChanges(poll.signal, showsMessages));
       if (!readsSnapshot) failures = 0;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
@@ -202,14 +202,17 @@ function probe(signal) {
   return request("api/messages?before=1", { signal });
 }
 
-/** @param {AbortSignal} signal */
-async function readChanges(signal) {
+/**
+ * @param {AbortSignal} signal
+ * @param {boolean} showsMessages
+ */
+async function readChanges(signal, showsMessages) {
   if (chat.state.failure) {
     await probe(signal);
     chat.set({ failure: null });
     wake();
   }
-  const query = `after=${encodeURIComponent(chat.state.cursor)}${document.hidden ? "&hidden=1" : ""}`;
+  const query = `after=${encodeURIComponent(chat.state.cursor)}${document.hidden || !showsMessages ? "&hidden=1" : ""}`;
   const sentMs = Date.now();
   const response = await request(`api/events?${query}`, { signal });
   // A response that has waited in a sleeping device has an old time.

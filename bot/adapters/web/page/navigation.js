@@ -3,6 +3,7 @@
 import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
 import { cancelDialog, editedForms, isSignOut, origin, outbox, press } from "./outbox.js";
+import { opensProjector } from "./poll/window.js";
 import { Store } from "./store.js";
 import { askingTask, taskOf } from "./tasks/steps.js";
 
@@ -109,6 +110,7 @@ export function openPlace(link) {
  * @param {number} [pressedOn]
  */
 export function choose(data, pressedOn) {
+  if (opensProjector(data)) return;
   const link = chat.state.user && linkOf(data);
   if (link) return openPlace(link);
   if (!pressedOn && navigation.state.address === CHAT) setTask("");

@@ -14,13 +14,13 @@ Object.assign(MODULES, {
   Desk: () => import("./desk/in_chat.js"),
   FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
+  PollPreview: () => import("./poll/preview.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
   Writers: () => import("./writers.js"),
 });
 
 export const LoadedDesk = () => html`<${LoadedScreen} load=${() => import("./desk/screen.js")} />`;
-export const LoadedProjector = () => html`<${LoadedScreen} load=${() => import("./poll/projector.js")} />`;
 
 export function LoadedPoll() {
   const { poll } = useStore(current);

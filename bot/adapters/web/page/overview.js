@@ -36,6 +36,7 @@ const ICONS = {
   grades: "award",
   materials: "book",
   pending: "edit",
+  polls: "bars",
   progress: "people",
   questions: "inbox",
   submissions: "file",

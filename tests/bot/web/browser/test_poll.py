@@ -3,26 +3,100 @@
 from __future__ import annotations
 
 import pytest
-from playwright.async_api import expect
+from playwright.async_api import Locator, expect
 
-from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.tabs import PHONE, Tab
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
+async def window_of(tab: Tab, opener: Locator) -> Tab:
+    async with tab.page.context.expect_page() as opening:
+        await opener.click()
+    return Tab(await opening.value, tab.url)
+
+
+async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(site) -> None:
+    grace = await site.open("grace", viewport={"width": 1366, "height": 768})
+    await grace.place("Polls").click()
+    await expect(grace.view).to_contain_text("no polls yet")
+    await grace.screenshot("polls-empty")
+    await grace.view_button("Prepare a poll").click()
+    await grace.page.get_by_role("textbox", name="Question").fill("Which solves $y' = -y^2$?")
+    rows = grace.page.get_by_role("textbox", name="Choice")
+    await rows.first.fill("$y = 1 / x$")
+    await grace.button("Save and preview").click()
+    await expect(grace.page.locator(".rows-error")).to_contain_text("at least two")
+    await rows.nth(1).fill("dx/dt=x^2")
+    await grace.screenshot("polls-form")
+    await grace.button("Save and preview").click()
+    choices = grace.view.locator(".poll-preview button")
+    await expect(choices.first.locator("math")).to_be_visible()
+    await grace.view_button("Edit the poll").click()
+    await grace.button("Add a choice").click()
+    await rows.nth(2).fill("1 / 2")
+    await grace.button("Save").click()
+    await expect(choices).to_contain_text(["y", "dx/dt=x^2", "1 / 2"])
+    await grace.check_screen("polls-preview")
+
+    await (await site.other("alan")).say("/preparepoll Is it clear? yes / no")
+    await grace.resize({"width": 390, "height": 760})
+    await grace.place("Overview").click()
+    await grace.overview.get_by_role("button", name="Polls", exact=True).click()
+    await grace.view_button("Open the poll").first.click()
+    await expect(grace.view_button("Close the poll")).to_be_visible()
+    await grace.screenshot("polls-opened-phone")
+    await grace.page.goto(f"{grace.url}#polls")
+    await (await site.other("ada")).say("/vote c")
+    await expect(grace.view).to_contain_text("Open now · 1 vote")
+    await grace.check_screen("polls-phone")
+
+    await grace.page.evaluate("() => { window.open = () => null }")  # as with a pop-up blocker
+    await grace.view_button("Projector view").click()
+    await grace.check_screen("polls-blocked")
+    wall = await window_of(grace, grace.page.get_by_role("link", name="Open in a new tab"))
+    await wall.button("Close the poll").click()
+    await expect(grace.view).to_contain_text("Past polls")
+    for outdated in ("Open now", "is open", "Close the poll"):
+        await expect(grace.page.locator("body")).not_to_contain_text(outdated)
+    await wall.button("Open the next prepared poll").click()
+    await expect(grace.view).to_contain_text("Open now · 0 votes")
+    await grace.resize({"width": 1366, "height": 768})
+    await grace.screenshot("polls-list")
+
+
+async def test_the_projector_shows_nothing_of_the_page_after_leaving_a_reload_or_a_sign_out(site) -> None:
+    grace = await site.open("grace")
+    wall = Tab(await grace.page.context.new_page(), grace.url)
+
+    async def shows_only(words: str) -> None:
+        await expect(wall.page.locator("main")).to_contain_text(words)
+        assert "grace" not in (await wall.page.content()).lower()
+        await expect(wall.page.locator("a, nav, #history")).to_have_count(0)
+
+    await wall.page.goto(f"{grace.url}#projector", wait_until="commit")
+    await wall.button("Leave the projector view").click()
+    await shows_only("You can close this window")
+    await wall.check_screen("poll-projector-left")
+    await wall.page.reload()
+    await shows_only("No poll is open")
+    await grace.button("Sign out").click()
+    await shows_only("Sign in to the course in another window")
+
+
 async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(site) -> None:
     ada, grace = await site.open("ada", **PHONE), await site.open("grace")
-    await grace.say(
-        "/poll Who elects a leader among $2f + 1$ servers? the clients / a majority / `node-1`", "is open"
+    await grace.visit(
+        "/poll Who elects a leader among $2f + 1$ servers? the clients / a majority / `node-1`", "Votes"
     )
-    await grace.button("Projector view").click()
-    ballot, count = ada.page.locator(".ballot"), grace.page.locator(".projector-count")
+    wall = await window_of(grace, grace.view_button("Projector view"))
+    ballot, count = ada.page.locator(".ballot"), wall.page.locator(".projector-count")
     await ballot.get_by_role("button", name="the clients").tap()
     await expect(ballot).to_contain_text("Your vote is counted. You are marked present.")
     await expect(count).to_have_text("1")
 
-    await grace.button("Require a room code").click()
-    code = await grace.page.get_by_text("Room code").locator("strong").inner_text()
+    await wall.button("Require a room code").click()
+    code = await wall.page.get_by_text("Room code").locator("strong").inner_text()
     await ballot.get_by_label("room code").fill(code)
     await ada.check_screen("poll-phone")
     await ballot.get_by_role("button", name="Send").tap()
@@ -33,29 +107,30 @@ async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(s
     await expect(linus.page.locator(".ballot")).to_contain_text("You are marked present.")
     await linus.say("/ask instructor Why so early?", "instructors")
     await expect(count).to_have_text("2")
-    await grace.screenshot("poll-projector-open")
+    await wall.screenshot("poll-projector-open")
     assert not [
-        each for each in ("race", "Ada", "inus", "early", "%") if each in await grace.page.inner_text("body")
+        each for each in ("race", "Ada", "inus", "early", "%") if each in await wall.page.inner_text("body")
     ]
 
-    await grace.button("Close the poll").click()
+    await wall.button("Close the poll").click()
     await expect(ballot).to_contain_text("50% (1)")
-    await grace.button("Ask again").click()
+    await wall.button("Ask again").click()
     await ballot.get_by_role("button", name="a majority").tap()
     await expect(ballot).to_contain_text("Your vote is counted.")
     await ada.page.reload()
     await expect(ballot.get_by_role("button", pressed=True)).to_contain_text("a majority")
-    await grace.button("Close the poll").click()
-    await expect(grace.page.get_by_role("listitem").nth(1)).to_contain_text("100% (1)before: 50%")
-    await grace.check_screen("poll-projector-result")
+    await wall.button("Close the poll").click()
+    await expect(wall.page.get_by_role("listitem").nth(1)).to_contain_text("100% (1)before: 50%")
+    await wall.check_screen("poll-projector-result")
     await ada.screenshot("poll-phone-result")
 
-    await grace.button("New poll").click()
-    await grace.page.get_by_label("Question").fill("Is it clear?")
-    await grace.button("Open the poll").click()
+    await wall.button("New poll").click()
+    await wall.page.get_by_label("Question").fill("Is it clear?")
+    await wall.button("Open the poll").click()
     await expect(ballot.get_by_role("button", name="Yes")).to_be_visible()
     await expect(ada.history).not_to_contain_text("Who elects")
 
+    assert wall.problems == []
     await grace.page.goto(f"{site.served.url}#attendance/D1")
     await grace.view.get_by_role("button", name="Mark absent").first.click()
     await expect(grace.page.locator("#place")).to_contain_text("entered by staff")

@@ -53,6 +53,7 @@ def _grading(run: Run) -> Iterator[Example]:
     # These move only dates that are still to come. quizzes/test_attempts_model.py covers them.
     yield "grace", "set_extra_time", {"student": "ann", "percent": 150}
     yield "", "mark_uptime", {}
+    yield "grace", "prepare_poll", {"text": "Is it new?", "choices": ["Yes", "No"]}
     yield "grace", "open_poll", {"text": "Is it clear?", "choices": ["Yes", "No"]}
     yield "ann", "vote", {"poll_id": "L1", "choices": [0]}
     yield "grace", "change_poll", {"poll_id": "L1", "close": True}

@@ -135,6 +135,7 @@ export class Visit extends Store {
     const { parts, isSearching } = this.state;
     const later = view.hasMore && !isSearching ? parts.slice(part + 1) : [];
     this.set({ parts: [...parts.slice(0, part), view, ...later], failure: "", isSearching: false });
+    if (part === 0 && view.freshSeconds) this.#renewIn(view.freshSeconds * 1000);
   }
 
   /**

@@ -7,7 +7,7 @@ import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useState } from "../ui.js";
 import { current, showPoll } from "./current.js";
-import { Choice, Question, Result } from "./result.js";
+import { Answers, Question } from "./result.js";
 
 /** @param {{poll: import("../action_types.js").PollView}} props */
 export function Ballot({ poll }) {
@@ -43,22 +43,13 @@ export function Ballot({ poll }) {
   const done = [own?.answer && _("Your vote is counted."), own?.present && _("You are marked present.")];
   const status = sending > 0 ? _("Sending…") : done.filter(Boolean).join(" ");
   return html`
-    <aside class="ballot" aria-label=${_("Poll")}>
+    <aside class="poll-card ballot" aria-label=${_("Poll")}>
       <div class="ballot-head">
         <span role="alert" key=${poll.isOpen}>${poll.isOpen ? _("Poll") : _("Result of the poll")}</span>
         <button type="button" class="icon-button" aria-label=${_("Hide the poll")} onClick=${() => setFolded(true)}>${icon("close")}</button>
       </div>
       <${Question} poll=${poll} />
-      ${!poll.isOpen && html`<${Result} poll=${poll} chosen=${chosen} />`}
-      ${
-        poll.isOpen &&
-        poll.choices.map(
-          (_spans, at) => html`
-            <button type="button" class="poll-answer" aria-pressed=${chosen.includes(at)} onClick=${() => send({ choice: at })}>
-              <${Choice} poll=${poll} at=${at} />${chosen.includes(at) && icon("check")}
-            </button>`,
-        )
-      }
+      <${Answers} poll=${poll} chosen=${chosen} onChoose=${(/** @type {number} */ choice) => send({ choice })} />
       ${
         poll.isOpen &&
         poll.choices.length === 0 &&

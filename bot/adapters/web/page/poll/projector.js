@@ -1,20 +1,43 @@
-// The poll on the projector. It takes the whole page, so no name, message or notification can appear.
+// The projector's page. It imports nothing that draws a name, a message or a place, and has no link to them.
 
-import { act, query } from "../actions.js";
-import { CHAT, PROJECTOR } from "../addresses.js";
+import { act, dropActions, query } from "../actions.js";
 import { RequestError } from "../api.js";
-import { chat } from "../chat.js";
-import { go, navigation } from "../navigation.js";
+import { chat, follow } from "../chat.js";
+import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui.js";
+import { html, render, useEffect, useLayoutEffect, useRef, useState } from "../ui.js";
 import { Choice, Question, Result } from "./result.js";
 
 /** @import { Projection } from "../action_types.js" */
 
 const READ_MILLISECONDS = 1000;
 
-export function Screen() {
-  const room = { poll: navigation.state.address.match(PROJECTOR)?.[1] ?? "" };
+const options = new URLSearchParams(location.search);
+const room = { poll: options.get("poll") ?? "", section: options.get("section") ?? "" };
+
+/** Leaving does not close the window: on a mirrored screen, the page with the names is right behind it. */
+function Projector() {
+  const { loaded, failure, user, owner, course } = useStore(chat);
+  const [hasLeft, setLeft] = useState(false);
+  useLayoutEffect(() => {
+    document.title = `${_("Projector view")} · ${course || "Homeroom"}`;
+  });
+  if (user && !hasLeft) return html`<${Screen} key=${owner} onLeave=${() => setLeft(true)} />`;
+  let text = _("You can close this window. If your screen is mirrored, disconnect the projector first.");
+  if (!loaded) text = failure?.message ?? _("Loading…");
+  else if (!user) text = _("Sign in to the course in another window. The poll then appears here.");
+  return html`
+    <main class="placeholder">
+      <section class="card">
+        <h1>${course || "Homeroom"}</h1>
+        <p role="status" key=${text}>${text}</p>
+        ${user && html`<button type="button" class="button" ref=${focus} onClick=${() => setLeft(false)}>${_("Show the poll again")}</button>`}
+      </section>
+    </main>`;
+}
+
+/** @param {{onLeave: () => void}} props */
+function Screen({ onLeave }) {
   const [shown, setShown] = useState(/** @type {Projection | null} */ (null));
   const [failure, setFailure] = useState("");
   const [refusal, setRefusal] = useState("");
@@ -38,14 +61,13 @@ export function Screen() {
       }
       isReading = false;
     }
-    document.title = chat.state.course || "Homeroom";
     void read();
     const timer = setInterval(read, READ_MILLISECONDS);
     return () => clearInterval(timer);
   }, []);
 
   /** @param {Promise<{result?: Projection, refusal?: string}>} action */
-  async function follow(action) {
+  async function showOutcome(action) {
     setBusy(true);
     const outcome = await action;
     writes.current += 1;
@@ -61,7 +83,7 @@ export function Screen() {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
     const [question, choices] = ["question", "choices"].map((name) => String(fields.get(name)));
-    void follow(act("open_poll", { room, question, choices }, { isTransient: true }));
+    void showOutcome(act("open_poll", { room, question, choices }, { isTransient: true }));
   }
 
   const poll = shown?.poll;
@@ -86,11 +108,16 @@ export function Screen() {
           shown.steps.map(
             ({ step, label }) => html`
               <button type="button" key=${step} class="button ${step === "close" ? "primary" : ""}" disabled=${isBusy}
-                onClick=${(/** @type {MouseEvent} */ { detail: clicks }) => clicks > 1 || follow(act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
+                onClick=${(/** @type {MouseEvent} */ { detail: clicks }) => clicks > 1 || showOutcome(act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
           )
         }
+        ${
+          shown?.nextPrepared &&
+          html`<button type="button" class="button primary" disabled=${isBusy}
+            onClick=${() => showOutcome(act("open_poll", { room, prepared: shown.nextPrepared }, { isTransient: true }))}>${_("Open the next prepared poll")}</button>`
+        }
         ${shown && html`<button type="button" class="button" aria-expanded=${isWriting} onClick=${() => setWriting(!isWriting)}>${_("New poll")}</button>`}
-        <button type="button" class="button quiet" onClick=${() => go(CHAT)}>${_("Leave the projector view")}</button>
+        <button type="button" class="button quiet" onClick=${onLeave}>${_("Leave the projector view")}</button>
       </div>
     </main>`;
 }
@@ -131,3 +158,7 @@ function WayIn({ shown: { poll, qrCode, address, code } }) {
       ${poll && html`<p>${_("Votes")}<strong class="projector-count" key=${poll.votes}>${poll.votes}</strong></p>`}
     </div>`;
 }
+
+chat.subscribe((before) => chat.state.owner === before.owner || dropActions());
+render(html`<${Projector} />`, document.body);
+void follow({ showsMessages: false });

@@ -49,3 +49,17 @@ export function Result({ poll, chosen = [] }) {
     ${poll.rightAnswer.length > 0 && html`<div class="poll-answer"><strong>${_("Right answer")}</strong><${Spans} spans=${poll.rightAnswer} /></div>`}
     ${poll.explanation.length > 0 && html`<${Spans} spans=${poll.explanation} />`}`;
 }
+
+/**
+ * The buttons for voting, or the bars after the close.
+ * @param {{poll: PollView, chosen: number[], onChoose: (at: number) => void}} props
+ */
+export function Answers({ poll, chosen, onChoose }) {
+  if (!poll.isOpen) return html`<${Result} poll=${poll} chosen=${chosen} />`;
+  return poll.choices.map(
+    (_spans, at) => html`
+      <button type="button" class="poll-answer" aria-pressed=${chosen.includes(at)} onClick=${() => onChoose(at)}>
+        <${Choice} poll=${poll} at=${at} />${chosen.includes(at) && icon("check")}
+      </button>`,
+  );
+}

@@ -1,0 +1,108 @@
+"""The open, prepared and past polls, and each of them as students see it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.arguments.sections import chosen_sections, section_option
+from bot.chat import Chat
+from bot.client import LivePoll, Part, PreparedPoll
+from bot.commands.places import router
+from bot.commands.places.views import PART_ROWS, PlaceRequest, PlaceView, details, name_term, section_choices
+from bot.commands.polls.cards import (
+    open_button,
+    poll_row,
+    prepared_buttons,
+    prepared_row,
+    projector_button,
+    steps_of,
+)
+from bot.commands.polls.fields import PREPARED_LETTER
+from bot.commands.routing import menu_button
+from bot.content.polls import PollPreview, poll_view, vote_count
+from bot.content.quiz_formats.markdown import formatted
+from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Tone, facts
+from bot.core.command import STAFF
+from bot.core.i18n import _
+from bot.core.richtext import join
+from bot.replies import button
+
+OPEN_SECONDS = 2
+"""Staff get no event for a vote or a close, so a place with an open poll is read this often."""
+
+
+@router.query("polls", STAFF, adapt=name_term)
+async def polls(chat: Chat, request: PlaceRequest) -> PlaceView:
+    if request.item and not request.item.startswith(PREPARED_LETTER):
+        return _asked(await chat.lms.poll(request.item))
+    sections = await chosen_sections(chat, request.section or None)
+    # Several sections are an assistant's own, and /poll asks which one is meant.
+    has_audience = len(sections) == 1 or (request.section and not sections)
+    options = [f"section={section_option(sections)}"] if has_audience else []
+    if request.item:
+        view = _prepared(chat, await chat.lms.prepared_poll(request.item), options)
+    else:
+        view = await _list(chat, request.part * PART_ROWS, sections, options)
+    return replace(view, sections=await section_choices(chat, sections))
+
+
+async def _list(chat: Chat, skip: int, sections: Sequence[str], options: Sequence[str]) -> PlaceView:
+    """The past polls follow the prepared ones in one long list."""
+    audiences = ("", *sections) if sections else ()
+    prepared = await chat.lms.prepared_polls_part(Part(skip, PART_ROWS), sections)
+    part = Part(max(0, skip - prepared.total), PART_ROWS, newest_first=True)
+    asked = await chat.lms.polls_part(part, audiences)
+    running = [poll for poll in asked.items if poll.open]
+    past = [poll for poll in asked.items[: PART_ROWS - len(prepared.items)] if not poll.open]
+    total = prepared.total + asked.total
+    empty = _("There are no polls yet. Prepare one now, and open it in the lecture with one press.")
+    return PlaceView(
+        _("Polls"),
+        details(*(_running(chat, poll) for poll in running)) if total else details(empty),
+        [menu_button("preparepoll").primary, projector_button(*options), menu_button("attendance")],
+        groups=[
+            Listing([_prepared_row(poll, options) for poll in prepared.items], _("Prepared")),
+            Listing([poll_row(chat, poll) for poll in past], _("Past polls")),
+        ],
+        has_more=skip + PART_ROWS < total,
+        fresh_seconds=OPEN_SECONDS if running else 0,
+    )
+
+
+def _running(chat: Chat, poll: LivePoll) -> Listing:
+    """The heading has the count, because a row that changes loses the focus."""
+    close = button(_("Close the poll"), "polls", poll.id, "close")
+    row = replace(poll_row(chat, poll), details=[poll.section], badge=None, actions=[close])
+    return Listing([row], _("Open now") + SEPARATOR + vote_count(poll))
+
+
+def _prepared_row(poll: PreparedPoll, options: Sequence[str]) -> Row:
+    choices = join([formatted(choice) for choice in poll.question.choices], SEPARATOR)
+    return replace(prepared_row(poll, *options), body=choices, actions=[open_button(poll, *options)])
+
+
+def _prepared(chat: Chat, poll: PreparedPoll, options: Sequence[str]) -> PlaceView:
+    opened = LivePoll(id=poll.id, question=poll.question, closes_at=chat.calendar.now(), open=True)
+    return PlaceView(
+        _("Prepared poll"),
+        details(_("Students get this card when you open the poll."), PollPreview(poll_view(opened))),
+        [*prepared_buttons(poll, *options), button(_("Prepare another"), "preparepoll")],
+        menu_button("polls"),
+    )
+
+
+def _asked(poll: LivePoll) -> PlaceView:
+    steps = steps_of(poll).items() if poll.lecture_id else ()
+    buttons = [button(label, "polls", poll.id, step) for step, label in steps]
+    return PlaceView(
+        _("Poll"),
+        details(
+            facts((_("Votes"), str(poll.votes)), (_("Section"), poll.section), (_("Room code"), poll.code)),
+            PollPreview(poll_view(poll)),
+        ),
+        [projector_button(poll.id).primary, *buttons],
+        menu_button("polls"),
+        Badge(_("open"), Tone.NEW) if poll.open else Badge(_("closed")),
+        fresh_seconds=OPEN_SECONDS if poll.open else 0,
+    )

@@ -1,0 +1,43 @@
+"""A formula is not taken for a password, and a password not for a formula."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.understanding.course import Course, password_of
+from tests.understanding.test_talking import NOT_KEPT
+
+pytestmark = pytest.mark.slow
+
+FORMULAS = (
+    *("dx/dt=x^2", "$dx/dt=x^2$", "y''+2y'=0", "x^2+y^2=1", "(a+b)/(2c)", "b^2-4ac>0", "area=pi*r^2"),
+    *(r"$\frac{1}{2}$", "e^{-t/2}", "|x-1|<0.5", "x_1+x_2=3", "a²+b²=c²", "$x^2$/$2x$", "$y = 1 / x$"),
+)
+PASSWORDS = (
+    *("Tr0ub4dor&3", "pa$$w0rd", "$ecret123$", "Summer+2024", "aB3+x9/Qz1", "ab-12-cd-34", "hunter2^2=4"),
+    *("pw=12345678", "my password is x^2+y^2=1", "dGhpcw+/9A=="),
+)
+
+
+@pytest.mark.parametrize("command", ["/cancel", "/poll Which is linear?", "/poll", "/newassignment Sums"])
+async def test_a_formula_stays_whatever_the_bot_has_asked(course: Course, command: str) -> None:
+    instructor = await course.sign_in("okonkwo")
+    deleted = len(course.place.deleted)
+    for formula in FORMULAS:
+        await instructor.say(command)
+        assert NOT_KEPT not in await instructor.say(formula), formula
+    assert len(course.place.deleted) == deleted
+
+
+async def test_a_password_with_signs_is_still_deleted(course: Course) -> None:
+    instructor = await course.sign_in("okonkwo")
+    await instructor.say("/poll Which is linear?")
+    for password in PASSWORDS:
+        assert NOT_KEPT in await instructor.say(password), password
+
+
+async def test_the_own_password_is_deleted_although_it_is_a_formula(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    for line in ("/password", password_of("amara"), "x^2+y^2=z^2+1", "x^2+y^2=z^2+1"):
+        await amara.say(line)
+    assert NOT_KEPT in await amara.say("x^2+y^2=z^2+1")
