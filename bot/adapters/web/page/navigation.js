@@ -207,7 +207,7 @@ function followRequests() {
     if (!reply.place) return;
     if (!task) return openPlace(reply.place);
     // Back must not return to a task that was only a link.
-    setAddress(reply.place.address, { link: { ...reply.place }, task: reply.kind === "saved" ? task : "" });
+    setAddress(reply.place.address, { link: { ...reply.place }, task: "" });
     history.replaceState({ place: navigation.state.place, task: navigation.state.task }, "", url());
   });
 }
