@@ -132,6 +132,8 @@ DESCRIBED: Mapping[str, str] = {
     "CURRENT_TESTS": "{assignment} has the tests {file}, set by {author}.",
     "CURRENT_MATERIAL": "{material} has the file {file}.",
     "CURRENT_SCHEDULED": "“{text}” is scheduled for {when}.",
+    "CURRENT_UNPUBLISHED": "“{text}” is not published yet.",
+    "PUBLISHES_ITEM": "Students get “{text}”.",
     "CURRENT_TEXT": "The text is “{text}”.",
     "PUBLISHES_QUESTION": "The question is “{text}”.",
     "PUBLISHES_ANSWER": "The answer is “{text}”.",

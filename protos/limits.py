@@ -180,6 +180,9 @@ PATH_CHARACTERS_MAX: Final = 1_000
 """The path of a file in the course's folder."""
 EMBEDDED_FILES_MAX: Final = 200
 """The pictures and includes of one material or assignment."""
+WEEKS_MAX: Final = 99
+WEEK_ITEMS_MAX: Final = 200
+"""One log entry publishes or reorders the items of a week."""
 SYNC_RECORDS_AT_ONCE: Final = 100
 SYNC_SETTINGS_BYTES_MAX: Final = 20_000
 WEIGHTS_ROUNDING_MAX: Final = 10

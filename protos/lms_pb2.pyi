@@ -137,6 +137,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for staff. One item, with the id "grid"."""
     KIND_SCHEDULED: _Kind.ValueType  # 190
     """Only for staff: the materials and announcements that are published later."""
+    KIND_WEEK: _Kind.ValueType  # 1940
+    """The weeks that staff have added or changed. Students see those with a published item."""
     KIND_INVITATION: _Kind.ValueType  # 210
     """One item with the id "invitation", or none."""
     KIND_JOIN_REQUEST: _Kind.ValueType  # 211
@@ -226,6 +228,8 @@ KIND_GRADE_GRID: Kind.ValueType  # 1560
 """Only for staff. One item, with the id "grid"."""
 KIND_SCHEDULED: Kind.ValueType  # 190
 """Only for staff: the materials and announcements that are published later."""
+KIND_WEEK: Kind.ValueType  # 1940
+"""The weeks that staff have added or changed. Students see those with a published item."""
 KIND_INVITATION: Kind.ValueType  # 210
 """One item with the id "invitation", or none."""
 KIND_JOIN_REQUEST: Kind.ValueType  # 211
@@ -1075,6 +1079,11 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver's request for more time was decided without an extension, which has its own event. The item is the question."""
     EVENT_KIND_SCHEDULED_STOPPED: _EventKind.ValueType  # 472
     """For instructors: a scheduled item was not published at its time. See Scheduled.stopped."""
+    EVENT_KIND_WEEK_PUBLISHED: _EventKind.ValueType  # 1940
+    """One event for all items of a Week whose WeekItem.published_at is the time of the event. The second kind has an assignment among them."""
+    EVENT_KIND_WEEK_WITH_WORK_PUBLISHED: _EventKind.ValueType  # 1941
+    EVENT_KIND_WEEK_STOPPED: _EventKind.ValueType  # 1942
+    """For instructors: see Week.stopped."""
     EVENT_KIND_QUIZ_HANDED_IN: _EventKind.ValueType  # 620
     """For a student: a quiz has closed, and their unfinished attempt with an essay waits for its grade."""
     EVENT_KIND_TEST_RUN_FINISHED: _EventKind.ValueType  # 760
@@ -1195,6 +1204,11 @@ EVENT_KIND_TIME_REQUEST_DECIDED: EventKind.ValueType  # 240
 """The receiver's request for more time was decided without an extension, which has its own event. The item is the question."""
 EVENT_KIND_SCHEDULED_STOPPED: EventKind.ValueType  # 472
 """For instructors: a scheduled item was not published at its time. See Scheduled.stopped."""
+EVENT_KIND_WEEK_PUBLISHED: EventKind.ValueType  # 1940
+"""One event for all items of a Week whose WeekItem.published_at is the time of the event. The second kind has an assignment among them."""
+EVENT_KIND_WEEK_WITH_WORK_PUBLISHED: EventKind.ValueType  # 1941
+EVENT_KIND_WEEK_STOPPED: EventKind.ValueType  # 1942
+"""For instructors: see Week.stopped."""
 EVENT_KIND_QUIZ_HANDED_IN: EventKind.ValueType  # 620
 """For a student: a quiz has closed, and their unfinished attempt with an essay waits for its grade."""
 EVENT_KIND_TEST_RUN_FINISHED: EventKind.ValueType  # 760
@@ -2578,6 +2592,7 @@ class Assignment(_message.Message):
     SCORES_HELD_FIELD_NUMBER: _builtins.int
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     CLOSED_BY_GRADE_FIELD_NUMBER: _builtins.int
+    AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -2641,6 +2656,8 @@ class Assignment(_message.Message):
     """As in NewAssignment."""
     closed_by_grade: _builtins.bool
     """For a student: that setting is why they have no attempt left."""
+    awaited_week_id: _builtins.str
+    """It is unpublished: students learn nothing of it until this Week is published."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2773,10 +2790,11 @@ class Assignment(_message.Message):
         scores_held: _builtins.bool = ...,
         final_grade: _builtins.bool = ...,
         closed_by_grade: _builtins.bool = ...,
+        awaited_week_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -5856,6 +5874,7 @@ class Scheduled(_message.Message):
     TEXT_FIELD_NUMBER: _builtins.int
     HEADINGS_FIELD_NUMBER: _builtins.int
     PLACEMENT_FIELD_NUMBER: _builtins.int
+    AWAITS_WEEK_FIELD_NUMBER: _builtins.int
     author: _builtins.str
     material_id: _builtins.str
     """The published material that returns with this content, if any."""
@@ -5867,6 +5886,8 @@ class Scheduled(_message.Message):
     """It is named like a solution, and at its time somebody could still hand in this assignment for points."""
     text: _builtins.str
     """The text of a material, if one item is requested by its id."""
+    awaits_week: _builtins.bool
+    """It is published with the Week of its placement. `at` is then in the year 9999."""
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp:
         """Absent once it is cancelled."""
@@ -5904,10 +5925,11 @@ class Scheduled(_message.Message):
         text: _builtins.str = ...,
         headings: _abc.Iterable[Global___Heading] | None = ...,
         placement: Global___Placement | None = ...,
+        awaits_week: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "at", b"at", "content", b"content", "delayed_until", b"delayed_until", "material", b"material", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "material", b"material", "material_id", b"material_id", "placement", b"placement", "stopped", b"stopped", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "material", b"material", "material_id", b"material_id", "placement", b"placement", "stopped", b"stopped", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["material", "announcement"]  # noqa: Y015
     _WhichOneofArgType_content: _TypeAlias = _typing.Literal["content", b"content"]  # noqa: Y015
@@ -7093,6 +7115,7 @@ class Item(_message.Message):
     BEHIND_FIELD_NUMBER: _builtins.int
     GRADE_GRID_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
+    WEEK_FIELD_NUMBER: _builtins.int
     DIVISION_FIELD_NUMBER: _builtins.int
     REGIONS_FIELD_NUMBER: _builtins.int
     GRADED_WORK_FIELD_NUMBER: _builtins.int
@@ -7185,6 +7208,8 @@ class Item(_message.Message):
     @_builtins.property
     def scheduled(self) -> Global___Scheduled: ...
     @_builtins.property
+    def week(self) -> Global___Week: ...
+    @_builtins.property
     def division(self) -> Global___Division: ...
     @_builtins.property
     def regions(self) -> Global___Regions: ...
@@ -7257,6 +7282,7 @@ class Item(_message.Message):
         behind: Global___Behind | None = ...,
         grade_grid: Global___GradeGrid | None = ...,
         scheduled: Global___Scheduled | None = ...,
+        week: Global___Week | None = ...,
         division: Global___Division | None = ...,
         regions: Global___Regions | None = ...,
         graded_work: Global___GradedWork | None = ...,
@@ -7276,11 +7302,11 @@ class Item(_message.Message):
         stack: Global___Stack | None = ...,
         paper: Global___Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -7332,10 +7358,13 @@ class NewScheduledMaterial(_message.Message):
     MATERIAL_FIELD_NUMBER: _builtins.int
     SCHEDULED_ID_FIELD_NUMBER: _builtins.int
     MATERIAL_ID_FIELD_NUMBER: _builtins.int
+    AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
     scheduled_id: _builtins.str
     """The scheduled material that this one replaces, if any."""
     material_id: _builtins.str
     """A published material, if any. It is withdrawn until that time, and returns with its id and this content."""
+    awaited_week_id: _builtins.str
+    """Instead of `at`: adds it to this Week, unpublished."""
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp:
         """When it is published. A time that has passed means now."""
@@ -7349,10 +7378,11 @@ class NewScheduledMaterial(_message.Message):
         material: Global___NewMaterial | None = ...,
         scheduled_id: _builtins.str = ...,
         material_id: _builtins.str = ...,
+        awaited_week_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "material", b"material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "material", b"material", "material_id", b"material_id", "scheduled_id", b"scheduled_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "awaited_week_id", b"awaited_week_id", "material", b"material", "material_id", b"material_id", "scheduled_id", b"scheduled_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7473,6 +7503,7 @@ class NewAssignment(_message.Message):
     LATE_FIELD_NUMBER: _builtins.int
     RUBRIC_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
+    AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
     QUIZ_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     ON_PAPER_FIELD_NUMBER: _builtins.int
@@ -7483,6 +7514,8 @@ class NewAssignment(_message.Message):
     instructions: _builtins.str
     points: _builtins.int
     attempts_max: _builtins.int
+    awaited_week_id: _builtins.str
+    """Adds it to this Week, unpublished. Ignored in a change."""
     hundredths: _builtins.int
     """0 to 99, in addition to `points`. Only a quiz has them. Ignored in a change without `quiz`."""
     on_paper: _builtins.bool
@@ -7522,6 +7555,7 @@ class NewAssignment(_message.Message):
         late: Global___LatePolicy | None = ...,
         rubric: _abc.Iterable[Global___RubricLine] | None = ...,
         files: _abc.Iterable[Global___File] | None = ...,
+        awaited_week_id: _builtins.str = ...,
         quiz: Global___NewQuiz | None = ...,
         hundredths: _builtins.int = ...,
         on_paper: _builtins.bool = ...,
@@ -7531,7 +7565,7 @@ class NewAssignment(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -11555,6 +11589,9 @@ class PostRequest(_message.Message):
     SCHEDULED_MATERIAL_FIELD_NUMBER: _builtins.int
     SCHEDULED_ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
     SCHEDULE_CHANGE_FIELD_NUMBER: _builtins.int
+    WEEK_CHANGE_FIELD_NUMBER: _builtins.int
+    WEEK_ORDER_FIELD_NUMBER: _builtins.int
+    WEEK_PUBLICATION_FIELD_NUMBER: _builtins.int
     INVITATION_FIELD_NUMBER: _builtins.int
     JOIN_DECISIONS_FIELD_NUMBER: _builtins.int
     CLAIM_FIELD_NUMBER: _builtins.int
@@ -11805,6 +11842,12 @@ class PostRequest(_message.Message):
     @_builtins.property
     def schedule_change(self) -> Global___NewScheduleChange: ...
     @_builtins.property
+    def week_change(self) -> Global___NewWeekChange: ...
+    @_builtins.property
+    def week_order(self) -> Global___NewWeekOrder: ...
+    @_builtins.property
+    def week_publication(self) -> Global___NewWeekPublication: ...
+    @_builtins.property
     def invitation(self) -> Global___NewInvitation: ...
     @_builtins.property
     def join_decisions(self) -> Global___NewJoinDecisions: ...
@@ -11951,6 +11994,9 @@ class PostRequest(_message.Message):
         scheduled_material: Global___NewScheduledMaterial | None = ...,
         scheduled_announcement: Global___NewScheduledAnnouncement | None = ...,
         schedule_change: Global___NewScheduleChange | None = ...,
+        week_change: Global___NewWeekChange | None = ...,
+        week_order: Global___NewWeekOrder | None = ...,
+        week_publication: Global___NewWeekPublication | None = ...,
         invitation: Global___NewInvitation | None = ...,
         join_decisions: Global___NewJoinDecisions | None = ...,
         claim: Global___NewClaim | None = ...,
@@ -11983,13 +12029,13 @@ class PostRequest(_message.Message):
         copy_anonymous_files: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -15649,8 +15695,171 @@ class NewSyncRecords(_message.Message):
 Global___NewSyncRecords: _TypeAlias = NewSyncRecords  # noqa: Y015
 
 @_typing.final
+class Week(_message.Message):
+    """A week has materials and assignments. Its id is W and the number in Placement.week, up to W99. The first write with an id adds the week."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    POSITION_FIELD_NUMBER: _builtins.int
+    PUBLISH_AT_FIELD_NUMBER: _builtins.int
+    STOPPED_FIELD_NUMBER: _builtins.int
+    PUBLISHED_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    title: _builtins.str
+    """Empty: it is named by its number."""
+    position: _builtins.int
+    """Weeks are sorted by this, then by number. It begins as the number."""
+    stopped: _builtins.bool
+    """For staff: it was not published at its time, because a due date had passed or its publisher had lost the right."""
+    @_builtins.property
+    def publish_at(self) -> _timestamp_pb2.Timestamp:
+        """For staff: when its unpublished items are published. Absent: not yet."""
+
+    @_builtins.property
+    def published(self) -> _containers.RepeatedCompositeFieldContainer[Global___WeekItem]:
+        """The items that were published with it, in their order."""
+
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        title: _builtins.str = ...,
+        position: _builtins.int = ...,
+        publish_at: _timestamp_pb2.Timestamp | None = ...,
+        stopped: _builtins.bool = ...,
+        published: _abc.Iterable[Global___WeekItem] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["publish_at", b"publish_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "position", b"position", "publish_at", b"publish_at", "published", b"published", "stopped", b"stopped", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Week: _TypeAlias = Week  # noqa: Y015
+
+@_typing.final
+class WeekItem(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEM_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    PUBLISHED_AT_FIELD_NUMBER: _builtins.int
+    item_id: _builtins.str
+    title: _builtins.str
+    @_builtins.property
+    def published_at(self) -> _timestamp_pb2.Timestamp: ...
+    def __init__(
+        self,
+        *,
+        item_id: _builtins.str = ...,
+        title: _builtins.str = ...,
+        published_at: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["published_at", b"published_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["item_id", b"item_id", "published_at", b"published_at", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WeekItem: _TypeAlias = WeekItem  # noqa: Y015
+
+@_typing.final
+class NewWeekChange(_message.Message):
+    """No change publishes or hides an item."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WEEK_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    ITEM_IDS_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    week_id: _builtins.str
+    title: _builtins.str
+    delete: _builtins.bool
+    """Deletes the week, which must be empty."""
+    @_builtins.property
+    def item_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """These materials, scheduled materials and assignments become the last items of the week, in this order."""
+
+    def __init__(
+        self,
+        *,
+        week_id: _builtins.str = ...,
+        title: _builtins.str | None = ...,
+        item_ids: _abc.Iterable[_builtins.str] | None = ...,
+        delete: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_title", b"_title", "title", b"title"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_title", b"_title", "delete", b"delete", "item_ids", b"item_ids", "title", b"title", "week_id", b"week_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__title: _TypeAlias = _typing.Literal["title"]  # noqa: Y015
+    _WhichOneofArgType__title: _TypeAlias = _typing.Literal["_title", b"_title"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__title) -> _WhichOneofReturnType__title | None: ...
+
+Global___NewWeekChange: _TypeAlias = NewWeekChange  # noqa: Y015
+
+@_typing.final
+class NewWeekOrder(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WEEK_IDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def week_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """All weeks, also those that only a Placement names."""
+
+    def __init__(
+        self,
+        *,
+        week_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["week_ids", b"week_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewWeekOrder: _TypeAlias = NewWeekOrder  # noqa: Y015
+
+@_typing.final
+class NewWeekPublication(_message.Message):
+    """Publishes the unpublished items of a week. Without `now` and `at`, it cancels a scheduled publication."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WEEK_ID_FIELD_NUMBER: _builtins.int
+    NOW_FIELD_NUMBER: _builtins.int
+    AT_FIELD_NUMBER: _builtins.int
+    SOLUTION_IDS_FIELD_NUMBER: _builtins.int
+    week_id: _builtins.str
+    now: _builtins.bool
+    @_builtins.property
+    def at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def solution_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The accepting node sets this: the scheduled materials that may solve open work. They are put on hold instead."""
+
+    def __init__(
+        self,
+        *,
+        week_id: _builtins.str = ...,
+        now: _builtins.bool = ...,
+        at: _timestamp_pb2.Timestamp | None = ...,
+        solution_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "now", b"now", "solution_ids", b"solution_ids", "week_id", b"week_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewWeekPublication: _TypeAlias = NewWeekPublication  # noqa: Y015
+
+@_typing.final
 class Placement(_message.Message):
-    """The place of a material or an assignment in the course's folder. Before an assignment opens, students get only its week."""
+    """The place of a material or an assignment in the course's folder and weeks. Before an assignment opens, students get only its week."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -15658,9 +15867,17 @@ class Placement(_message.Message):
     WEEK_FIELD_NUMBER: _builtins.int
     WEEK_START_FIELD_NUMBER: _builtins.int
     EMBEDDED_FIELD_NUMBER: _builtins.int
+    WEEK_TITLE_FIELD_NUMBER: _builtins.int
+    WEEK_POSITION_FIELD_NUMBER: _builtins.int
+    POSITION_FIELD_NUMBER: _builtins.int
     path: _builtins.str
     """Links and pictures in its text are relative to this path."""
     week: _builtins.int
+    week_title: _builtins.str
+    """The title and the position of its Week, if staff have set them."""
+    week_position: _builtins.int
+    position: _builtins.int
+    """Its position in the week, from 1. 0 unless staff have put it there."""
     @_builtins.property
     def week_start(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -15674,14 +15891,22 @@ class Placement(_message.Message):
         week: _builtins.int | None = ...,
         week_start: _timestamp_pb2.Timestamp | None = ...,
         embedded: _abc.Iterable[Global___EmbeddedFile] | None = ...,
+        week_title: _builtins.str = ...,
+        week_position: _builtins.int | None = ...,
+        position: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_week", b"_week", "week", b"week", "week_start", b"week_start"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_week", b"_week", "_week_position", b"_week_position", "week", b"week", "week_position", b"week_position", "week_start", b"week_start"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_week", b"_week", "embedded", b"embedded", "path", b"path", "week", b"week", "week_start", b"week_start"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_week", b"_week", "_week_position", b"_week_position", "embedded", b"embedded", "path", b"path", "position", b"position", "week", b"week", "week_position", b"week_position", "week_start", b"week_start", "week_title", b"week_title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__week: _TypeAlias = _typing.Literal["week"]  # noqa: Y015
     _WhichOneofArgType__week: _TypeAlias = _typing.Literal["_week", b"_week"]  # noqa: Y015
+    _WhichOneofReturnType__week_position: _TypeAlias = _typing.Literal["week_position"]  # noqa: Y015
+    _WhichOneofArgType__week_position: _TypeAlias = _typing.Literal["_week_position", b"_week_position"]  # noqa: Y015
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__week) -> _WhichOneofReturnType__week | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__week_position) -> _WhichOneofReturnType__week_position | None: ...
 
 Global___Placement: _TypeAlias = Placement  # noqa: Y015
 

@@ -63,6 +63,7 @@ ACTIONS = {
     "change_schedule": "move or cancel what is scheduled",
     "change_staff": "change what assistants may do",
     "change_team_membership": "change their team",
+    "change_week": "change weeks",
     "claim": "claim work to grade",
     "close_quiz": "grade unfinished quizzes",
     "connect_provider": "connect their university account",
@@ -106,9 +107,12 @@ ACTIONS = {
     "moderate_thread": "moderate threads",
     "move_files": "move files",
     "open_poll": "open polls",
+    "order_weeks": "reorder weeks",
     "prepare_poll": "prepare polls",
     "publish_material": "publish materials",
     "publish_scheduled": "publish what is scheduled",
+    "publish_scheduled_week": "publish a scheduled week",
+    "publish_week": "publish weeks",
     "put_chunk": "store a chunk",
     "put_file": "upload files",
     "queue_notification_mails": "send e-mail",
@@ -223,6 +227,7 @@ NOUNS = (
     "trial",
     "tutoring",
     "user",
+    "week",
     "weights",
 )
 """Of the kinds of items."""

@@ -362,7 +362,12 @@ def _publications(course: LocalCourse, size: Size) -> None:
     id_ = course.send(
         INSTRUCTOR, schedule_material=log.ScheduleMaterial(at=on_day(7), version=version)
     ).item.id
+    course.send(INSTRUCTOR, change_week=lms.NewWeekChange(week_id="W1", title="Elections"))
+    course.send(INSTRUCTOR, order_weeks=lms.NewWeekOrder(week_ids=[f"W{week}" for week in range(14, 0, -1)]))
+    course.send(INSTRUCTOR, schedule_material=log.ScheduleMaterial(awaited_week_id="W1", version=version))
+    course.send(INSTRUCTOR, publish_week=lms.NewWeekPublication(week_id="W1", at=on_day(7)))
     course.now_ms = day_ms(7)
+    course.send(CLUSTER, "with one material", publish_scheduled_week=lms.NewWeekPublication(week_id="W1"))
     course.send(CLUSTER, "a material", publish_scheduled=log.PublishScheduled(scheduled_id=id_))
     sections = [log.Section(place="page 1", text=size.lecture)]
     again = log.ReextractMaterial(material_id="M1", version=1, extraction=99, sections=sections)

@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from pathlib import PurePosixPath
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, Material
+from bot.client.weeks import week_id
 from bot.core.command import BadValue
 from bot.core.date_phrases import END_OF_DAY, read_date
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from protos.limits import WEEKS_MAX
 from protos.shared.dates import moved
 
 MORNING = time(8)
 WEEK = timedelta(weeks=1)
-WEEKS_MAX = 99
 NOW = "now"
 
 _IN_NAME = re.compile(r"(?:(?<![^\W\d_])(week|woche|wk)[ _.-]*|^w)(\d{1,2})(?![^\W_])", re.IGNORECASE)
@@ -46,7 +48,7 @@ def week_in(path: PurePosixPath) -> int | None:
 
 
 def week_of(item: Material | Assignment) -> int | None:
-    """The week that the folder gives it, or else the one in its topic or title."""
+    """The week that staff or the folder give it, or else the one in its topic or title."""
     if item.placement.week is not None:
         return item.placement.week
     return week_in(PurePosixPath(item.topic if isinstance(item, Material) else "", item.title))
@@ -76,6 +78,34 @@ def week_named(words: str) -> int | None:
     """The week if the words are only its name, such as "Week 3"."""
     found = _IN_NAME.fullmatch(words.strip(" .?!"))
     return None if found is None else int(found[2])
+
+
+def week_word(words: str) -> str:
+    """Parses "3", "week 3" or the id "W3", and returns the number or the id. Raises BadValue."""
+    if re.fullmatch("W?[0-9]{1,2}", words.strip()):
+        return words.strip()
+    if (number := week_named(words)) is None:
+        raise BadValue(_("“{words}” is not a week. Enter its number, such as 3.", words=shorten(words)))
+    return str(number)
+
+
+def parse_week_id(words: str) -> str:
+    """Raises BadValue."""
+    return week_id(week_meant(week_word(words), {}))
+
+
+def week_meant(word: str, titles: Mapping[int, str]) -> int:
+    """The number of the week that a `week_word` means. A week that was renamed to "Week 5" is week 5 for
+    people. `titles` has the title of each week by its number."""
+    number = int(word.removeprefix("W"))
+    called_so = [week for week, title in titles.items() if week_in(PurePosixPath(title)) == number]
+    if word.startswith("W") or number in called_so or not called_so:
+        return number
+    return called_so[0]
+
+
+def week_name(number: int, title: str) -> str:
+    return title or _("Week {number}", number=number)
 
 
 def readable(name: str) -> str:

@@ -33,6 +33,7 @@ from bot.client.time_limits import TimeLimitCalls
 from bot.client.types import ImportCounts, Part, Receipt, Window
 from bot.client.users import UserCalls
 from bot.client.values import *
+from bot.client.weeks import WeekCalls
 from bot.core.errors import LmsError
 
 
@@ -49,6 +50,7 @@ class LmsClient(
     AutograderCalls,
     AnnouncementCalls,
     ScheduleCalls,
+    WeekCalls,
     SyncRecordCalls,
     QuizCalls,
     TimeLimitCalls,

@@ -182,6 +182,8 @@ __all__ = [
     "TutorPassage",
     "TutorPolicy",
     "Tutoring",
+    "Week",
+    "WeekItem",
 ]
 
 
@@ -193,6 +195,7 @@ class AssignmentRules:
     late: LatePolicy | None = None
     rubric: tuple[RubricLine, ...] = ()
     files: tuple[File, ...] = ()
+    awaited_week_id: str = ""
     on_paper: bool = False
     best_attempt: bool = False
     late_days_max: int | None = None
@@ -1239,6 +1242,9 @@ class Placement:
     week: int | None = None
     week_start: datetime | None = None
     embedded: tuple[EmbeddedFile, ...] = ()
+    week_title: str = ""
+    week_position: int | None = None
+    position: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1607,6 +1613,7 @@ class Scheduled:
     text: str = ""
     headings: tuple[Heading, ...] = ()
     placement: Placement
+    awaits_week: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -2077,3 +2084,21 @@ class UserFields:
     unsubscribed: bool = False
     email_unproved: bool = False
     created_at: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Week:
+    id: str = ""
+    number: int = 0
+    title: str = ""
+    position: int = 0
+    publish_at: datetime | None = None
+    stopped: bool = False
+    published: tuple[WeekItem, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WeekItem:
+    item_id: str = ""
+    title: str = ""
+    published_at: datetime | None = None

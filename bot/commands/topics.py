@@ -23,7 +23,7 @@ MATERIALS = Topic(
     N_("Materials"),
     (
         *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
-        *("scheduled", "sync"),
+        *("week", "publishweek", "scheduled", "sync"),
     ),
 )
 ASSIGNMENTS = Topic(

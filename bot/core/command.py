@@ -255,6 +255,8 @@ class Arg:
     """The choice that an earlier release made without asking. A script that does not answer gets it."""
     means_former: Callable[[Conversation[Any], Declared], Awaitable[bool]] | None = None
     """Whether the other values imply `former_value`."""
+    submit_label: LazyText | None = None
+    """If this argument is given, it replaces Command.submit_label."""
     label_on_card: Callable[[Mapping[str, str]], str] | None = None
     """With `decides`: returns the label of an only choice below the card, from the dialog's words."""
     decides: bool = False

@@ -255,6 +255,7 @@ class Forms:
         sent = dialog.words.keys() - (present.implied if present else ())
         has_card = command.always_confirms or (command.confirm and command.present)
         submit = _("Continue") if has_card or asks_secret(command) else _("Save")
+        labels = (arg.submit_label for arg in command.args if arg.submit_label and arg.name in sent)
         return Form(
             command=command.name,
             tag=_tag(dialog),
@@ -265,7 +266,7 @@ class Forms:
             kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in sent],
             last=next((arg.name for arg in command.args if arg.rest), ""),
             zone=self._conversation.calendar.zone.key,
-            submit=str(command.submit_label or submit),
+            submit=str(next(labels, command.submit_label or submit)),
             is_change=present is not None,
             error="" if is_explained else str(error),
             question=Text(),

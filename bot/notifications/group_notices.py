@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.client import Announcement, Assignment, Event, Material, Query
+from bot.client import Announcement, Assignment, Event, Material, Query, Week
 from bot.commands.questions.answers import answer_text, unfinished_answer
 from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
@@ -36,7 +36,7 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
             if reply is not None:
                 buttons = (*reply.buttons, (menu_button("ask"),))
                 reply = replace(reply, buttons=buttons, pinned=event.kind == lms_pb2.EVENT_KIND_ANNOUNCEMENT)
-        case Material():
+        case Material() | Week():
             reply = notification(event, calendar)
         case Assignment() as assignment if event.kind == lms_pb2.EVENT_KIND_DUE_SOON and not (
             assignment.questions or assignment.rules.on_paper

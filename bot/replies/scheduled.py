@@ -1,4 +1,4 @@
-"""The name of a material or an announcement that waits for its time."""
+"""Words for an item that waits for its time or its week."""
 
 from __future__ import annotations
 
@@ -11,3 +11,7 @@ def name_of(content: NewMaterial | NewAnnouncement | None) -> str:
     if isinstance(content, NewAnnouncement):
         return _("Announcement “{text}”", text=phrases.shorten(" ".join(content.text.split())))
     return content.title if content else ""
+
+
+def waits_for_week() -> str:
+    return _("Students get it when its week is published.")

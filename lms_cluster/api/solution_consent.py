@@ -80,6 +80,8 @@ def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int 
         old = Material.get_or_none(number=ids.MATERIAL.number(new.material_id), only_term=0)
         # Another title or topic gives nothing away.
         return None if old and old.file_id == new.material.file.sha256 else new.material, 0
+    if request.scheduled_material.awaited_week_id:
+        return None, None  # the publication of the week checks it
     if request.HasField("scheduled_material"):
         return request.scheduled_material.material, instant_ms(request.scheduled_material.at)
     change = request.schedule_change

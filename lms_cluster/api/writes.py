@@ -31,6 +31,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.publication import early_solutions
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.purge import STRAGGLER_SECONDS
@@ -130,6 +131,10 @@ class Writes:
         if kind in _WITH_TESTS:
             return await self._post_tests(kind, request, command, deadline)
         await self._require_session(token_sha256, deadline)
+        if kind == "week_publication":
+            await self.reader.barrier(deadline)
+            find = partial(early_solutions, request.week_publication.week_id, self.reader.now_ms())
+            request.week_publication.solution_ids[:] = await self.reader.read(find)
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, request, command, deadline)
         await self.reader.barrier(deadline)
@@ -303,6 +308,7 @@ def _fill_material(request: lms.PostRequest, command: Command) -> PublishMateria
     else:
         new, data = request.scheduled_material, command.schedule_material
         data.scheduled_id, data.material_id = new.scheduled_id, new.material_id
+        data.awaited_week_id = new.awaited_week_id
         if new.HasField("at"):
             data.at.CopyFrom(new.at)
         part, material = data.version, new.material

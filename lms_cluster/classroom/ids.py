@@ -52,6 +52,7 @@ COMMENT = IdKind("C", "comment")
 REGRADE = IdKind("R", "regrade")
 TEAM = IdKind("T", "team")
 SCHEDULED = IdKind("P", "scheduled item")
+WEEK = IdKind("W", "week")
 TERM = IdKind("", "term")
 AUDIT = IdKind("", "audit")
 """The id is the index of the log entry."""

@@ -1,4 +1,4 @@
-"""What readers get of the course's folder: the path and week of an item, and the files in its text.
+"""Where an item is in the course: its path, its week, and the files in its text.
 
 An embedded file has no id. It is read through its item, so it opens and is withdrawn with that.
 """
@@ -17,8 +17,11 @@ from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.sync import EmbeddedFile, Origin
+from storage.state.models.weeks import Week, WeekItem
 
 _origins = CompiledSelect(Origin.select().where(Origin.item_id.in_(LIST_PARAMETER)))
+_members = CompiledSelect(WeekItem.select().where(WeekItem.item_id.in_(LIST_PARAMETER)))
+_weeks = CompiledSelect(Week.select())
 _embedded = CompiledSelect(
     EmbeddedFile.select(EmbeddedFile, StoredFile)
     .join(StoredFile)
@@ -32,6 +35,8 @@ class Placements:
 
     def __init__(self, item_ids: Sequence[str], search: Search) -> None:
         self._origins = {row.item_id: row for row in _origins.rows(list(item_ids))}
+        self._weeks = {row.number: row for row in _weeks.rows()}
+        self._members = {row.item_id: row for row in _members.rows(list(item_ids))} if self._weeks else {}
         self._embedded = [] if search.keys is None else list(_embedded.rows(list(item_ids)))
 
     def add_week(self, item_id: str, placement: lms.Placement) -> None:
@@ -40,6 +45,12 @@ class Placements:
             placement.week = origin.week
             if origin.week_start_ms is not None:
                 placement.week_start.CopyFrom(timestamp(origin.week_start_ms))
+        if member := self._members.get(item_id):
+            if member.week_id != placement.week:
+                placement.ClearField("week_start")
+            placement.week, placement.position = member.week_id, member.position
+        if placement.HasField("week") and (week := self._weeks.get(placement.week)):
+            placement.week_title, placement.week_position = week.title, week.position
 
     def add_all(self, item_id: str, placement: lms.Placement, text: lms.File | str) -> None:
         """`text`: the material's file, or the instructions. The reader must be allowed to read it."""

@@ -1,5 +1,5 @@
-"""Proposes what is due at a certain time: scheduled materials and announcements, notifications, the grades
-of unfinished quizzes, and the expiry of requests to join. Only the leader does.
+"""Proposes what is due at a certain time: scheduled weeks, materials and announcements, notifications, the
+grades of unfinished quizzes, and the expiry of requests to join. Only the leader does.
 
 Apply decides whether it is still due, so that two leaders cannot do it twice.
 """
@@ -20,6 +20,7 @@ from lms_cluster.classroom.invitations.approvals import expired_requests
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.quizzes.closing import quizzes_to_close
 from lms_cluster.classroom.quizzes.outages import needs_mark
+from lms_cluster.classroom.weeks.publication import due_weeks
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import (
@@ -99,6 +100,7 @@ def scheduled_commands(now_ms: int) -> list[Command]:
         Command(publish_scheduled=PublishScheduled(scheduled_id=id_, awaited_id=awaited_by(id_, now_ms)))
         for id_ in due_for_publication(now_ms)
     ]
+    publications += [Command(publish_scheduled_week=week) for week in due_weeks(now_ms)]
     expiries = [Command(expire_join_requests=ExpireJoinRequests())] if expired_requests(now_ms) else []
     marks = [Command(mark_uptime=MarkUptime())] if needs_mark(now_ms) else []
     return marks + publications + openings + reminders + closings + reviews + expiries

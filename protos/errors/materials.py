@@ -43,6 +43,20 @@ ERRORS = {
     ),
     # Materials
     "MATERIAL_WITHDRAWN": (Code.FAILED_PRECONDITION, "{material} was already withdrawn."),
+    "UNPUBLISHED": (
+        Code.FAILED_PRECONDITION,
+        "{assignment} is not published yet. It is published with its week.",
+    ),
+    "WEEK_FULL": (Code.FAILED_PRECONDITION, "A week can have at most {max} items. Use another week."),
+    "WEEK_NOT_EMPTY": (Code.FAILED_PRECONDITION, "The week is not empty. Move or delete its items first."),
+    "NOTHING_UNPUBLISHED": (
+        Code.FAILED_PRECONDITION,
+        "The week has nothing unpublished. Add a file or an assignment first.",
+    ),
+    "DUE_BEFORE_PUBLICATION": (
+        Code.FAILED_PRECONDITION,
+        "{assignment} would be due before students get it. Change its due date first.",
+    ),
     "NOT_SCHEDULED": (Code.FAILED_PRECONDITION, "{item} was already published or cancelled."),
     "TOO_MANY_SCHEDULED": (
         Code.FAILED_PRECONDITION,

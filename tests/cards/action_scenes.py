@@ -16,6 +16,7 @@ CONFIRM_NOTHING = {
     *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes", "take_over"),
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback", "set_region"),
     *("start_thread", "reply_in_thread", "edit_post", "change_thread", "mark_threads_read", "set_forum_mode"),
+    *("name_week", "delete_week", "order_weeks", "put_in_week", "rename_item"),
     *("save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),
     # They name the file and the student that the page has shown. The tests of scans have their rivals.

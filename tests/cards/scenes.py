@@ -44,6 +44,8 @@ SCENES = {
     "answergap": Scene("grace: /answergap Q2 Yes. | [Keep]", "alan: /answer Q2 Never."),
     "dismissgap": Scene("grace: /dismissgap Q2"),
     "scheduled": Scene("grace: /scheduled P1 now", "alan: /scheduled P1 2026-12-24 09:00", "24 Dec"),
+    "week": Scene("grace: doubtful.txt /week 1"),
+    "publishweek": Scene("grace: final.txt /week 1 | /publishweek 1 now", "alan: newer.md /week 1", "newer"),
     "copyassignment": Scene('grace: /copyassignment A2 Again "2026-11-20 12:00"'),
     "changeassignment": Scene(
         "grace: /changeassignment A2 rubric clarity:10,proof:20", THIRD_GRADE, "Edsger"

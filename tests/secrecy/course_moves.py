@@ -14,7 +14,7 @@ from tests.secrecy.story import MINUTE_MS, Story, move
 SECTIONS = ("North", "South")
 
 
-def _material(story: Story, author: Person | None) -> tuple[Publication, dict[str, Any]]:
+def new_material(story: Story, author: Person | None) -> tuple[Publication, dict[str, Any]]:
     version = Publication(story.term, is_solution=story.chance(0.3))
     material: dict[str, Any] = {
         "title": story.mark(is_staff, version.shows_title),
@@ -28,7 +28,7 @@ def _material(story: Story, author: Person | None) -> tuple[Publication, dict[st
     return version, {"material": material, "sections": [version.page]}
 
 
-def _publish(published: dict[str, Publication], id_: str, version: Publication) -> None:
+def note_published(published: dict[str, Publication], id_: str, version: Publication) -> None:
     if id_ in published:
         published[id_].is_current, version.edits = False, published[id_].edits + 1
     published[id_], version.id, version.is_current = version, id_, True
@@ -37,16 +37,16 @@ def _publish(published: dict[str, Publication], id_: str, version: Publication) 
 @move(3)
 def publish_material(story: Story) -> None:
     author = story.author_for("publish_material")
-    version, new = _material(story, author)
-    _publish(story.materials, story.send("publish_material", author, **new).item.id, version)
+    version, new = new_material(story, author)
+    note_published(story.materials, story.send("publish_material", author, **new).item.id, version)
 
 
 @move(2)
 def replace_material(story: Story) -> None:
     id_, author = story.pick(story.materials), story.author_for("replace_material")
-    version, new = _material(story, author)
+    version, new = new_material(story, author)
     story.send("replace_material", author, material_id=id_, version=new)
-    _publish(story.materials, id_, version)
+    note_published(story.materials, id_, version)
 
 
 @move()
@@ -83,7 +83,7 @@ def announce(story: Story) -> None:
         done = {work.student for work in story.work if work.task is task and work.is_handed_in}
         asked = (each for each in story.students if version.section in ("", each.section))
         new["without_work"], version.recipients = task.id, frozenset(asked) - done
-    _publish(story.announcements, story.send("announce", **new).item.id, version)
+    note_published(story.announcements, story.send("announce", **new).item.id, version)
 
 
 @move(2)
@@ -91,7 +91,7 @@ def edit_announcement(story: Story) -> None:
     old = story.pick(list(story.announcements.values())[-3:])
     new = replace(old)
     story.send("edit_announcement", announcement_id=old.id, text=_announced_text(story, new), edits=old.edits)
-    _publish(story.announcements, old.id, new)
+    note_published(story.announcements, old.id, new)
 
 
 def _soon(story: Story) -> object:
@@ -101,7 +101,7 @@ def _soon(story: Story) -> object:
 @move()
 def schedule_material(story: Story) -> None:
     author = story.author_for("schedule_material")
-    version, new = _material(story, author)
+    version, new = new_material(story, author)
     story.scheduled[story.send("schedule_material", author, at=_soon(story), version=new).item.id] = (
         version,
         "M",
@@ -126,7 +126,7 @@ def publish_scheduled(story: Story) -> None:
     new_id = f"{letter}{len(published) + 1}"
     # It is not published if its author has lost the right.
     if new_id in story.course.ids("grace", lms.KIND_MATERIAL if letter == "M" else lms.KIND_ANNOUNCEMENT):
-        _publish(published, new_id, version)
+        note_published(published, new_id, version)
         story.ids.append(new_id)
 
 
@@ -305,7 +305,15 @@ def start_term(story: Story) -> None:
     story.term += 1
     for task, new_times in times.items():
         task.is_running = False
-        story.tasks.append(Task(f"A{len(story.tasks) + 1}", story.term, task.content, *new_times))
+        story.tasks.append(
+            Task(
+                f"A{len(story.tasks) + 1}",
+                story.term,
+                task.content,
+                *new_times,
+                awaited_week=task.awaited_week,
+            )
+        )
         story.ids.append(story.tasks[-1].id)
     story.people = [each for each in story.people if each.role != lms.ROLE_GROUP]
     story.scheduled.clear()

@@ -24,7 +24,7 @@ def dates(opens_ms: int, closes_ms: int) -> dict[str, Any]:
     return {"opens": at(opens_ms), "due": at(closes_ms), "cutoff": at(closes_ms)}
 
 
-def _texts(story: Story, content: Content, author: Person | None) -> dict[str, Any]:
+def task_texts(story: Story, content: Content, author: Person | None) -> dict[str, Any]:
     def tasks_of(reader: Person) -> list[Task]:
         return [each for each in story.tasks if each.content is content and learns_in(reader, each.term)]
 
@@ -65,7 +65,7 @@ def _texts(story: Story, content: Content, author: Person | None) -> dict[str, A
 def create_assignment(story: Story) -> None:
     author, content = story.author_for("create_assignment"), Content(is_quiz=story.chance(0.4))
     times = random_times(story)
-    item = story.send("create_assignment", author, **_texts(story, content, author), **dates(*times)).item
+    item = story.send("create_assignment", author, **task_texts(story, content, author), **dates(*times)).item
     story.tasks.append(Task(item.id, story.term, content, *times))
 
 
@@ -73,7 +73,7 @@ def create_assignment(story: Story) -> None:
 def change_assignment(story: Story) -> None:
     task, author = story.pick(running(story)), story.author_for("change_assignment")
     content, times = Content(task.content.is_quiz), random_times(story)
-    new = _texts(story, content, author) | dates(*times)
+    new = task_texts(story, content, author) | dates(*times)
     story.send("change_assignment", author, assignment_id=task.id, version=task.version, assignment=new)
     task.content, task.version = content, task.version + 1
     task.opens_ms, task.closes_ms = times

@@ -88,13 +88,15 @@ class Task:
     version: int = 0
     is_running: bool = True
     """False after its withdrawal or the end of its term. From then on, nothing more opens."""
+    awaited_week: str = ""
+    """Until this week is published, not even the title is listed."""
     is_open: bool = False
     is_closed: bool = False
     partners: set[Person] = field(default_factory=set)
     """Those who were ever in a team for it, or invited to one."""
 
     def advance_to(self, now_ms: int) -> None:
-        if self.is_running:
+        if self.is_running and not self.awaited_week:
             self.is_open, self.is_closed = self.opens_ms <= now_ms, self.closes_ms < now_ms
             self.content.listed_in.add(self.term)
             if self.is_open:

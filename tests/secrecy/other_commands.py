@@ -24,7 +24,7 @@ WITHOUT_TEXT = (
     "set_disabled", "set_invitation", "set_section_due", "set_tutoring", "withdraw_join_request",
     "switch_mail", "issue_mail_link", "record_mail", "queue_notification_mails", "unsubscribe", "set_mail",
     "set_calendar_feed",
-    "hold_lease", "allow_reconnection", "move_files", "withdraw_regrade",
+    "hold_lease", "allow_reconnection", "move_files", "withdraw_regrade", "order_weeks",
 )  # fmt: skip
 ABOUT_OWN_ACCOUNT = (
     "connect_provider",

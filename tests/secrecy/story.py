@@ -58,6 +58,9 @@ class Story:
         self.announcements: dict[str, Publication] = {}
         self.scheduled: dict[str, tuple[Publication, str]] = {}
         """With the letter of the id that each will get."""
+        self.unpublished: dict[str, tuple[Publication, str]] = {}
+        """Materials by their id, with the week that they wait for."""
+        self.published_weeks: set[str] = set()
         self.regrades: dict[str, Person] = {}
         self.questions: list[Question] = []
         self.threads: list[Thread] = []

@@ -23,6 +23,7 @@ from tests.secrecy import (  # noqa: F401
     question_moves,
     reads,
     thread_moves,
+    week_moves,
 )
 from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT, send_random
 from tests.secrecy.story import MOVES, NotPossible, Story

@@ -55,6 +55,12 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     row, opens = Row(assignment.label, button=open_button(assignment)), assignment.opens_later
     if assignment.withdrawn:
         return replace(row, badge=Badge(_("Withdrawn")))
+    if assignment.rules.awaited_week_id:
+        return replace(
+            row,
+            when=chat.calendar.when_due(assignment.due, _("due")),
+            badge=Badge(_("Unpublished"), Tone.WARNING),
+        )
     if opens is not None and assignment.past_term:
         return replace(row, badge=Badge(_("Never opened")))
     if opens is not None:

@@ -41,6 +41,7 @@ from bot.replies.assignment_changes import describe_change
 from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
 from bot.replies.late_day_lines import late_days_available
+from bot.replies.scheduled import waits_for_week
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -223,6 +224,7 @@ async def assignment_card(
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
     details: list[Content] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
+        *([waits_for_week()] if assignment.rules.awaited_week_id and not assignment.withdrawn else []),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
         await _facts(chat, assignment, about, with_state=not is_hidden),
         *_extended(chat, assignment),

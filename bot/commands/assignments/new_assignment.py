@@ -9,6 +9,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
+from bot.arguments.weeks import parse_week_id
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -34,6 +35,7 @@ from bot.core.command import (
     PREPARED,
     Arg,
     BadValue,
+    ButtonOption,
     Card,
     OptionalFiles,
     Prepared,
@@ -42,16 +44,21 @@ from bot.core.date_phrases import END_OF_DAY
 from bot.core.dates import Calendar
 from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
-from bot.core.messages import FileRef, Reply
+from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.replies import button, card, saved_card, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
+from bot.replies.scheduled import waits_for_week
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from protos.shared.dates import moved_cutoff
 
+IN_WEEK = ButtonOption("week", parse_week_id, submit_label=N_("Add to the week"))
+"""Adds the new assignment or quiz to this week, unpublished."""
+
 
 class NewAssignmentArgs(TypedDict):
+    week: str | None
     title: str
     points: int
     due: datetime
@@ -98,6 +105,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     '/newassignment "Elections" 20 "fri 18:00" cutoff=+10d late=10%/day Explain PreVote.',
     MAY_ASSIGN,
     *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg),
+    IN_WEEK,
     ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True),
     OptionalFiles(
         "files",
@@ -201,7 +209,9 @@ def _publication_card(
     remarks += [] if has_task else [_("No instructions.")]
     warnings = [*readable_exam(content, chat.calendar.now(), has_files=bool(files)), *doubts]
     shown = card(
-        _("Publish the assignment “{title}”?", title=content.title),
+        _("Add “{title}” to the week?", title=content.title)
+        if content.rules.awaited_week_id
+        else _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
         *remarks,
         *([quote(content.instructions)] if content.instructions else []),
@@ -215,12 +225,24 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     scans = [button(_("Upload scans"), "scans", assignment.id).in_page] if assignment.rules.on_paper else []
     return saved_card(
         receipt,
-        phrases.published(assignment.id, assignment.title),
+        *created_lines(assignment),
         _described(chat, assignment.content, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
         *await new_in_no_group(chat),
-        buttons=[open_button(assignment), *scans, menu_button("assignments")],
+        buttons=[open_button(assignment), *scans, week_button(assignment) or menu_button("assignments")],
     )
+
+
+def created_lines(assignment: Assignment) -> list[str]:
+    """The headline for a new assignment or quiz, and a note if it is unpublished."""
+    if assignment.rules.awaited_week_id:
+        return [_("Added “{title}” to the week", title=assignment.title), waits_for_week()]
+    return [phrases.published(assignment.id, assignment.title)]
+
+
+def week_button(assignment: Assignment) -> Button | None:
+    week = assignment.rules.awaited_week_id
+    return button(_("Open the week"), "week", week) if week else None
 
 
 def _described(
@@ -268,7 +290,7 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
 
 def _content(values: NewAssignmentArgs) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
-    empty = AssignmentContent("", "", 0, values["due"], AssignmentRules())
+    empty = AssignmentContent("", "", 0, values["due"], AssignmentRules(awaited_week_id=values["week"] or ""))
     content = ASSIGNMENT_SETTINGS.with_values(empty, values)
     return ASSIGNMENT_SETTINGS["final"].put(content, False) if values["paper"] else content
 

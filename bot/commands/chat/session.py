@@ -581,7 +581,11 @@ def waiting_card(
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:
-    return [menu_button(name) for name in FIRST_STEPS[roles - PERMISSIONS]]
+    buttons = []
+    for step in map(menu_button, FIRST_STEPS[roles - PERMISSIONS]):
+        # In a page, a week is built in its place.
+        buttons += [step.outside_page, button(step.label, "week").in_page] if step.data == "sync" else [step]
+    return buttons
 
 
 def _signed_in_as(user: User) -> str:

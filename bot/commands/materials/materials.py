@@ -408,7 +408,7 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
         *removed,
         *notes,
         *await _missing_file_lines(chat, material),
-        *_unread_file_lines(receipt),
+        *unread_file_lines(receipt),
         buttons=[
             *_preview_button(material, removed),
             button(_("Open"), "materials", material.id),
@@ -428,7 +428,7 @@ async def _upload_several(chat: Chat, values: UploadArgs) -> Reply:
         notes = await notes_about_material(chat, new.title, sent)
         receipt = await _add(chat, request_id, new, at)
         removed = await removed_from_stored(chat, receipt.item.id, file)
-        rows.append(Row(new.title, [*removed, *notes, *_unread_file_lines(receipt)]))
+        rows.append(Row(new.title, [*removed, *notes, *unread_file_lines(receipt)]))
     headline = (
         _("Scheduled these materials for {when}", when=chat.calendar.absolute(at))
         if at
@@ -447,7 +447,7 @@ async def _schedule(chat: Chat, new: NewMaterial, at: datetime, notes: Sequence[
         *([_without_text(new.file)] if receipt.without_text else []),
         *await removed_from_stored(chat, receipt.item.id, new.file),
         *notes,
-        *_unread_file_lines(receipt),
+        *unread_file_lines(receipt),
     )
 
 
@@ -463,7 +463,7 @@ async def _missing_file_lines(chat: Chat, material: Material) -> list[str]:
     return [*lines, _("Upload these files too, or send the whole folder with /sync.")] if lines else []
 
 
-def _unread_file_lines(receipt: Receipt[Any]) -> list[str]:
+def unread_file_lines(receipt: Receipt[Any]) -> list[str]:
     if receipt.unread:
         return [f"{receipt.unread}."]
     shown = receipt.skipped_files[:SKIPPED_SHOWN_MAX]

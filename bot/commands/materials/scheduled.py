@@ -23,7 +23,7 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
-from bot.replies.scheduled import name_of
+from bot.replies.scheduled import name_of, waits_for_week
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
 
@@ -114,7 +114,7 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    items = await chat.lms.scheduled()
+    items = [each for each in await chat.lms.scheduled() if not each.awaits_week]
     if not items:
         return card(
             _("Nothing is scheduled."),
@@ -150,12 +150,14 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         _label(item),
         *_when(chat, item),
         *details,
-        _("To move it, reply with the new date."),
+        _("To publish it apart from its week, reply with a date.")
+        if item.awaits_week
+        else _("To move it, reply with the new date."),
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
             button(_("Publish now"), "scheduled", item.id, NOW),
             button(_("Delete"), "scheduled", item.id, CANCEL).dangerous,
-            menu_button("scheduled"),
+            menu_button("week" if item.awaits_week else "scheduled"),
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
         document=material_document(item),
@@ -168,6 +170,8 @@ def _label(item: Scheduled) -> str:
 
 
 def _when(chat: Chat, item: Scheduled) -> list[str]:
+    if item.awaits_week:
+        return [waits_for_week()]
     if item.stopped:
         return [_why_stopped(item)]
     at = item.delayed_until or item.at

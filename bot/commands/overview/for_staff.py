@@ -112,7 +112,7 @@ def _course(chat: Chat) -> Listing:
     people = menu_button("users") if Role.ADMINISTRATOR in chat.roles else button(_("Students"), "progress")
     rows = (
         (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
-        (menu_button("materials"), menu_button("upload"), menu_button("sync")),
+        (menu_button("materials"), menu_button("upload"), button(_("Publish a week"), "week")),
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
         (menu_button("polls"), menu_button("preparepoll"), menu_button("attendance")),
         (people, menu_button("invite"), menu_button("teams")),
@@ -123,10 +123,10 @@ def _course(chat: Chat) -> Listing:
 
 def _first_steps() -> Listing:
     steps = (
-        ("invite", _("One link for all students")),
-        ("sync", _("Materials and assignments from a folder")),
+        (menu_button("invite"), _("One link for all students")),
+        (button(_("Publish a week"), "week"), _("Files, assignments and quizzes")),
     )
-    rows = [Row(menu_button(name).label, [detail], button=menu_button(name)) for name, detail in steps]
+    rows = [Row(step.label, [detail], button=step) for step, detail in steps]
     return Listing(rows, _("First steps"))
 
 

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any, TypeVar
 
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Event, Forum, Grade, Material, Part, Query, Thread
+from bot.client import Announcement, Assignment, Event, Forum, Grade, Material, Part, Query, Thread, Week
 from bot.commands.announcements.news import (
     LATELY,
     StaffAnswer,
@@ -91,10 +91,13 @@ class StudentOverview:
             self._answered.change(lambda kept: None if _outdates_answers(event, kept) else kept)
         elif isinstance(item, Announcement):
             self._announcements.change(lambda kept: _newest(_with(kept, item)))
-        elif isinstance(item, Material) and event.kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN:
-            self._materials.change(lambda kept: _without_material(kept, item))
         elif isinstance(item, Material):
-            self._materials.change(lambda kept: _with(kept, item))
+            is_gone = event.kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN
+            self._materials.change(
+                lambda kept: _without_material(kept, item) if is_gone else _with(kept, item)
+            )
+        elif isinstance(item, Week):
+            parts = self._materials, self._assignments
         elif isinstance(item, Query):
             if (answer := staff_answer(item)) is None:
                 return False

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.chat import Chat
-from bot.client import Announcement, Event, Material, Query
+from bot.client import Announcement, Event, Material, Query, Week
 from bot.commands.overview.for_staff import StaffOverview
 from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview
 from bot.core.messages import Role
@@ -30,6 +30,8 @@ def topics(event: Event) -> tuple[str, ...]:
         return ()
     if event.kind in ABOUT_THREADS or isinstance(event.item, Query):
         return ("questions",)
+    if isinstance(event.item, Week):
+        return ("materials", "work")
     if isinstance(event.item, Material):
         return ("materials",)
     is_about_work = TOPIC_OF_EVENT.get(event.kind) in {"assignments", "grades", "reminders", "submissions"}

@@ -10,13 +10,15 @@ from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work, urgent_badge
 from bot.commands.assignments.assignments import assignment_card, by_urgency, find_assignment
 from bot.commands.materials.materials import material_facts
+from bot.commands.materials.outline import read_outline
 from bot.commands.materials.overview import material_groups, material_row
 from bot.commands.places import router
 from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, name_term
 from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import MAY_ASSIGN, SIGNED_IN
+from bot.core.command import MAY_ASSIGN, MAY_PUBLISH, SIGNED_IN
+from bot.core.context import PAST_TERM
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.richtext import lines
@@ -81,15 +83,20 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
         view = await _with_threads(chat, card_view(card, menu_button("materials")), request.item)
         return replace(view, notes_look=chat.role is Role.STUDENT)
     found = await chat.lms.materials()
-    groups = material_groups(found, chat.calendar.now())
-    return PlaceView(
+    view = PlaceView(
         _("Materials"),
         details(*([] if found else [_("There are no materials yet.")])),
-        [menu_button("upload"), menu_button("sync")] if chat.role is Role.INSTRUCTOR else [],
+        [menu_button("upload"), button(_("Sync a folder"), "sync")] if chat.role is Role.INSTRUCTOR else [],
         search=_("Search the materials") if found else "",
-        groups=[await _matching(chat, found, request.words)] if request.words else groups,
         notes_look=chat.role is Role.STUDENT,
     )
+    if request.words:
+        return replace(view, groups=[await _matching(chat, found, request.words)])
+    view = replace(view, groups=await material_groups(chat, found, await chat.lms.assignments()))
+    if PAST_TERM.get() or not chat.roles & MAY_PUBLISH:
+        return view
+    hint = _("Add files, assignments and quizzes to a week. Students see them only when you publish it.")
+    return replace(view, details=details(hint), outline=await read_outline(chat))
 
 
 async def _matching(chat: Chat, materials: list[Material], words: str) -> Listing:

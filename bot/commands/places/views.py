@@ -15,6 +15,7 @@ from bot.arguments.sections import (
 )
 from bot.chat import Chat
 from bot.client import Part
+from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.i18n import _
@@ -76,6 +77,8 @@ class PlaceView:
     has_more: bool = False
     files: Sequence[PlaceFile] = ()
     document: Document | None = None
+    outline: Outline | None = None
+    """For staff who may build weeks. The page shows it instead of `groups`."""
     notes_look: bool = False
     """The page sends the action `note_look` when the user has opened it."""
     fresh_seconds: int = 0

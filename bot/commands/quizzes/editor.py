@@ -10,6 +10,7 @@ from typing import Annotated, ClassVar
 from uuid import uuid4
 
 from bot import arguments
+from bot.arguments.weeks import parse_week_id
 from bot.chat import Chat
 from bot.client import (
     ChangedAssignment,
@@ -108,6 +109,8 @@ class QuizEdits(WhichQuiz):
     sets_settings: bool
     """False if they stay: nodes refuse settings during an upgrade from 0.6.0."""
     rescoring: Rescoring | None = None
+    week: Annotated[str, parse_week_id] | None = None
+    """A new quiz is added to this week, unpublished."""
 
     @property
     def uploads(self) -> set[str]:
@@ -266,6 +269,7 @@ class _Reader:
 
     def __init__(self, chat: Chat, request: QuizEdits, before: Quiz) -> None:
         self.before = before
+        self._week = request.week
         self.problems: list[EditorProblem] = []
         self._chat, self._edited, self._pictures = chat, request.quiz, Pictures()
         self._untouched = {edited_from(each): each for each in before.questions}
@@ -334,6 +338,7 @@ class _Reader:
         if closes is None:
             return None
         return QuizPlan(
+            week=self._week,
             title=typed.title.strip(),
             closes=closes,
             opens=opens,

@@ -29,7 +29,13 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.change_assignment import send_change, try_change
-from bot.commands.assignments.new_assignment import new_in_no_group, opens_at_night
+from bot.commands.assignments.new_assignment import (
+    IN_WEEK,
+    created_lines,
+    new_in_no_group,
+    opens_at_night,
+    week_button,
+)
 from bot.commands.assignments.rescoring import (
     WithRescoring,
     choose_rescoring,
@@ -44,7 +50,6 @@ from bot.content.quiz_formats.groups import describe_groups, group_name
 from bot.content.quiz_formats.pictures import Pictures, upload_pictures
 from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
-from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
     MAY_ASSIGN,
@@ -99,6 +104,7 @@ _FORMAT = N_(
 
 
 class QuizPlan(TypedDict):
+    week: str | None
     title: str
     closes: datetime
     opens: datetime | None
@@ -123,7 +129,9 @@ async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
     return card(
-        _("Publish the quiz “{title}”?", title=values["title"]),
+        _("Add “{title}” to the week?", title=values["title"])
+        if values["week"]
+        else _("Publish the quiz “{title}”?", title=values["title"]),
         *describe_new(chat, quiz, values),
         *remarks,
         describe(quiz.questions),
@@ -189,6 +197,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         )
     ),
     *QUIZ_SETTINGS.args(),
+    IN_WEEK,
     _ONLY,
     Arg(
         "questions",
@@ -218,15 +227,17 @@ async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     quiz = receipt.item
     return saved_card(
         receipt,
-        phrases.published(quiz.id, quiz.title),
+        *created_lines(quiz),
         *describe_new(chat, written, values),
         *await new_in_no_group(chat),
-        buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
+        buttons=[open_button(quiz), week_button(quiz) or button(_("Results"), "quiz", quiz.id)],
     )
 
 
 def _content(plan: QuizPlan) -> AssignmentContent:
-    rules = AssignmentRules(cutoff=plan["closes"], attempts_max=_attempts(plan))
+    rules = AssignmentRules(
+        cutoff=plan["closes"], attempts_max=_attempts(plan), awaited_week_id=plan["week"] or ""
+    )
     return _SHARED_OPTIONS.with_values(AssignmentContent(plan["title"], "", 0, plan["closes"], rules), plan)
 
 

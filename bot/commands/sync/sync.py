@@ -9,12 +9,15 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import filterfalse
+from pathlib import PurePosixPath
 from typing import NotRequired
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.client.long_work import long_work
+from bot.commands.materials.materials import UPLOADS_MAX
+from bot.commands.materials.week_files import add_files, preview_files
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
@@ -61,9 +64,11 @@ LINES_SHOWN = 6
 """The most lines of one section in a reply. An attached file has all of them."""
 _EXPORT_WORDS = words_in_all_languages(N_("export"))
 _SEND = N_(
-    "Please send the course's folder as a zip archive, with all weeks so far. For example, week01/ has "
-    "notes.md, slides.pdf, homework.md, test_homework.py and quiz.txt. Type export to get the current course."
+    "Please send the files of one week, such as PDFs, or the course's folder as a zip archive, with all "
+    "weeks so far. For example, week01/ has notes.md, slides.pdf, homework.md, test_homework.py and "
+    "quiz.txt. Type export to get the current course."
 )
+_ARCHIVE_ENDINGS = frozenset({"", ".zip", ".imscc", ".mbz", ".tar", ".gz", ".tgz", ".rar", ".7z"})
 
 
 class SyncArgs(Prepared):
@@ -76,6 +81,8 @@ async def preview_sync(chat: Chat, values: SyncArgs) -> Card | NoCard | None:
     """The card comes also without changes if there is a question, or the user has asked for the list."""
     if values["export"]:
         return None
+    if _are_loose(values["file"]):
+        return await preview_files(chat, None, values["file"])
     targets, review = _targets(values), _review(values)
     # A new card begins with the summary. The other views confirm what that has shown.
     views = {verb: key for verb, key, _item_id in _amendments(values) if verb in {LIST, SHOW}}
@@ -143,7 +150,7 @@ def amend_sync(values: SyncArgs, message: str) -> str | None:
     OptionalFiles(
         "file",
         _SEND,
-        files_max=1,
+        files_max=UPLOADS_MAX,
         unpacked=True,
         sent_together=True,
         own_endings=(".imscc", ".mbz"),
@@ -159,6 +166,8 @@ async def sync(chat: Chat, values: SyncArgs) -> Reply:
     if values["export"]:
         with long_work():
             return await _export(chat)
+    if _are_loose(values["file"]):
+        return await add_files(chat, int(values[PREPARED]), values["file"])
     plan = await _plan(chat, await _folder(chat, values), values, _progress(chat))
     confirmed = values[PREPARED].partition(" ")[0]
     missing, unsynced = plan.withdrawals_in(Section.WITHDRAW), plan.withdrawals_in(Section.UNSYNCED)
@@ -190,6 +199,11 @@ async def sync(chat: Chat, values: SyncArgs) -> Reply:
     return replace(reply, saved=bool(steps or plan.answers or plan.choices.open))
 
 
+def _are_loose(files: Sequence[FileRef]) -> bool:
+    """Whether these are the materials of a week. An archive beside other files is one of them."""
+    return any(PurePosixPath(file.name).suffix.lower() not in _ARCHIVE_ENDINGS for file in files)
+
+
 def _progress(chat: Chat) -> Progress:
     return Progress(lambda line: chat.send(card(line)))
 
@@ -201,6 +215,8 @@ async def _plan(chat: Chat, folder: Folder, values: SyncArgs, progress: Progress
 async def _folder(chat: Chat, values: SyncArgs) -> Folder:
     if not values["file"]:
         raise BadFiles(str(_SEND))
+    if len(values["file"]) > 1:
+        raise BadFiles(_("Please send the whole folder in one archive."))
     (file,) = values["file"]
     return await asyncio.to_thread(read_archive, file.name, await chat.content_of(file))
 

@@ -21,6 +21,7 @@ from bot.content.course_folder.folder_assignments import AssignmentReader, Folde
 from bot.content.course_folder.folder_materials import FolderMaterial, read_materials
 from bot.content.course_folder.folder_settings import SETTING_KEYS, FolderPart, read_settings
 from bot.content.course_folder.folder_tests import secret_tests
+from bot.content.course_folder.folder_weeks import FolderWeek, read_weeks
 from bot.content.course_folder.folder_weights import WEIGHT_KEYS, FolderWeights, read_weights, with_rules
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
@@ -31,7 +32,7 @@ from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import FILE_BYTES_MAX, TEXT_CHARACTERS_MAX
 
-_KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement")
+_KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement", "week")
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +59,11 @@ class Contents:
     """A course.toml to suggest, if the folder needs one."""
     exports: Sequence[str]
     """Says what is taken from an export of Canvas or Moodle."""
+    week_entries: Sequence[FolderWeek]
+
+    def awaited_week(self, path: str) -> int | None:
+        """The week that has this file among its unpublished items, if any."""
+        return next((week.number for week in self.week_entries if path in week.unpublished), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,6 +143,7 @@ def read_contents(
     announcements = [
         found for table in file.entries("announcement") if (found := _announcement(table, weeks))
     ]
+    week_entries = read_weeks(whole, file, weeks)
     problems.done()
     return Contents(
         materials,
@@ -150,6 +157,7 @@ def read_contents(
         weeks,
         "" if exports else draft.text(weeks.start),
         exports,
+        week_entries,
     )
 
 

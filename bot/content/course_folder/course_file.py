@@ -26,7 +26,14 @@ T = TypeVar("T")
 TEXT_BYTES_MAX = 1024 * 1024
 PROBLEMS_SHOWN = 15
 DIGITS_MAX = 100
-ENTRIES_MAX = {"material": 5_000, "announcement": 2_000, "assignment": 500, "quiz": 500, "group": 100}
+ENTRIES_MAX = {
+    "material": 5_000,
+    "announcement": 2_000,
+    "assignment": 500,
+    "quiz": 500,
+    "group": 100,
+    "week": 100,
+}
 
 _LONG_STRING = r'""".*?"""|\'\'\'.*?\'\'\''
 _SHORT_STRING = r""""(?>(?:[^"\\\n]|\\.)*)"|'[^'\n]*+'"""

@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 
 from bot import arguments
 from bot.arguments.titles import title_of
-from bot.arguments.weeks import WEEKS_MAX, Weeks, needs_week, readable, task_number, week_in
+from bot.arguments.weeks import Weeks, needs_week, readable, task_number, week_in
 from bot.client import File
 from bot.content.course_folder.course_file import Table, text_of
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -24,7 +24,7 @@ from bot.settings.kinds import CONTROL_CHARACTER
 from documents import text_files
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
-from protos.limits import TITLE_CHARACTERS_MAX
+from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
 
 _HTML = re.compile(r"(`[^`]*+`)|</?(?:a|b|i|em|strong|span|font|center|div|img|code|su[bp])(?:\s[^<>]*+)?/?>")
 _UNDERLINE = re.compile(r"=+[ \t]*(?:\n|$)")

@@ -23,6 +23,7 @@ from bot.client import (
     NewMaterial,
     Placement,
     Quiz,
+    Week,
     current_term,
 )
 from bot.content.autograder.options import OPTIONS
@@ -57,6 +58,13 @@ class _Stored:
     file: File
 
 
+@dataclass(frozen=True, slots=True)
+class _Placed:
+    path: str
+    placement: Placement
+    is_unpublished: bool
+
+
 async def exported_files(lms: LmsClient, calendar: Calendar) -> list[ArchiveMember]:
     """The course file comes first. Raises LmsError."""
     with current_term():
@@ -85,7 +93,9 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     assignments = [(each, quiz) for each, quiz in await existing_assignments(lms) if not each.withdrawn]
     weights = await lms.grade_weights()
     groups = weights.groups if weights else ()
-    dates = [each.at for each in scheduled if each.at] + [each.announced_at for each in announcements]
+    dates = [each.at for each in scheduled if each.at and not each.awaits_week] + [
+        each.announced_at for each in announcements
+    ]
     dates += [each.rules.opens or each.everybodys_due for each, _quiz in assignments]
     first = min(dates, default=calendar.now()).astimezone(calendar.course_zone).date()
     start = first - timedelta(first.weekday())
@@ -117,10 +127,12 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     for waiting in scheduled:
         if waiting.material and waiting.at:
             placement = (await lms.scheduled_item(waiting.id)).placement
-            export.add_material(waiting.id, waiting.material, waiting.at, placement, waiting.material_id)
+            at = None if waiting.awaits_week else waiting.at
+            export.add_material(waiting.id, waiting.material, at, placement, waiting.material_id)
     for assignment, quiz in assignments:
         tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
         export.add_assignment(assignment, quiz, groups, tests)
+    export.add_weeks(await lms.weeks())
     texts = [(each.announced_at, each.text, each.sections) for each in announcements]
     texts += [
         (each.at, each.announcement.text, each.announcement.sections)
@@ -154,6 +166,7 @@ async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[
 class _Export:
     def __init__(self, weeks: Weeks, settings: Mapping[str, object], entry_ids: Mapping[str, str]) -> None:
         self._entry_ids = entry_ids
+        self._placed: list[_Placed] = []
         self.weeks = weeks
         self.tables = [tomli_w.dumps({"start": weeks.start, **settings})]
         self.files: dict[str, _Stored | bytes] = {}
@@ -163,16 +176,25 @@ class _Export:
         self.tables.append(f"[[{kind}]]\n{tomli_w.dumps(given, multiline_strings=True)}")
 
     def add_material(
-        self, item_id: str, content: NewMaterial, at: datetime, placement: Placement, material_id: str = ""
+        self,
+        item_id: str,
+        content: NewMaterial,
+        at: datetime | None,
+        placement: Placement,
+        material_id: str = "",
     ) -> None:
-        """A synced material keeps its path, because links and pictures depend on that."""
-        default_folder = _week_folder(week_in(PurePosixPath(content.topic))) or MATERIALS
+        """A synced material keeps its path, because links and pictures depend on that. Without `at`, it
+        waits for its week."""
+        week = week_in(PurePosixPath(content.topic)) if placement.week is None else placement.week
+        default_folder = _week_folder(week) or MATERIALS
         folder = _folder_of(placement.path) if placement.path else default_folder
         self._store_embedded(item_id, placement)
-        publication = Publication(content, at if self._is_after_start(at) else None)
+        publication = Publication(content, at if at and self._is_after_start(at) else None)
+        path = self._store(folder, content.file.name, _Stored(item_id, content.file))
+        self._placed.append(_Placed(path, placement, is_unpublished=at is None))
         self.add(
             "material",
-            file=self._store(folder, content.file.name, _Stored(item_id, content.file)),
+            file=path,
             id=self._entry_ids.get(material_id or item_id),
             week=placement.week,
             **MATERIAL_SETTINGS.to_file(publication, self.weeks),
@@ -207,6 +229,7 @@ class _Export:
             name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
             path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
             settings = ASSIGNMENT_SETTINGS.without("instructions").to_file(item.content, self.weeks)
+        self._placed.append(_Placed(path, item.placement, is_unpublished=bool(rules.awaited_week_id)))
         self.add(
             "quiz" if quiz else "assignment",
             file=path,
@@ -217,6 +240,22 @@ class _Export:
             group=next((group.name for group in groups if item.id in group.assignment_ids), None),
             **(self._tests(folder, item.id, tests) if tests else {}),
         )
+
+    def add_weeks(self, weeks: Sequence[Week]) -> None:
+        """Call it after all materials and assignments were added."""
+        placed = sorted(self._placed, key=lambda each: each.placement.position)
+        for week in sorted(weeks, key=lambda each: (each.position, each.number)):
+            items = [
+                each for each in placed if each.placement.week == week.number and each.placement.position
+            ]
+            self.add(
+                "week",
+                number=week.number,
+                title=week.title or None,
+                items=[each.path for each in items] or None,
+                unpublished=[each.path for each in items if each.is_unpublished] or None,
+                publish=self.weeks.written(week.publish_at) if week.publish_at else None,
+            )
 
     def _tests(self, folder: str, item_id: str, settings: AutograderSettings) -> dict[str, object]:
         values = {key: (OPTIONS[name], OPTIONS[name].of(settings)) for key, name in TEST_KEYS.items()}

@@ -63,4 +63,4 @@ class Step(Line):
     effects: frozenset[int] = field(default=frozenset(), kw_only=True)
     """The digests of the effects that it had when it was planned."""
     runs_last: bool = field(default=False, kw_only=True)
-    """It may publish a solution now, so the nodes must first know the assignments and dates of this sync."""
+    """The nodes must first know the other items of this sync, for example before a solution is published."""

@@ -26,6 +26,7 @@ from bot.content.course_folder.plan_assignments import plan_assignments
 from bot.content.course_folder.plan_materials import plan_materials
 from bot.content.course_folder.plan_settings import plan_settings
 from bot.content.course_folder.plan_tests import plan_tests
+from bot.content.course_folder.plan_weeks import plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
 from bot.content.course_folder.progress import SILENT, Progress, changes_done
 from bot.content.course_folder.steps import Plan
@@ -63,6 +64,7 @@ async def plan_for(
         await plan_announcements(plan, scheduled)
         ids = await plan_assignments(plan)
         await plan_tests(plan, ids)
+        await plan_weeks(plan, materials, scheduled)
         await plan_weights(plan, ids)
         await plan_settings(plan)
     contents.embedder.list_unused()
@@ -82,7 +84,9 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     later = [each.material.file for each in scheduled if each.material]
     for assignment in (each for each in assignments if not each.withdrawn):
         has_opened = assignment.rules.opens is None or assignment.rules.opens <= now
-        (files if has_opened else later).extend(assignment.rules.files)
+        (files if has_opened and not assignment.rules.awaited_week_id else later).extend(
+            assignment.rules.files
+        )
     attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
     digests = frozenset(file.sha256 for file in files)
     bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)

@@ -19,6 +19,7 @@ from bot.client import (
     assignment_change,
     quiz_change,
 )
+from bot.client.weeks import week_id
 from bot.content.course_folder.answers import Verb
 from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.folder_assignments import FolderAssignment
@@ -169,7 +170,7 @@ async def plan_assignments(plan: Plan) -> dict[str, str]:
         elif content.due <= plan.calendar.now() and not content.rules.on_paper:
             plan.screening.leave_out(entry.key, _("Its due date has passed."), decides_points=True)
         elif await _create(plan, entry, ids):
-            ids[entry.key] = ""
+            ids[entry.key] = plan.item_ids[entry.path] = ""
     for item in missing:
         withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
         details = [WorkSoFar(item.work)] if item.work else []
@@ -230,6 +231,8 @@ def _item(plan: Plan, existing: Existing, titles: Sequence[str]) -> Item[Existin
 async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str]) -> bool:
     """Returns whether the plan has the step."""
     new, content, calendar = entry.value, entry.value.content, plan.calendar
+    if (week := plan.contents.awaited_week(entry.path)) is not None:
+        content = replace(content, rules=replace(content.rules, awaited_week_id=week_id(week)))
     embedded = await _embedded(plan, entry, content)
 
     async def post(lms: LmsClient, request_id: str, rules: AssignmentRules) -> str:
@@ -259,6 +262,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
 
     opens = content.rules.opens
     when = [calendar.absolute(opens)] if opens is not None and opens > calendar.now() else []
+    when += [] if week is None else [_("with its week")]
     due = ngettext(
         "{count} point, due {due}",
         "{count} points, due {due}",

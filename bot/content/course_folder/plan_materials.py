@@ -48,6 +48,8 @@ class _Existing:
     at: datetime | None = None
     """The scheduled time, or None if the material is published."""
     withdrawn: bool = False
+    awaited_week: int | None = None
+    """The week with which it is published, instead of at a time."""
 
 
 async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: Sequence[Scheduled]) -> None:
@@ -66,7 +68,10 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
             withdraw = partial(plan.lms.withdraw_material, material_id=item.id)
             await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=withdraw))
         elif item.value.at > plan.calendar.now():
-            await plan.add(cancellation(plan, item, item.value.id, item.name))
+            step = cancellation(plan, item, item.value.id, item.name)
+            await plan.add(
+                step if item.value.awaited_week is None else replace(step, details=[_("Unpublished")])
+            )
 
 
 def _items(
@@ -79,7 +84,10 @@ def _items(
     for waiting in scheduled:
         if waiting.material:
             # A material that is hidden until a date keeps its id.
-            existing[waiting.material_id or waiting.id] = _Existing(waiting.id, waiting.material, waiting.at)
+            week = waiting.placement.week if waiting.awaits_week else None
+            existing[waiting.material_id or waiting.id] = _Existing(
+                waiting.id, waiting.material, waiting.at, awaited_week=week
+            )
     titles = [old.content.title for old in existing.values() if not old.withdrawn]
     return [
         Item(
@@ -89,7 +97,7 @@ def _items(
             name=title_among(old.id, old.content.title, titles),
             title=old.content.title,
             content=old.content.file.sha256,
-            settings=_settings(old.content, old.at),
+            settings=_settings(old.content, old.at if old.awaited_week is None else None),
             hint=_hint(old.content),
             withdrawn=old.withdrawn,
             files=frozenset({old.content.file.sha256}),
@@ -99,6 +107,8 @@ def _items(
 
 
 def _entry(plan: Plan, new: FolderMaterial) -> Entry[FolderMaterial]:
+    if plan.contents.awaited_week(str(new.source.path)) is not None:
+        new = replace(new, opens=None)
     return Entry(
         value=new,
         key=str(new.source.path),
@@ -129,25 +139,34 @@ async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str
     lms, new, content = plan.lms, entry.value, entry.value.content
     later = new.opens if new.opens and new.opens > plan.calendar.now() else None
     embedded = await _embedded(plan, new, content, later)
+    week = plan.contents.awaited_week(entry.path)
 
     async def run(request_id: str) -> None:
         await plan.upload(new.source)
-        if later:
+        if week is not None:
+            id_ = (await lms.add_to_week(request_id, week, content)).item.id
+        elif later:
             id_ = (await lms.schedule_material(request_id, later, content)).item.id
         else:
             id_ = (await lms.add_material(request_id, content)).item.id
         await plan.record(entry, id_, embedded)
 
     details = [*([plan.calendar.absolute(later)] if later else []), *about_file, *embedded.details()]
-    section = Section.SCHEDULE if later else Section.PUBLISH
+    details += [] if week is None else [_("with its week")]
+    section = Section.SCHEDULE if later or week is not None else Section.PUBLISH
     runs_last = not later and _may_be_solution(content)
-    await plan.add(Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run, runs_last=runs_last))
+    step = Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run, runs_last=runs_last)
+    if await plan.add(step):
+        plan.item_ids[entry.path] = ""
 
 
 async def _change(
     plan: Plan, entry: Entry[FolderMaterial], item: Item[_Existing], about_file: list[str]
 ) -> None:
     lms, new, old, now = plan.lms, entry.value, item.value, plan.calendar.now()
+    if plan.contents.awaited_week(entry.path) is not None:
+        # The folder has no time for it, so it keeps the one that staff have given it since.
+        item = replace(item, settings={**item.settings, "opens": entry.settings["opens"]})
     differences = plan.compare(entry, item)
     plan.keep(entry.key, (_LABELS[name] for name in differences.from_chat))
     content = _merged(old.content, new.content, differences.from_folder)
@@ -159,7 +178,7 @@ async def _change(
         details.append(_("Notification: changed"))
     only_moves = old.at is not None and not details
     if "opens" in differences.from_folder:
-        details.append(describe_move(plan, old.at, later))
+        details.append(describe_move(plan, old.at if old.awaited_week is None else None, later))
     embedded, before = await _embedded(plan, new, content, later, old), await _placement(lms, old)
     if not details:
         await plan.record_unchanged(entry.key, entry, item.id, embedded, before)
@@ -172,7 +191,9 @@ async def _change(
             # A file from the chat is uploaded again, because a colleague may have sent it.
             is_in_folder = content.file.sha256 == new.content.file.sha256
             await (plan.upload(new.source) if is_in_folder else lms.upload_again(old.id, content.file))
-            if old.at is not None:
+            if old.awaited_week is not None and later == old.at:
+                await lms.add_to_week(request_id, old.awaited_week, content, scheduled_id=old.id)
+            elif old.at is not None:
                 await lms.schedule_material(request_id, later or now, content, scheduled_id=old.id)
             elif later:
                 await lms.schedule_material(request_id, later, content, material_id=old.id)

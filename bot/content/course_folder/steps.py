@@ -50,6 +50,8 @@ class Plan:
     remarks: list[Line] = field(default_factory=list)
     new_origins: list[Origin] = field(default_factory=list)
     """The origins to store for items without a step. A step stores the origin of its item itself."""
+    item_ids: dict[str, str] = field(default_factory=dict)
+    """The id of each item by its path in the folder. That of a new one is empty until its step has run."""
     _uploaded: set[str] = field(default_factory=set)
 
     @property
@@ -122,6 +124,7 @@ class Plan:
         self, entry: Entry[Any], item_id: str, embedded: Embedded, before: Placement | None = None
     ) -> None:
         """Ends a step: stores the item's pictures and includes, and its origin."""
+        self.item_ids[entry.path] = item_id
         if embedded.files or (before and before.embedded):
             files = [
                 EmbeddedFile(path=str(each.path), file=await self.upload(each)) for each in embedded.files
@@ -171,6 +174,8 @@ class Plan:
                 self.remember(entry.origin(item.id))
             else:
                 pairs.append((entry, item))
+                if item:
+                    self.item_ids[entry.path] = item.id
         for item in items:
             if item.origin and item in matching.in_doubt:
                 self.remember(replace(item.origin, in_doubt=True))

@@ -21,9 +21,9 @@ from lms_cluster.classroom.assignments.assignment_versions import (
 from lms_cluster.classroom.assignments.assignments import (
     NEW_CONTENT_FIELDS,
     assignment_item,
-    changeable_assignment,
     check_rules,
     check_task,
+    editable_assignment,
     notify_class,
     put_parts,
 )
@@ -32,6 +32,7 @@ from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.grading.moved_essays import move_comments
 from lms_cluster.classroom.grading.regions import move_regions
@@ -95,7 +96,7 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     },
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = editable_assignment(data.assignment_id)
     id_, version = ids.ASSIGNMENT.id(assignment.number), count_changes(assignment)
     if data.version != version:
         wrong = violation("version", "WRONG_VALUE", expected=version, sent=data.version)
@@ -171,7 +172,7 @@ def _rescoring(
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Its submissions and grades stay readable."""
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = editable_assignment(data.assignment_id)
     assignment.withdrawn_ms = context.now_ms
     assignment.save()
     notify_class(lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, assignment, context)
@@ -204,6 +205,7 @@ def _checked(
     files |= {(file.sha256, file.name): file for file in all_attached(new, context, fields)}
     after = lms.NewAssignment()
     after.CopyFrom(data)
+    after.awaited_week_id = before.awaited_week_id
     after.ClearField("files")
     after.files.extend(files[file.sha256, file.name] for file in data.files)
     return after
@@ -277,7 +279,7 @@ def _store(assignment: Assignment, after: lms.NewAssignment, context: ApplyConte
     for name, value in columns_of(after).items():
         setattr(assignment, name, value)
     is_known = assignment.announced_ms is not None
-    notified = is_known or (assignment.opens_ms or 0) <= context.now_ms
+    notified = is_known or has_opened(assignment, context.now_ms)
     if notified and (new_due or not is_known):
         assignment.announced_ms = context.now_ms
     assignment.save()

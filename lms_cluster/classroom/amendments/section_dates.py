@@ -8,7 +8,7 @@ from datetime import UTC
 from zoneinfo import ZoneInfo
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import assignment_item, changeable_assignment
+from lms_cluster.classroom.assignments.assignments import assignment_item, editable_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import due_messages, partner_groups, section_dues
@@ -23,7 +23,7 @@ from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared.dates import moved_cutoff
 from protos.shared.deadlines import first_ms
-from storage.state.models.assignments import Assignment, Extension
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.sets import insert_rows, values
@@ -61,7 +61,7 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
 )
 def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostResponse:
     """PostResponse.changed is the number of students whose date changes."""
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = editable_assignment(data.assignment_id)
     sections, due_ms, cutoff_ms = _checked(data, assignment)
     before = Extensions([assignment.number])
     of_sections = (SectionDue.assignment == assignment.number) & SectionDue.section.in_(sections)
@@ -105,6 +105,7 @@ def keep_passed_dates(moves: Mapping[str, Sequence[str]], context: ApplyContext)
     passed = Assignment.select().where(
         Assignment.number.in_(SectionDue.select(SectionDue.assignment))
         & (Assignment.past_term == 0)
+        & IS_PUBLISHED
         & (Assignment.due_ms < first_ms(context.now_ms))
     )
     assignments = [_PassedDates(row, moves) for row in passed.order_by(Assignment.number)]

@@ -26,8 +26,12 @@ from storage.state.models.assignments import (
 from storage.state.models.people import User
 from storage.state.sets import grouped
 
-_FIELDS = tuple(name for name in lms.NewAssignment.DESCRIPTOR.fields_by_name if name != "hundredths")
-"""The hundredths count as part of "points"."""
+_FIELDS = tuple(
+    name
+    for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
+    if name not in {"hundredths", "awaited_week_id"}
+)
+"""The hundredths count as part of "points", and a publication is no change."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
 
@@ -191,6 +195,8 @@ def _change(
     if reader.sees_only_open:
         both_open = was_open(before, row.replaced_ms) and was_open(after, row.replaced_ms)
         hidden = _TEXTS if both_open else _TEXTS | {"rubric"}
+        if before.awaited_week_id:
+            fields = []  # students never had that version
     shown = [name for name in fields if name not in hidden]
     return lms.AssignmentChange(
         changed_at=timestamp(row.replaced_ms),

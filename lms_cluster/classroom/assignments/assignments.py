@@ -44,6 +44,7 @@ from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
 from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.members import put_in_week
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import (
@@ -60,7 +61,14 @@ from protos.limits import (
 )
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
+from storage.state.models.assignments import (
+    IS_PUBLISHED,
+    Assignment,
+    AssignmentFile,
+    Extension,
+    ExtraAttempt,
+    RubricLine,
+)
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
@@ -88,6 +96,7 @@ NEW_CONTENT_FIELDS = {
     "QuizQuestion.fixed_choices": 13,
     "NewQuiz.groups": 13,
     "NewQuiz.settings": 13,
+    "NewAssignment.awaited_week_id": 14,
     "NewAssignment.hundredths": 9,
     "NewAssignment.on_paper": 9,
     "NewAssignment.best_attempt": 9,
@@ -189,6 +198,8 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
     check_rules(data, due_ms, fields, context)
     files = all_attached(data.files, context, fields)
     assignment = add_assignment(data, files, context)
+    if data.awaited_week_id:
+        put_in_week(data.awaited_week_id, ids.ASSIGNMENT.id(assignment.number))
     notify_class(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, assignment, context)
     item = assignment_item(
         assignment, submissions=0, rubric=data.rubric, files=files, questions=question_count(data.quiz)
@@ -204,7 +215,7 @@ def add_assignment(
 ) -> Assignment:
     """`data` is valid. `settings` are columns that it does not contain."""
     columns = {**settings, **columns_of(data)}
-    waits = (columns["opens_ms"] or 0) > context.now_ms
+    waits = data.awaited_week_id or (columns["opens_ms"] or 0) > context.now_ms
     assignment = Assignment.create(
         **columns,
         author=context.author.username,
@@ -268,7 +279,19 @@ def put_parts(assignment: Assignment, rubric: Iterable[lms.RubricLine], files: I
         )
 
 
+def require_published(assignment: Assignment) -> None:
+    """Raises LmsError UNPUBLISHED. A grade, an extension or a team would tell students of the assignment."""
+    if assignment.awaited_week_id:
+        raise lms_error("UNPUBLISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
+
+
 def require_changeable(assignment: Assignment) -> None:
+    """Raises LmsError UNPUBLISHED, WITHDRAWN, PAST_TERM."""
+    require_published(assignment)
+    _require_current(assignment)
+
+
+def _require_current(assignment: Assignment) -> None:
     """Raises LmsError WITHDRAWN, PAST_TERM."""
     require_not_withdrawn(assignment)
     if assignment.past_term:
@@ -286,8 +309,16 @@ def existing_assignment(assignment_id: str) -> Assignment:
     return ids.ASSIGNMENT.existing(Assignment, assignment_id)
 
 
+def editable_assignment(assignment_id: str) -> Assignment:
+    """For changes that staff can also make before it is published. Raises LmsError NO_SUCH_ITEM, WITHDRAWN,
+    PAST_TERM."""
+    assignment = existing_assignment(assignment_id)
+    _require_current(assignment)
+    return assignment
+
+
 def changeable_assignment(assignment_id: str) -> Assignment:
-    """Raises LmsError NO_SUCH_ITEM, WITHDRAWN, PAST_TERM."""
+    """Raises LmsError NO_SUCH_ITEM, UNPUBLISHED, WITHDRAWN, PAST_TERM."""
     assignment = existing_assignment(assignment_id)
     require_changeable(assignment)
     return assignment
@@ -389,7 +420,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
             rubric=rubrics.get(row.number, ()),
             files=files.get(row.number, ()),
             version=len(changes.get(row.number, ())),
-            changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
+            changes=[each for each in changes.get(row.number, ()) if each.fields or not student][
+                -CHANGES_SHOWN:
+            ],
             questions=question_count(quizzes[row.number]) if row.number in quizzes else 0,
         )
         item.assignment.extra_credit = row.number in optional
@@ -435,6 +468,8 @@ def _mark_begun_quizzes(items: Sequence[lms.Item], student: str) -> None:
 def _matching(search: Search) -> ModelSelect[Assignment]:
     query = search.of_assignment(Assignment.select(), Assignment.number)
     query = search.since(query, Assignment.created_ms)
+    if search.principal.sees_only_open:
+        query = query.where(IS_PUBLISHED)
     if search.principal.sees_only_open and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
     if search.filter.lacks_zeros:

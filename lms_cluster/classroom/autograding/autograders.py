@@ -6,7 +6,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
-    changeable_assignment,
+    editable_assignment,
     existing_assignment,
     require_not_withdrawn,
 )
@@ -60,7 +60,7 @@ from storage.state.sets import among
     new_fields=EXERCISE_FIELDS | {"NewAutograder.accepted_checks": EXERCISES_VERSION},
 )
 def set_autograder(data: SetAutograder, context: ApplyContext) -> lms.PostResponse:
-    assignment = changeable_assignment(data.request.assignment_id)
+    assignment = editable_assignment(data.request.assignment_id)
     context.object = ids.ASSIGNMENT.id(assignment.number)
     if data.request.remove:
         existing_autograder(assignment).delete_instance()

@@ -22,7 +22,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
 from protos.shared.deadlines import first_ms
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment, Extension, Reminder
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension, Reminder
 from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
@@ -35,6 +35,7 @@ def assignments_to_announce(now_ms: int) -> list[str]:
     opened = Assignment.select(Assignment.number).where(
         (Assignment.announced_ms.is_null() | (Assignment.announced_ms < Assignment.opens_ms))
         & Assignment.withdrawn_ms.is_null()
+        & IS_PUBLISHED
         & (Assignment.opens_ms <= now_ms)
         & (Assignment.cutoff_ms.is_null() | (Assignment.cutoff_ms >= first_ms(now_ms)))
         & (Assignment.past_term == 0)

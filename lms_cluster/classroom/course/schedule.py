@@ -39,13 +39,14 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms, timestamp
+from lms_cluster.classroom.weeks.members import change_item_id, member_id, put_in_week
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, PublishScheduled, ScheduleMaterial
 from storage.state.events import Audience
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.schedule import Scheduled, ScheduledText, is_waiting
+from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, ScheduledText, is_waiting
 from storage.state.search import passages_of
 from storage.state.sets import tuples
 
@@ -60,6 +61,7 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
         material=data.version.material,
         scheduled_id=data.scheduled_id,
         material_id=data.material_id,
+        awaited_week_id=data.awaited_week_id,
     )
 
 
@@ -72,6 +74,7 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     label="{author} schedules a material",
     fingerprint=_requested,
     since=9,
+    new_fields={"ScheduleMaterial.awaited_week_id": 14},
 )
 def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
     content = lms.Scheduled(material=data.version.material, agreed_dates=context.agreed_dates)
@@ -83,6 +86,8 @@ def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.Post
         row.material_id = material.number
     row.file_id, row.extraction = content.material.file.sha256, extraction_of(context)
     response = _save(row, content, context)
+    if data.awaited_week_id:
+        put_in_week(data.awaited_week_id, member_id(row))
     sections = PublishMaterial(sections=data.version.sections).SerializeToString(deterministic=True)
     ScheduledText.insert(scheduled=row.number, sections=sections).on_conflict_replace().execute()
     return response
@@ -117,9 +122,12 @@ def _new_or_replaced(
         row = Scheduled()
     else:
         raise lms_error("TOO_MANY_SCHEDULED", max=SCHEDULED_MAX)
-    if not data.HasField("at"):
+    if isinstance(data, ScheduleMaterial) and data.awaited_week_id:
+        row.at_ms = WITH_WEEK_MS
+    elif data.HasField("at"):
+        row.at_ms = _checked_time(data.at)
+    else:
         raise invalid_field("at", "EMPTY")
-    row.at_ms = _checked_time(data.at)
     row.author_id, row.stopped = context.author.username, False
     return row
 
@@ -257,9 +265,23 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
         notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, readers, "", context)
         context.object = ids.ANNOUNCEMENT.id(announcement.number)
     context.detail = ids.SCHEDULED.id(row.number)
-    move_origin(ids.SCHEDULED.id(row.number), context.object)
-    _clear_content(row)
+    _replace_by(row, context.object)
     return context.accepted()
+
+
+def publish_silently(row: Scheduled, context: ApplyContext) -> str:
+    """Publishes a scheduled material without an event, and returns the material's id."""
+    new = content_of(row).material
+    new.silent = True
+    material_id = ids.MATERIAL.id(_publish_material(row, new, context))
+    _replace_by(row, material_id)
+    return material_id
+
+
+def _replace_by(row: Scheduled, published_id: str) -> None:
+    move_origin(ids.SCHEDULED.id(row.number), published_id)
+    change_item_id(ids.SCHEDULED.id(row.number), published_id)
+    _clear_content(row)
 
 
 def _set_awaited(row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = ()) -> None:
@@ -335,7 +357,7 @@ def find_scheduled(search: Search) -> list[lms.Item]:
         if not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
             # During an upgrade, the hold cannot be stored.
             item.scheduled.awaited_id = awaited_by(item.id, search.now_ms)
-        item.scheduled.stopped = (
+        item.scheduled.stopped = not item.scheduled.awaits_week and (
             row.stopped or bool(item.scheduled.awaited_id) or not _author_may_publish(row)
         )
         if search.in_full and item.scheduled.HasField("material"):
@@ -361,6 +383,7 @@ def content_of(row: Scheduled) -> lms.Scheduled:
 def _item(row: Scheduled, author_name: str, periods: Sequence[tuple[int, int]]) -> lms.Item:
     data = content_of(row)
     data.author = author_name
+    data.awaits_week = row.at_ms == WITH_WEEK_MS
     if row.at_ms is not None:
         data.at.CopyFrom(timestamp(row.at_ms))
         if (delayed_ms := publication_ms(row.at_ms, periods)) > row.at_ms:

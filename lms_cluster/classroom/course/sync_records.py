@@ -16,6 +16,7 @@ from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.members import follow_folder
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.limits import (
@@ -54,6 +55,9 @@ def record_sync(data: lms.NewSyncRecords, context: ApplyContext) -> lms.PostResp
     for origin in data.origins:
         if _was_published_meanwhile(origin.item_id):
             continue
+        earlier_week = Origin.select(Origin.week).where(Origin.item_id == origin.item_id).scalar()
+        if origin.HasField("week") and origin.week != earlier_week:
+            follow_folder(origin.item_id, origin.week)
         Origin.insert(
             item_id=origin.item_id,
             path=origin.path,
@@ -136,7 +140,8 @@ def carry_into_new_term(copies: Mapping[str, str]) -> None:
     """Materials and the copies of assignments keep their origins. Changes in the chat were meant for the last
     class. So was a decision to publish a file, unless the new class sees the file anyway. `copies` has the
     new ids by the old ones."""
-    stays = Origin.item_id.startswith(ids.MATERIAL.letter) | Origin.item_id.in_(list(copies))
+    unpublished = [ids.SCHEDULED.id(row.number) for row in Scheduled.select().where(is_waiting())]
+    stays = Origin.item_id.startswith(ids.MATERIAL.letter) | Origin.item_id.in_([*copies, *unpublished])
     Origin.delete().where(~stays).execute()
     Origin.update(settings="", in_doubt=False, week_start_ms=None).execute()
     for old_id, new_id in copies.items():

@@ -29,6 +29,7 @@ from lms_cluster.classroom.submissions.submissions import awaits_grade
 from lms_cluster.classroom.threads.answers import delete_provisional_answers
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.members import carry_weeks_into_new_term
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -40,7 +41,7 @@ from storage.state.models.grading import GradeVersion, Regrade
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import AnswerCitation, KnownAnswer, Query
-from storage.state.models.schedule import Scheduled, is_waiting
+from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, is_waiting
 from storage.state.models.submissions import Submission
 from storage.state.search import delete_known_answers
 from storage.state.sets import values
@@ -88,6 +89,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
         copy_comments(numbers)
     new_ids = {ids.ASSIGNMENT.id(old): ids.ASSIGNMENT.id(new) for old, new in numbers.items()}
     copy_weights(new_ids, ended.number, context)
+    carry_weeks_into_new_term(new_ids, ended.number)
     carry_into_new_term(new_ids)
     store_rules(course_rules(ended.number))
     ended_id, started_id = ids.TERM.id(ended.number), ids.TERM.id(started.number)
@@ -121,7 +123,7 @@ def left_behind() -> lms.TermEffects:
     materials = Material.select(Material.number).where(_stays_with_term()).order_by(Material.number)
     return lms.TermEffects(
         students=class_list().count(),
-        scheduled=Scheduled.select().where(is_waiting()).count(),
+        scheduled=Scheduled.select().where(is_waiting(), Scheduled.at_ms != WITH_WEEK_MS).count(),
         ungraded=submissions.where(awaits_grade()).count(),
         drafts=grades.where(drafts & Assignment.withdrawn_ms.is_null()).count(),
         unanswered=regrades.count() + questions.count(),

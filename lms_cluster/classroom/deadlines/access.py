@@ -16,7 +16,7 @@ def access_by_dates(
     assignment: Assignment, dates: DueDates, attempt: int, time_ms: int
 ) -> lms.Access.ValueType:
     """Whether the student's dates and number of attempts allow this attempt."""
-    if assignment.opens_ms is not None and time_ms < assignment.opens_ms:
+    if assignment.awaited_week_id or time_ms < (assignment.opens_ms or 0):
         return lms.ACCESS_NOT_OPEN
     if dates.is_closed(time_ms):
         return lms.ACCESS_CLOSED
@@ -66,7 +66,7 @@ def describe_access(item: lms.Assignment, row: Assignment, dates: DueDates, used
     if dates.attempts_max:
         item.attempts_left = max(0, dates.attempts_max - used)
         item.closed_by_grade = dates.has_final_grade and not item.attempts_left
-    if not has_opened(row, now_ms):
+    if not (has_opened(row, now_ms) or row.awaited_week_id):
         item.opens_later.CopyFrom(item.opens)
     if dates.cutoff_ms is not None:
         item.closes.FromMilliseconds(dates.cutoff_ms)

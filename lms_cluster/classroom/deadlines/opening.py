@@ -27,6 +27,8 @@ def opening_clock_ms(assignment: Assignment, now_ms: int) -> int:
 
 def has_opened(assignment: Assignment, now_ms: int) -> bool:
     """Whether students may read its instructions, rubric, files and questions."""
+    if assignment.awaited_week_id:
+        return False
     return assignment.opens_ms is None or assignment.opens_ms <= opening_clock_ms(assignment, now_ms)
 
 

@@ -21,10 +21,12 @@ from lms_cluster.classroom.questions.visibility import (
     shared_question,
 )
 from lms_cluster.classroom.times import utc
+from lms_cluster.classroom.weeks.members import unpublished_assignments, unpublished_materials, week_number
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
 from storage.state.models.course import Announcement
 from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
+from storage.state.models.schedule import WITH_WEEK_MS
 from storage.state.models.support import SupportContact
 from storage.state.sets import among, tuples
 
@@ -34,6 +36,17 @@ without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
 # An approval names the text that it is for, and each step of moderation can be undone.
 without_effects("start_thread", "delete_posts", "mark_thread", "report_post")
 without_effects("moderate_thread", "set_forum_mode")
+without_effects("change_week", "order_weeks")
+
+
+@effects_of("publish_week")
+def _publishing_week(data: lms.NewWeekPublication, context: ApplyContext) -> Iterator[Effect]:
+    if data.now:
+        week = week_number(data.week_id)
+        for row in unpublished_materials(week):
+            yield Effect("PUBLISHES_ITEM", row.number, row.file_id, text=content_of(row).material.title)
+        for assignment in unpublished_assignments(week):
+            yield Effect("PUBLISHES_ITEM", assignment.number, text=assignment.title)
 
 
 @effects_of("replace_material", "withdraw_material")
@@ -53,7 +66,10 @@ def _rescheduling(
         row = changeable_item(data.scheduled_id, context)
         content = content_of(row)
         text = content.material.title or content.announcement.text
-        yield Effect("CURRENT_SCHEDULED", content, text=text, when=utc(row.at_ms or 0))
+        if row.at_ms == WITH_WEEK_MS:
+            yield Effect("CURRENT_UNPUBLISHED", content, text=text)
+        else:
+            yield Effect("CURRENT_SCHEDULED", content, text=text, when=utc(row.at_ms or 0))
 
 
 @effects_of("schedule_material")

@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
+from lms_cluster.classroom.assignments.assignments import require_not_withdrawn, require_published
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import late_policy
 from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
@@ -292,6 +292,7 @@ class _Check:
             if not grade.recorded:
                 raise _InvalidRow("", "NOT_SUBMITTED", student=grade.student, assignment=grade.assignment_id)
             require_not_withdrawn(assignment)
+            require_published(assignment)
             submission = Attempt(self._next_number + len(self.recorded), *key, 0, 0)
             self.recorded.append(NewWork(*key))
         elif grade.recorded and submission.attempt:

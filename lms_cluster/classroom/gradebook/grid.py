@@ -22,7 +22,7 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.limits import FILTER_PEOPLE_MAX
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import RubricScore
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
@@ -50,7 +50,9 @@ def _grid(search: Search) -> lms.GradeGrid:
     only = ids.ASSIGNMENT.number(wanted.assignment_id)
     if wanted.student:
         return lms.GradeGrid(history=_history(only or 0, wanted.student))
-    of_term = Assignment.select().where(Assignment.past_term == term, Assignment.withdrawn_ms.is_null())
+    of_term = Assignment.select().where(
+        Assignment.past_term == term, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED
+    )
     assignments = list(of_term.order_by(Assignment.due_ms, Assignment.number))
     columns = [row for row in assignments if only in (None, row.number)]
     grid = lms.GradeGrid()

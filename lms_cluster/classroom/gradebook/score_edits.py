@@ -10,7 +10,11 @@ from collections.abc import Mapping, Sequence
 
 from peewee import fn
 
-from lms_cluster.classroom.assignments.assignments import existing_assignment, require_not_withdrawn
+from lms_cluster.classroom.assignments.assignments import (
+    existing_assignment,
+    require_not_withdrawn,
+    require_published,
+)
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.gradebook.cells import (
     EXCUSED,
@@ -74,6 +78,7 @@ def enter_scores(data: lms.NewScores, context: ApplyContext) -> lms.PostResponse
 def _check(edits: Sequence[lms.ScoreEdit], assignment: Assignment, *, bonus: bool) -> None:
     """Raises LmsError WITHDRAWN, ASSIGNMENT_CHANGED, INVALID_FIELD."""
     require_not_withdrawn(assignment)
+    require_published(assignment)
     enrolled = enrolled_among((each.student for each in edits), assignment.past_term)
     most, named = 100 * POINTS_MAX if bonus else assignment.maximum, set()
     for each in edits:

@@ -25,7 +25,7 @@ from lms_cluster.classroom.standing.stored_grades import counting_grades, newest
 from lms_cluster.classroom.submissions.stored_work import load_attempts
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.materials import Material, Reading
 from storage.state.models.people import User
@@ -136,7 +136,7 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
     if left_term:
         readable &= material_existed_in(left_term)
     materials = Material.select().where(readable).count()
-    assignments = Assignment.select().where(is_counted & ~Assignment.on_paper).count()
+    assignments = Assignment.select().where(is_counted & IS_PUBLISHED & ~Assignment.on_paper).count()
     readings = Reading.select(Reading.user, fn.COUNT(Reading.material)).join(Material).where(readable)
     read = dict(tuples(readings.where(Reading.user.in_(usernames)).group_by(Reading.user)))
     work = Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct())).join(Assignment)

@@ -20,7 +20,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.missing_work import Duties
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 
 
 def explain_total(
@@ -46,7 +46,9 @@ def _parts(
     """The assignments of the total, except withdrawn ones and practice quizzes without a grade. Without
     groups, all assignments count."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
-    assignments = Assignment.select().where(counts).order_by(Assignment.due_ms, Assignment.number)
+    assignments = (
+        Assignment.select().where(counts, IS_PUBLISHED).order_by(Assignment.due_ms, Assignment.number)
+    )
     rows = {ids.ASSIGNMENT.id(row.number): row for row in assignments}
     numbers = [row.number for row in rows.values()]
     practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice} - released.keys()

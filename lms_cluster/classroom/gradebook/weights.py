@@ -23,7 +23,7 @@ from protos import lms_pb2 as lms
 from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared import fixed_unicode
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import GradeWeights
 from storage.state.sets import values
 
@@ -78,10 +78,12 @@ def _create(
     )
 
 
-def _assignment_ids(past_term: int) -> list[str]:
+def _assignment_ids(past_term: int, *, only_published: bool = False) -> list[str]:
     """The ids of the term's assignments that are not withdrawn."""
     rows = Assignment.select(Assignment.number).order_by(Assignment.number)
     rows = rows.where(Assignment.past_term == past_term, Assignment.withdrawn_ms.is_null())
+    if only_published:
+        rows = rows.where(IS_PUBLISHED)
     return [ids.ASSIGNMENT.id(number) for number in values(rows)]
 
 
@@ -138,12 +140,12 @@ def find_weights(search: Search) -> list[lms.Item]:
     row = newest_weights(search.past_term)
     if row is None or not search.includes(WEIGHTS_ID):
         return []
-    return [_item(row, shown_name(row.author))]
+    return [_item(row, shown_name(row.author), only_published=search.principal.sees_only_open)]
 
 
-def _item(row: GradeWeights, author: str) -> lms.Item:
+def _item(row: GradeWeights, author: str, *, only_published: bool = False) -> lms.Item:
     """The definition as clients see it, without withdrawn assignments."""
-    every = {id_: id_ for id_ in _assignment_ids(row.past_term)}
+    every = {id_: id_ for id_ in _assignment_ids(row.past_term, only_published=only_published)}
     stored = lms.NewGradeWeights.FromString(bytes(row.content))
     rules = with_assignments(stored.rules.rules, every)
     groups = [_with_assignments(group, every) for group in stored.groups]

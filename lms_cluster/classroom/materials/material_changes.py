@@ -16,6 +16,7 @@ from storage.state.events import Audience
 from storage.state.models.course import Audit
 from storage.state.models.log import Event
 from storage.state.models.materials import Material, MaterialVersion
+from storage.state.models.weeks import WeekItem
 from storage.state.search import replace_passages
 
 _NOTICES = (lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED)
@@ -37,7 +38,9 @@ def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) ->
     id_ = ids.MATERIAL.id(material.number)
     # Events have no index by their item, but audit records have.
     entries = Audit.select(Audit.log_index).where(Audit.object == id_)
-    if Event.select().where(Event.log_index.in_(entries) & Event.kind.in_(_NOTICES)).exists():
+    notices = Event.select().where(Event.log_index.in_(entries) & Event.kind.in_(_NOTICES))
+    with_week = WeekItem.select().where(WeekItem.item_id == id_, WeekItem.published_ms.is_null(False))
+    if notices.exists() or with_week.exists():
         context.notify(lms.EVENT_KIND_MATERIAL_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material))
 

@@ -67,7 +67,7 @@ def _refers_to(name: str, title: str) -> bool:
 def _guessed(name: str, assignments: Sequence[Assignment], time_ms: int) -> list[Assignment]:
     """A solution that names no assignment may belong to one with its number, to the one with the nearest due
     date, or to any that was to be due by now. It does not belong to one with another number."""
-    opened = [each for each in assignments if has_opened(each, time_ms)]
+    opened = [each for each in assignments if each.awaited_week_id or has_opened(each, time_ms)]
     nearest = min((abs(each.due_ms - first_ms(time_ms)) for each in opened), default=0)
     own = _NUMBER_OF_TASK.search(name)
 

@@ -19,7 +19,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import FREE_ABSENCES_MAX
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.polls import Attendance, AttendanceGrading, Lecture
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, tuples, values
@@ -46,7 +46,9 @@ def _column(last: AttendanceGrading | None, title: str = "") -> Assignment | Non
     """A new term has a copy of the last one's, with the same title."""
     current = Assignment.select().order_by(Assignment.number)
     rows = list(
-        current.where(Assignment.past_term == 0, Assignment.on_paper, Assignment.withdrawn_ms.is_null())
+        current.where(
+            Assignment.past_term == 0, Assignment.on_paper, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED
+        )
     )
     if last and last.assignment in rows:
         return last.assignment

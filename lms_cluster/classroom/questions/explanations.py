@@ -20,7 +20,7 @@ from protos.shared.deadlines import first_ms
 from protos.tutor_index import QUERY_CHARS_MAX
 from protos.tutor_pb2 import Exchange, Explaining
 from storage.state.connection import PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.questions import Answer, AnswerCitation, Query, Tutoring
 from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among
@@ -29,6 +29,7 @@ _protected_assignments = CompiledSelect(
     Assignment.select(Assignment.number).where(
         Assignment.past_term == 0,
         Assignment.withdrawn_ms.is_null(),
+        IS_PUBLISHED,
         Assignment.on_paper == 0,
         Assignment.opens_ms.is_null() | (Assignment.opens_ms <= PARAMETER),
         before_last_deadline(),

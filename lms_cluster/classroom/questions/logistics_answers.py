@@ -44,7 +44,7 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import last_ms
 from protos.shared.names import Form, Item
 from protos.shared.names_nouns import NOUNS
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.questions import KnownAnswer, Query
 from storage.state.models.quizzes import Quiz
@@ -193,7 +193,7 @@ class LogisticsAnswers:
     @cached_property
     def _facts(self) -> list[AssignmentFacts]:
         given = Assignment.select().where(
-            Assignment.withdrawn_ms.is_null() & (Assignment.past_term == self._past_term)
+            Assignment.withdrawn_ms.is_null() & (Assignment.past_term == self._past_term) & IS_PUBLISHED
         )
         rows = list(given.order_by(Assignment.number))
         numbers = [row.number for row in rows]

@@ -41,7 +41,7 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.limits import LAST_MESSAGE_MS
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
 
 NUMBERS_SHOWN = 5
@@ -60,6 +60,8 @@ TEXTS_SHOWN = 15
 def find_quizzes(search: Search) -> list[lms.Item]:
     query = Quiz.select(Quiz, Assignment).join(Assignment)
     student = search.principal.username if search.own else ""
+    if student:
+        query = query.where(IS_PUBLISHED)
     if student and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
     rows = list(search.page(query, Assignment.number))

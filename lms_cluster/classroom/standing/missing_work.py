@@ -47,7 +47,7 @@ class Duties:
 def _optional(assignments: Sequence[Assignment]) -> set[int]:
     quizzes = quizzes_of([row.number for row in assignments])
     optional = {number for number, quiz in quizzes.items() if quiz.practice}
-    optional |= {row.number for row in assignments if row.withdrawn_ms is not None}
+    optional |= {row.number for row in assignments if row.withdrawn_ms is not None or row.awaited_week_id}
     for past_term in {row.past_term for row in assignments}:
         optional.update(extra_credit_assignments(past_term))
     return optional

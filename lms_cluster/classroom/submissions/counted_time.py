@@ -18,7 +18,7 @@ from lms_cluster.errors import lms_error
 from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS
 from protos.shared.deadlines import first_ms, last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment, AssignmentVersion, Extension
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion, Extension
 from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion
@@ -63,7 +63,9 @@ _last_quiz_feedback = CompiledSelect(
         | fn.EXISTS(FeedbackFile.select().where(FeedbackFile.submission == Submission.number))
     )
 )
-_accepts_work = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == 0) & ~Assignment.on_paper
+_accepts_work = (
+    Assignment.withdrawn_ms.is_null() & (Assignment.past_term == 0) & ~Assignment.on_paper & IS_PUBLISHED
+)
 _deadlines = (
     Assignment.select(Assignment.number, Assignment.due_ms.alias("ms"))
     .union_all(Assignment.select(Assignment.number, Assignment.cutoff_ms))

@@ -21,7 +21,7 @@ from protos import lms_pb2 as lms
 from protos.limits import DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, OPEN_DRAFTS_MAX
 from storage.state.blobs import owned_file_size
 from storage.state.connection import PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, Slot
 from storage.state.models.quizzes import Quiz
 
@@ -46,7 +46,7 @@ _attempts = CompiledSelect(
 )
 _homework = CompiledSelect(
     Assignment.select(Assignment.number).where(
-        Assignment.number == PARAMETER, Assignment.number.not_in(Quiz.select(Quiz.assignment))
+        Assignment.number == PARAMETER, IS_PUBLISHED, Assignment.number.not_in(Quiz.select(Quiz.assignment))
     )
 )
 

@@ -20,6 +20,7 @@ from lms_cluster.classroom.assignments.assignments import (
     assignment_for_work,
     existing_assignment,
     require_not_withdrawn,
+    require_published,
 )
 from lms_cluster.classroom.assignments.shown_questions import questions_as_shown
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
@@ -275,6 +276,7 @@ def newest_submission(assignment: Assignment, student: str) -> Submission | None
 def record_submission(assignment: Assignment, student: str) -> Submission:
     """Stores an empty submission, to grade work that was not handed in here. Raises LmsError WITHDRAWN."""
     require_not_withdrawn(assignment)
+    require_published(assignment)
     return Submission.create(
         assignment=assignment, student=student, attempt=0, text="", late=False, submitted_ms=0
     )

@@ -91,7 +91,8 @@ def _subject_id(id_: str, context: ApplyContext) -> str:
     if ids.MATERIAL.number(id_) is not None:
         return ids.MATERIAL.id(ids.MATERIAL.existing(Material, id_).number)
     assignment = ids.ASSIGNMENT.existing(Assignment, id_)
-    if assignment.past_term or ((assignment.opens_ms or 0) > context.now_ms and not context.author.is_staff):
+    is_early = (assignment.opens_ms or 0) > context.now_ms and not context.author.is_staff
+    if assignment.past_term or assignment.awaited_week_id or is_early:
         raise ids.ASSIGNMENT.unknown(id_)
     return ids.ASSIGNMENT.id(assignment.number)
 

@@ -59,6 +59,8 @@ class Assignment(BaseModel):
     """A released grade ends its student's attempts."""
     rounds_once = since(13, BooleanField(default=False))
     """Its work was scaled, and each total is the exact sum of its parts. Earlier rules rounded each part."""
+    awaited_week_id = since(13, impersonal(TextField(default="")))
+    """Students learn nothing of it until this week is published. Empty if it is published."""
 
     @property
     def maximum(self) -> int:
@@ -67,6 +69,10 @@ class Assignment(BaseModel):
 
     class Meta:
         personal = SHARED
+
+
+IS_PUBLISHED = Assignment.awaited_week_id == ""
+"""A condition on Assignment, for everything that students get."""
 
 
 class AssignmentVersion(BaseModel):

@@ -21,6 +21,9 @@ from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.personal import SHARED, verbatim, written
 
+WITH_WEEK_MS = 253_370_764_800_001
+"""The time of a material that is published with its week: in the year 9999, so that it is never due."""
+
 
 class Scheduled(BaseModel):
     """The row stays, without its content, when it is published or cancelled: its id is never used again."""

@@ -41,6 +41,7 @@ async def test_every_command_that_takes_files_asks_about_solutions(chat: Chats, 
     publishing = {
         "upload": {"title": "Speed"},
         "post": {"text": "Speed"},
+        "week": {"week": "1"},
         "newassignment": {"title": "Speed", "points": 5, "due": due},
         "changeassignment": {"assignment": "A1", "field": "files", "value": "new"},
     }

@@ -12,6 +12,7 @@ export interface Actions {
   arrange_papers: { data: PaperArrangement; result: Record<string, never> };
   change_thread: { data: ChangeThread; result: ChangedThread };
   delete_comment: { data: DeleteComment; result: DeskResult };
+  delete_week: { data: OneWeekData; result: Record<string, never> };
   discard_changes: { data: PieceRequest; result: DeskResult };
   edit_post: { data: EditPost; result: ChangedThread };
   enter_scores: { data: GridEditData; result: GridEdit };
@@ -22,13 +23,17 @@ export interface Actions {
   mark_threads_read: { data: ReadThreads; result: Record<string, never> };
   match_paper: { data: PaperMatch; result: Matched };
   move_file: { data: MoveFile; result: SheetFiles };
+  name_week: { data: WeekTitle; result: OneWeek };
   note_look: { data: Look; result: Record<string, never> };
   open_piece: { data: OpenPiece; result: DeskResult };
   open_pile: { data: Pile; result: DeskResult };
   open_poll: { data: OpenPoll; result: Projection };
+  order_weeks: { data: WeekOrder; result: Record<string, never> };
   poll_step: { data: PollStep; result: Projection };
+  put_in_week: { data: WeekItems; result: Record<string, never> };
   remove_file: { data: FileOfDraft; result: SheetFiles };
   remove_stack: { data: OfStack; result: Record<string, never> };
+  rename_item: { data: ItemTitle; result: Record<string, never> };
   reply_in_thread: { data: ReplyInThread; result: ChangedThread };
   reword_comment: { data: RewordComment; result: DeskResult };
   rotate_file: { data: RotateFile; result: SheetFiles };
@@ -555,6 +560,11 @@ export interface HandInQuiz {
   message: number;
 }
 
+export interface ItemTitle {
+  item: string;
+  title: string;
+}
+
 export interface LeavePiece {
   piece: PieceKeyData;
   skips: boolean;
@@ -648,6 +658,14 @@ export interface OfferedPerson {
   label: string;
 }
 
+export interface OneWeek {
+  week: number;
+}
+
+export interface OneWeekData {
+  week: number;
+}
+
 export interface OpenPiece {
   piece: PieceKeyData;
   hidesNames?: boolean | null;
@@ -658,6 +676,32 @@ export interface OpenPoll {
   question?: string;
   choices?: string;
   prepared?: string;
+}
+
+export interface Outline {
+  weeks: OutlineGroup[];
+  others: OutlineGroup[];
+  nextWeek: number | null;
+}
+
+export interface OutlineGroup {
+  week: number | null;
+  name: string;
+  items: OutlineItem[];
+  badge: Badge | null;
+  note: string;
+  adding: Button[];
+  publishing: Button[];
+}
+
+export interface OutlineItem {
+  id: string;
+  title: string;
+  row: Row;
+  removal: Button[];
+  isUnpublished: boolean;
+  isVisible: boolean;
+  isWithdrawn: boolean;
 }
 
 export interface OwnVote {
@@ -767,6 +811,7 @@ export interface PlaceView {
   hasMore: boolean;
   files: PlaceFile[];
   document: Document | null;
+  outline: Outline | null;
   notesLook: boolean;
   freshSeconds: number;
 }
@@ -862,6 +907,7 @@ export interface QuizEdits {
   quiz: EditedQuizData;
   setsSettings: boolean;
   rescoring?: "keep_deductions" | "scale" | "keep_points" | null;
+  week?: string | null;
 }
 
 export interface QuizPreview {
@@ -1159,6 +1205,20 @@ export interface WantedPages {
   paper: string;
   sha256: string;
   page?: number;
+}
+
+export interface WeekItems {
+  week: number;
+  items: string[];
+}
+
+export interface WeekOrder {
+  weeks: number[];
+}
+
+export interface WeekTitle {
+  week: number | null;
+  title: string;
 }
 
 export interface When {

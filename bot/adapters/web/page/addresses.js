@@ -26,6 +26,7 @@ const PLACES = {
 };
 const ALIASES = new Map([
   ["inbox", "questions/unanswered"],
+  ["week", "materials"],
   ["post", "questions/new"],
 ]);
 /** Lists of the chat. Anybody can write a link, so these commands must only read. */
@@ -47,7 +48,7 @@ export function placeAt(address) {
  * @param {string} address
  */
 export function isEditor(address) {
-  return /^(newquiz|changequiz\/A\d{1,9})$/.test(address);
+  return /^(newquiz(\/W\d{1,2})?|changequiz\/A\d{1,9})$/.test(address);
 }
 
 /**
@@ -83,7 +84,7 @@ export function isPlace(address) {
 export function linkOf(data) {
   const [, name, section = "", item] =
     data.match(
-      /^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|day=|student=|show=|about=(?=[AM]\d))?([^:]+))?$/,
+      /^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|week=|day=|student=|show=|about=(?=[AM]\d))?([^:]+))?$/,
     ) ?? [];
   const address = [ALIASES.get(name) ?? name, item].filter(Boolean).join("/");
   return isPlace(address) ? { address, section, words: "" } : undefined;

@@ -189,6 +189,8 @@ export function DropZone() {
     /** @param {DragEvent} event */
     function onDrag(event) {
       if (!event.dataTransfer?.types.includes("Files")) return;
+      // A part of the place has taken the files.
+      if (event.type === "drop" && event.defaultPrevented) return setDepth(0);
       event.preventDefault();
       if (event.type === "dragenter") setDepth((n) => n + 1);
       if (event.type === "dragleave") setDepth((n) => Math.max(0, n - 1));

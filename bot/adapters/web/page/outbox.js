@@ -134,9 +134,12 @@ export function cancelDialog(data, task) {
   add({ press: data, task });
 }
 
-/** @param {string} text */
-export function sendCommand(text) {
-  add({ text });
+/**
+ * @param {string} text
+ * @param {Content["files"]} [files]
+ */
+export function sendCommand(text, files = []) {
+  add({ text, files });
 }
 
 /**

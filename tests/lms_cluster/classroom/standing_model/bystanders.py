@@ -98,8 +98,13 @@ def _publications(run: Run) -> Iterator[Example]:
     yield "grace", "schedule_announcement", {"at": soon, "announcement": {"text": "No lab today."}}
     yield "grace", "change_schedule", {"scheduled_id": "P1"}
     yield "grace", "schedule_material", {"at": soon, "version": version("Clocks")}
+    yield "grace", "change_week", {"week_id": "W1", "title": "Time"}
+    yield "grace", "order_weeks", {"week_ids": ["W2", "W1"]}
+    yield "grace", "schedule_material", {"awaited_week_id": "W1", "version": version("Leases")}
+    yield "grace", "publish_week", {"week_id": "W1", "at": soon}
     run.course.now_ms = run.facts.now = run.facts.now + HOUR
     yield "", "publish_scheduled", {"scheduled_id": run.course.ids("grace", lms.KIND_SCHEDULED)[0]}
+    yield "", "publish_scheduled_week", {"week_id": "W1"}
     yield "grace", "withdraw_material", {"material_id": "M2"}
 
 

@@ -64,7 +64,7 @@ export function Place({ address, isShown }) {
           view &&
           html`<${Summary} view=${view} />
             <${Filters} visit=${visit} view=${view} />
-            <${Rows} visit=${visit} />`
+            ${view.outline ? html`<${Weeks} outline=${view.outline} />` : html`<${Rows} visit=${visit} />`}`
         }
       </div>
     </section>`;
@@ -140,4 +140,23 @@ function Reader({ subject }) {
   );
   if (viewer && viewer !== "failed") return html`<${viewer.Panel} subject=${subject} onPress=${choose} />`;
   return html`<p class="quiet-text">${viewer ? _("The document cannot be shown. Reload the page.") : _("Loading…")}</p>`;
+}
+
+/** @type {typeof import("../weeks/board.js") | null} */
+let board = null;
+
+/** @param {{outline: import("../action_types.js").Outline}} props */
+function Weeks({ outline }) {
+  const [state, setState] = useState("loading");
+  useEffect(() => {
+    importInTurn(() => import("../weeks/board.js")).then(
+      (module) => {
+        board = module;
+        setState("loaded");
+      },
+      () => setState("failed"),
+    );
+  }, []);
+  if (board) return html`<${board.Board} outline=${outline} />`;
+  return html`<p class="quiet-text">${state === "failed" ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>`;
 }

@@ -29,10 +29,12 @@ export class Editing extends Store {
   /**
    * @param {string} id empty for a new quiz
    * @param {QuizToEdit} stored
+   * @param {string} week the id of the week to which a new quiz is added, if any
    */
-  constructor(id, stored) {
+  constructor(id, stored, week) {
     super(BEGINNING);
     this.id = id;
+    this.week = week;
     this.stored = stored;
   }
 
@@ -143,7 +145,14 @@ export class Editing extends Store {
     if (assignment && !draftOf(assignment)) return this.set({ failure: _("You have changed nothing.") });
     const { content, stored } = this;
     const setsSettings = !isSame({ ...content.settings, title: "" }, { ...stored.quiz.settings, title: "" });
-    const request = { assignment, version: stored.version, quiz: quizOf(content), setsSettings, rescoring };
+    const request = {
+      assignment,
+      version: stored.version,
+      quiz: quizOf(content),
+      setsSettings,
+      rescoring,
+      week: this.week || null,
+    };
     const preview = await query("preview_quiz", request);
     request.rescoring = preview.rescoring;
     if (preview.problems.length === 0) return this.set({ preview: { ...preview, request } });

@@ -31,7 +31,9 @@ await Promise.all(
 
 /** @param {{address: string, isShown: boolean}} props */
 export function Place({ address, isShown }) {
-  const id = address.split("/")[1] ?? "";
+  const [command, item = ""] = address.split("/");
+  const [id, week] = command === "newquiz" ? ["", item] : [item, ""];
+  const parent = week ? "materials" : ["assignments", id].filter(Boolean).join("/");
   const [editing, setEditing] = useState(/** @type {Editing | null} */ (null));
   const [failure, setFailure] = useState("");
   const title = id ? _("Change the quiz") : _("New quiz");
@@ -41,7 +43,7 @@ export function Place({ address, isShown }) {
     try {
       const stored = await query("quiz_to_edit", { assignment: id || null });
       if (editing) Object.assign(editing, { stored }).set({});
-      else setEditing(new Editing(id, stored));
+      else setEditing(new Editing(id, stored, week));
       if (isInFront && !editing) focusOn("heading");
     } catch (error) {
       setFailure(/** @type {Error} */ (error).message);
@@ -53,14 +55,15 @@ export function Place({ address, isShown }) {
     const { done } = actions.state;
     const isOwn =
       done !== before.done && done?.item.name === "save_quiz" && (done.item.data.assignment ?? "") === id;
-    if (isOwn && done.outcome.result) redirect(`assignments/${done.outcome.result.assignment}`);
+    if (isOwn && done.outcome.result)
+      redirect(week ? parent : `assignments/${done.outcome.result.assignment}`);
   });
   return html`
     <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${title}>
       <div class="place-content quiz-editor">
         <div class="summary">
-          <button type="button" class="way-back" onClick=${() => go(id ? `assignments/${id}` : "assignments")}>
-            ${icon("previous")}<span>${editing?.stored.quiz.settings.title || _("Assignments")}</span>
+          <button type="button" class="way-back" onClick=${() => go(parent)}>
+            ${icon("previous")}<span>${editing?.stored.quiz.settings.title || (week ? _("Materials") : _("Assignments"))}</span>
           </button>
           <h2 id="edit-heading" tabindex="-1">${title}</h2>
         </div>
@@ -85,6 +88,7 @@ function Screen({ editing }) {
     return html`<p role="status">${saving.isWaiting ? _("Waiting for the connection") : _("Saving…")}</p>`;
   if (editing.outdated) return html`<${Conflict} editing=${editing} draft=${editing.outdated} />`;
   if (!preview) return html`<${Form} editing=${editing} />`;
+  const creation = editing.week ? _("Add to the week") : _("Publish the quiz");
   const back = () => {
     editing.set({ preview: null, failure: "" });
     focusOn("heading");
@@ -103,7 +107,7 @@ function Screen({ editing }) {
     ${preview.questions.map(({ place, text }) => shown(editing.id, /** @type {EditedQuiz} */ (preview.request.quiz), place, text))}
     <div class="editor-bar">
       ${failure && html`<p class="field-error" role="alert">${failure}</p>`}
-      ${button(editing.id ? _("Save the changes") : _("Publish the quiz"), () => editing.save(), "primary")}
+      ${button(editing.id ? _("Save the changes") : creation, () => editing.save(), "primary")}
       ${button(_("Edit"), back)}
     </div>`;
 }
@@ -164,8 +168,8 @@ function Form({ editing }) {
   }
   function openFileForm() {
     const { title, opens, closes, minutes, attempts } = editing.content.settings;
-    const typed = Object.entries({ title, opens, closes, minutes, attempts }).filter(([, value]) =>
-      value.trim(),
+    const typed = Object.entries({ title, opens, closes, minutes, attempts, week: editing.week }).filter(
+      ([, value]) => value.trim(),
     );
     sendCommand(commandLine(["newquiz", ...typed]));
   }

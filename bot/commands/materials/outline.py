@@ -1,0 +1,209 @@
+"""The course by weeks as staff see it, with what is scheduled or unpublished."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
+
+from bot.arguments.weeks import week_in, week_meant, week_of
+from bot.chat import Chat
+from bot.client import Assignment, Material, Scheduled, Week
+from bot.client.weeks import week_id
+from bot.commands.assignments.assignment_lines import assignment_row, own_work
+from bot.commands.materials.overview import Group, groups_of, material_row
+from bot.core.blocks import Badge, Row, Tone
+from bot.core.command import BadValue
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.replies import button
+from protos.limits import WEEKS_MAX
+
+
+@dataclass(frozen=True, slots=True)
+class OutlineItem:
+    id: str
+    title: str
+    row: Row
+    removal: Sequence[Button]
+    """Empty if it is withdrawn, or the user lacks the permission."""
+    is_unpublished: bool = False
+    """It waits for the publication of its week."""
+    is_visible: bool = False
+    """Students can read it."""
+    is_withdrawn: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class OutlineGroup:
+    week: int | None
+    """None for a topic outside the weeks."""
+    name: str
+    items: Sequence[OutlineItem] = ()
+    badge: Badge | None = None
+    note: str = ""
+    """Says when students get the unpublished items."""
+    adding: Sequence[Button] = ()
+    publishing: Sequence[Button] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Outline:
+    weeks: Sequence[OutlineGroup]
+    others: Sequence[OutlineGroup]
+    next_week: int | None
+    """The number for a new week. None if all are in use."""
+
+    def number_of(self, word: str) -> int:
+        return week_meant(word, {each.week: each.name for each in self.weeks if each.week is not None})
+
+    def week(self, number: int) -> OutlineGroup:
+        """An empty week if there is none with this number."""
+        found = (each for each in self.weeks if each.week == number)
+        return next(found, OutlineGroup(number, Group(number, []).name, adding=_adding(number)))
+
+    def number_for(self, title: str) -> int:
+        """The number of a new week: that in its title if it is free. A repetition finds the same week."""
+        numbers = {each.name: each.week for each in self.weeks if each.week is not None}
+        if title in numbers:
+            return numbers[title]
+        named = week_in(PurePosixPath(title))
+        return (
+            self.next_number() if named is None or any(each.week == named for each in self.weeks) else named
+        )
+
+    def next_number(self) -> int:
+        """Raises BadValue."""
+        if self.next_week is None:
+            raise BadValue(_("A course can have at most {count} weeks.", count=WEEKS_MAX))
+        return self.next_week
+
+
+def _free_number(weeks: Sequence[OutlineGroup]) -> int | None:
+    used = {each.week or 0 for each in weeks}
+    free = [number for number in range(1, WEEKS_MAX + 1) if number not in used]
+    return min(max(used, default=0) + 1, free[-1]) if free else None
+
+
+async def read_outline(chat: Chat) -> Outline:
+    lms = chat.lms
+    stored, waiting, materials, assignments = await asyncio.gather(
+        lms.weeks(), lms.scheduled(), lms.materials(), lms.assignments()
+    )
+    weeks, scheduled = {each.number: each for each in stored}, {each.id: each for each in waiting}
+    tasks, own = [each for each in assignments if not each.withdrawn], await own_work(chat)
+
+    def item_of(each: Material | Assignment, heading: str) -> OutlineItem:
+        if isinstance(each, Assignment):
+            return _task(each, assignment_row(chat, each, own))
+        row = material_row(each, heading)
+        return (
+            _scheduled(chat, scheduled[each.id], each.title, row)
+            if each.id in scheduled
+            else _material(each, row)
+        )
+
+    groups = groups_of(_with_scheduled(chat, materials, waiting), chat.calendar.now(), tasks)
+    groups += [Group(number, []) for number in weeks.keys() - {group.week for group in groups}]
+    ranked, others = {}, []
+    for group in groups:
+        name = group.name
+        items = [item_of(each, name) for each in group.items]
+        if group.week is None:
+            others.append(OutlineGroup(None, name, items))
+        else:
+            week = weeks.get(group.week) or Week(number=group.week, position=group.week)
+            ranked[week.position, week.number] = _week(chat, week, week.title or name, items)
+    if ranked and (loose := [item_of(each, "") for each in tasks if week_of(each) is None]):
+        others.append(OutlineGroup(None, _("Assignments without a week"), loose))
+    ordered = [ranked[rank] for rank in sorted(ranked)]
+    return Outline(ordered, others, _free_number(ordered))
+
+
+def _with_scheduled(
+    chat: Chat, materials: Sequence[Material], scheduled: Sequence[Scheduled]
+) -> list[Material]:
+    """Adds each scheduled material as it will be, so that it is sorted as it will be."""
+    returning = {each.material_id for each in scheduled}
+    coming = [
+        Material(
+            id=each.id,
+            title=each.material.title,
+            topic=each.material.topic,
+            file=each.material.file,
+            placement=each.placement,
+            published_at=chat.calendar.now(),
+        )
+        for each in scheduled
+        if each.material
+    ]
+    return [*(each for each in materials if each.id not in returning), *coming]
+
+
+def _material(material: Material, row: Row) -> OutlineItem:
+    if material.withdrawn:
+        return OutlineItem(material.id, material.title, row, (), is_withdrawn=True)
+    removal = button(_("Withdraw it"), "withdrawmaterial", material.id).dangerous
+    return OutlineItem(material.id, material.title, row, [removal], is_visible=True)
+
+
+def _scheduled(chat: Chat, item: Scheduled, title: str, row: Row) -> OutlineItem:
+    row = replace(row, button=button(row.title, "scheduled", item.id))
+    if item.awaits_week:
+        row = replace(row, badge=Badge(_("Unpublished"), Tone.WARNING))
+    elif item.stopped:
+        row = replace(row, badge=Badge(_("On hold"), Tone.WARNING))
+    elif item.at:
+        row = replace(row, when=chat.calendar.when(item.delayed_until or item.at, _("opens")))
+    removal = button(_("Delete"), "scheduled", item.id, "cancel").dangerous
+    return OutlineItem(item.id, title, row, [removal], is_unpublished=item.awaits_week)
+
+
+def _task(task: Assignment, row: Row) -> OutlineItem:
+    row = replace(row, details=[_("Quiz") if task.questions else _("Assignment"), *row.details])
+    removal = button(_("Withdraw it"), "withdrawassignment", task.id).dangerous
+    is_unpublished = bool(task.rules.awaited_week_id)
+    return OutlineItem(
+        task.id, task.title, row, [removal], is_unpublished, not (is_unpublished or task.opens_later)
+    )
+
+
+def _adding(week: int) -> list[Button]:
+    option = f"week={week_id(week)}"
+    return [
+        button(_("Add an assignment"), "newassignment", option),
+        button(_("Add a quiz"), "newquiz", option),
+    ]
+
+
+def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> OutlineGroup:
+    group, id_ = OutlineGroup(week.number, name, items, adding=_adding(week.number)), week_id(week.number)
+    count, is_visible = sum(each.is_unpublished for each in items), any(each.is_visible for each in items)
+    now = button(_("Publish now"), "publishweek", id_, "now")
+    if week.publish_at:
+        note = _(
+            "Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(week.publish_at)
+        )
+        buttons = [
+            now,
+            button(_("Change the time"), "publishweek", id_),
+            button(_("Not yet"), "publishweek", id_, "no"),
+        ]
+        return replace(group, badge=Badge(_("Scheduled"), Tone.NEW), note=note, publishing=buttons)
+    if not count:
+        return replace(group, badge=Badge(_("Published"), Tone.GOOD) if is_visible else None)
+    note = ngettext("Students do not see {count} item yet.", "Students do not see {count} items yet.", count)
+    return replace(
+        group,
+        badge=Badge(_("Partly published") if is_visible else _("Unpublished"), Tone.WARNING),
+        note=why_stopped() if week.stopped else note,
+        publishing=[now.primary, button(_("Publish later"), "publishweek", id_)],
+    )
+
+
+def why_stopped() -> str:
+    return _(
+        "At its time, an assignment was already due, or the person who scheduled it had lost the permission. "
+        "Check the due dates, and publish it again."
+    )

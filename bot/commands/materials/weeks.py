@@ -1,0 +1,259 @@
+"""/week and /publishweek."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments.weeks import MORNING, NOW, week_name, week_word
+from bot.chat import Chat
+from bot.client import Event, Week
+from bot.client.weeks import week_id
+from bot.commands.materials import router
+from bot.commands.materials.materials import UPLOADS_MAX
+from bot.commands.materials.outline import Outline, OutlineGroup, read_outline, why_stopped
+from bot.commands.materials.overview import LONG_PAGE_ITEMS
+from bot.commands.materials.week_files import add_files, files_button, preview_files
+from bot.commands.routing import Notice, menu_button
+from bot.core import phrases
+from bot.core.blocks import Listing, Row, row_buttons
+from bot.core.command import (
+    MAY_PUBLISH,
+    PREPARED,
+    Arg,
+    BadValue,
+    ButtonOption,
+    Card,
+    Choice,
+    NoCard,
+    Option,
+    OptionalFiles,
+    Prepared,
+    Present,
+)
+from bot.core.dates import Calendar, date_arg
+from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.inputs import Input, Kind
+from bot.core.messages import FileRef, Reply
+from bot.core.richtext import lines
+from bot.replies import PAGE, button, card, paginate, saved_card
+from protos import lms_pb2 as lms
+from protos.limits import TITLE_CHARACTERS_MAX
+
+NOT_YET = "no"
+TITLES_SHOWN = 10
+_WORDS = {
+    **dict.fromkeys(words_in_all_languages(N_("now")), NOW),
+    **dict.fromkeys(words_in_all_languages(N_("no")), NOT_YET),
+}
+_WEEK = Arg("week", N_("Which week? Its number."), parse=week_word)
+_SEND = N_("Please send the files of the week, such as PDFs, slides or videos.")
+
+
+class WeekArgs(Prepared):
+    page: int | None
+    add: bool | None
+    week: str | None
+    title: str | None
+    files: tuple[FileRef, ...]
+
+
+async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
+    if values["files"]:
+        return await preview_files(chat, values["week"], values["files"])
+    if values["title"]:
+        outline = await read_outline(chat)
+        return NoCard(
+            str(outline.number_of(values["week"]) if values["week"] else outline.number_for(values["title"]))
+        )
+    return None
+
+
+@router.command(
+    "week",
+    N_("list the weeks, name one, or add files to it"),
+    '/week 3 title="Week 3: Loops"',
+    MAY_PUBLISH,
+    PAGE,
+    ButtonOption("add", arguments.yes_or_no),
+    replace(_WEEK, required=False),
+    Option("title", N_("What is its title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
+    OptionalFiles(
+        "files",
+        _SEND,
+        files_max=UPLOADS_MAX,
+        sent_together=True,
+        unasked=True,
+        asked_for=lambda words: _SEND if "add" in words else "",
+    ),
+    confirm=preview_week,
+    confirms=N_("Asks first if it finds hidden text or solutions that it cannot remove."),
+    confirm_label=N_("Add anyway"),
+    label=N_("Weeks"),
+)
+async def week(chat: Chat, values: WeekArgs) -> Reply:
+    if values["title"]:
+        await chat.lms.change_week(chat.request_id, int(values[PREPARED]), title=values["title"])
+    if values["files"]:
+        return await add_files(chat, int(values[PREPARED]), values["files"])
+    outline = await read_outline(chat)
+    if values["title"]:
+        return replace(_week_card(outline, int(values[PREPARED]), None), saved=True)
+    if values["week"]:
+        return _week_card(outline, outline.number_of(values["week"]), values["page"]).at("materials")
+    return _list(outline, values["page"]).at("materials")
+
+
+def _list(outline: Outline, page: int | None) -> Reply:
+    add = (
+        [button(_("Add a week"), "week", "add=yes", week_id(outline.next_week))] if outline.next_week else []
+    )
+    if not outline.weeks:
+        return card(_("There are no weeks yet."), buttons=add)
+    rows = [
+        Row(each.name, badge=each.badge, button=button(each.name, "week", week_id(each.week or 0)))
+        for each in outline.weeks
+    ]
+    shown = paginate(rows, page, "week", size=LONG_PAGE_ITEMS)
+    return shown.card(_("Weeks"), Listing(shown.items), buttons=add)
+
+
+def _week_card(outline: Outline, number: int, page: int | None) -> Reply:
+    group = outline.week(number)
+    buttons = [*group.publishing, files_button(number), *group.adding]
+    if not group.items:
+        return card(group.name, _("It is empty."), buttons=buttons)
+    shown = paginate([item.row for item in group.items], page, "week", week_id(number), size=LONG_PAGE_ITEMS)
+    return shown.card(group.name, *filter(None, [group.note]), Listing(shown.items), buttons=buttons)
+
+
+class WhichWeek(TypedDict):
+    week: str
+
+
+class PublishArgs(WhichWeek):
+    when: datetime | str | None
+
+
+def _when_arg(calendar: Calendar) -> Arg:
+    def parse(words: str) -> str | datetime:
+        return _WORDS.get(words.strip().lower()) or calendar.parse(words)
+
+    prompt = N_("When is it published? Type a date, now, or no for not yet.")
+    return replace(
+        date_arg(calendar, "when", prompt, label=N_("Publish on"), hint=N_("Until then, only staff see it.")),
+        parse=parse,
+        canonical=lambda value: value if isinstance(value, str) else calendar.canonical(value),
+        input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"),
+        required=False,
+        is_prominent=True,
+        none_word=NOT_YET,
+    )
+
+
+async def _find(chat: Chat, word: str) -> tuple[int, OutlineGroup]:
+    outline = await read_outline(chat)
+    number = outline.number_of(word)
+    return number, outline.week(number)
+
+
+async def _unpublished_weeks(chat: Chat, values: object) -> list[Choice]:
+    weeks = [each for each in (await read_outline(chat)).weeks if each.publishing]
+    if not weeks:
+        raise BadValue(_("No week has anything unpublished. Add files with /week."))
+    return [Choice(week_id(each.week or 0), each.name) for each in weeks]
+
+
+async def _present_time(chat: Chat, values: WhichWeek) -> Present:
+    number, _group = await _find(chat, values["week"])
+    at = next((each.publish_at for each in await chat.lms.weeks() if each.number == number), None)
+    return Present({"when": chat.calendar.canonical(at) if at else ""}, opens=True)
+
+
+async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
+    if values["when"] != NOW:
+        return None
+    _number, group = await _find(chat, values["week"])
+    rows = [Row(item.title) for item in group.items if item.is_unpublished]
+    return (
+        card(_("Publish “{week}” now?", week=group.name), Listing(rows), _("Students get one notification."))
+        if rows
+        else None
+    )
+
+
+@router.command(
+    "publishweek",
+    N_("publish a week now, later or not yet"),
+    "/publishweek 3 mon 9:00",
+    MAY_PUBLISH,
+    replace(_WEEK, choices=_unpublished_weeks, label=N_("Week")),
+    _when_arg,
+    confirm=preview_publication,
+    confirms=N_("Asks before it publishes now."),
+    confirm_label=N_("Publish"),
+    submit_label=N_("Save"),
+    recipient=lambda _words, _item: _("Publish the week"),
+    present=_present_time,
+    label=N_("Publish the week"),
+)
+async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
+    (number, group), when = await _find(chat, values["week"]), values["when"]
+    if when is None:
+        now = button(_("Publish now"), "publishweek", week_id(number), NOW).outside_page
+        asking = card(
+            _("When do students get “{week}”?", week=group.name), _("Reply with the date."), buttons=[now]
+        )
+        call = f"publishweek:{week_id(number)}"
+        # A page shows the form instead.
+        return asking if chat.incoming.draws_blocks else replace(asking, on_reply=call, next_message=call)
+    if isinstance(when, datetime):
+        receipt = await chat.lms.schedule_week(chat.request_id, number, when)
+        note = _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(when))
+        return saved_card(receipt, _("Scheduled {item}", item=phrases.quoted(group.name)), note)
+    if when == NOT_YET:
+        receipt = await chat.lms.schedule_week(chat.request_id, number, None)
+        return saved_card(receipt, _("“{week}” waits until you publish it", week=group.name))
+    receipt = await chat.lms.publish_week(chat.request_id, number)
+    held = [
+        _("“{title}” is on hold, because it may be the solution of open work.", title=each.material.title)
+        for each in await chat.lms.scheduled()
+        if each.material and each.awaited_id and each.placement.week == number
+    ]
+    return saved_card(
+        receipt,
+        _("Published “{week}”", week=group.name),
+        *held,
+        buttons=[menu_button("materials").outside_page],
+    )
+
+
+@router.notification(Week, lms.EVENT_KIND_WEEK_PUBLISHED, lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED)
+def published(event: Event, item: Week, calendar: Calendar) -> Notice | None:
+    rows = [
+        Row(
+            each.title,
+            button=button(
+                each.title, "assignments" if each.item_id.startswith("A") else "materials", each.item_id
+            ),
+        )
+        for each in item.published
+        if each.published_at == event.happened_at
+    ]
+    if not rows:
+        return None
+    details = lines(Listing(rows[:TITLES_SHOWN]), *phrases.and_more(len(rows) - TITLES_SHOWN))
+    buttons = (*row_buttons(details.parts), (menu_button("materials"),))
+    return Notice(_("New in “{week}”", week=week_name(item.number, item.title)), details, buttons)
+
+
+@router.notification(Week, lms.EVENT_KIND_WEEK_STOPPED)
+def stopped(event: Event, item: Week, calendar: Calendar) -> Notice | None:
+    if not item.stopped:
+        return None
+    name = week_name(item.number, item.title)
+    return Notice(
+        _("{item} was not published", item=phrases.quoted(name)), why_stopped(), button(name, "week", item.id)
+    )

@@ -1,0 +1,114 @@
+"""The actions with which staff arrange the weeks in the place Materials."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Annotated
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import NewMaterial
+from bot.client.coursework import assignment_change
+from bot.commands.materials.outline import read_outline
+from bot.commands.places import router
+from bot.core.actions import Nothing
+from bot.core.command import MAY_PUBLISH
+from bot.core.context import using
+from bot.core.effects import CONSENT
+from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
+
+WeekNumber = Annotated[int, range(WEEKS_MAX + 1)]
+_title = arguments.bounded(TITLE_CHARACTERS_MAX)
+
+
+@dataclass(frozen=True, slots=True)
+class WeekTitle:
+    week: WeekNumber | None
+    """None adds a week."""
+    title: str
+
+
+@dataclass(frozen=True, slots=True)
+class OneWeek:
+    week: WeekNumber
+
+
+@dataclass(frozen=True, slots=True)
+class WeekOrder:
+    weeks: tuple[WeekNumber, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class WeekItems:
+    week: WeekNumber
+    items: tuple[str, ...]
+    """They become the last items of the week."""
+
+
+@dataclass(frozen=True, slots=True)
+class ItemTitle:
+    item: Annotated[str, arguments.item_id("M", "P", "A")]
+    title: str
+
+
+@router.action("name_week", MAY_PUBLISH)
+async def name_week(chat: Chat, request: WeekTitle) -> OneWeek:
+    title = _title(request.title)
+    week = (await read_outline(chat)).number_for(title) if request.week is None else request.week
+    await chat.lms.change_week(chat.request_id, week, title=title)
+    return OneWeek(week)
+
+
+@router.action("delete_week", MAY_PUBLISH)
+async def delete_week(chat: Chat, request: OneWeek) -> Nothing:
+    await chat.lms.delete_week(chat.request_id, request.week)
+    return Nothing()
+
+
+@router.action("order_weeks", MAY_PUBLISH)
+async def order_weeks(chat: Chat, request: WeekOrder) -> Nothing:
+    await chat.lms.order_weeks(chat.request_id, request.weeks)
+    return Nothing()
+
+
+@router.action("put_in_week", MAY_PUBLISH)
+async def put_in_week(chat: Chat, request: WeekItems) -> Nothing:
+    await chat.lms.change_week(chat.request_id, request.week, item_ids=request.items)
+    return Nothing()
+
+
+@router.action("rename_item", MAY_PUBLISH)
+async def rename_item(chat: Chat, request: ItemTitle) -> Nothing:
+    """Saves the item as it is now with the new title, so there is no effect to confirm. A repetition finds
+    that title, and writes nothing."""
+    rename = {"M": _rename_material, "P": _rename_scheduled, "A": _rename_assignment}[request.item[0]]
+    with using(CONSENT, None):
+        await rename(chat, request.item, _title(request.title))
+    return Nothing()
+
+
+async def _rename_material(chat: Chat, item_id: str, title: str) -> None:
+    old = await chat.lms.material(item_id)
+    if old.file and old.title != title:
+        await chat.lms.upload_again(item_id, old.file)
+        new = NewMaterial(title=title, topic=old.topic, file=old.file, silent=True, unquotable=old.unquotable)
+        await chat.lms.replace_material(chat.request_id, item_id, new)
+
+
+async def _rename_scheduled(chat: Chat, item_id: str, title: str) -> None:
+    old = await chat.lms.scheduled_item(item_id)
+    if old.material and old.at and old.material.title != title:
+        await chat.lms.upload_again(item_id, old.material.file)
+        new = replace(old.material, title=title)
+        if old.awaits_week:
+            await chat.lms.add_to_week(chat.request_id, old.placement.week or 0, new, scheduled_id=item_id)
+        else:
+            await chat.lms.schedule_material(chat.request_id, old.at, new, scheduled_id=item_id)
+
+
+async def _rename_assignment(chat: Chat, item_id: str, title: str) -> None:
+    old = await chat.lms.assignment(item_id)
+    if old.title != title:
+        await chat.lms.change_assignment(
+            chat.request_id, assignment_change(old.id, old.version, replace(old.content, title=title))
+        )

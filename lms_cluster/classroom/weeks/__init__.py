@@ -1,0 +1,1 @@
+"""Weeks: their titles, their order, their items, and their publication."""

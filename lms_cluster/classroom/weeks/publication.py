@@ -1,0 +1,142 @@
+"""Publishes the unpublished items of a week in one log entry, with one event."""
+
+from __future__ import annotations
+
+from collections.abc import Container
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.early_solutions import open_work
+from lms_cluster.classroom.course.schedule import content_of, publication_ms, publish_silently
+from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
+from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
+from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.members import stored_week, unpublished_assignments, unpublished_materials
+from lms_cluster.classroom.weeks.weeks import week_item
+from lms_cluster.errors import LmsError, lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.people import User
+from storage.state.models.weeks import Week, WeekItem
+from storage.state.sets import among
+
+
+def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
+    return lms.NewWeekPublication(
+        week_id=data.week_id, now=data.now, at=data.at if data.HasField("at") else None
+    )
+
+
+@command(
+    "publish_week",
+    posted="week_publication",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_MATERIALS,
+    action="publish weeks",
+    label="{author} publishes or schedules a week",
+    fingerprint=_requested,
+    since=14,
+)
+def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
+    week = stored_week(data.week_id)
+    _require_right(week, context.author)
+    week.publish_ms, week.author_id, week.stopped = None, None, False
+    if data.now:
+        if not (unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()):
+            raise lms_error("NOTHING_UNPUBLISHED")
+        _require_time_to_work(week, context.now_ms)
+        _publish(week, data.solution_ids, context)
+    elif data.HasField("at"):
+        fields = Fields()
+        week.publish_ms = fields.future("at", data.at, context.now_ms)
+        fields.done()
+        _require_time_to_work(week, week.publish_ms or 0)
+        week.author_id = context.author.username
+    week.save()
+    return context.accepted(week_item(week))
+
+
+@command(
+    "publish_scheduled_week",
+    roles=CLUSTER,
+    action="publish a scheduled week",
+    label="a scheduled week is published",
+    audit=AuditPolicy.NAMELESS,
+    once=False,
+    since=14,
+)
+def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
+    week = ids.WEEK.existing(Week, data.week_id)
+    if week.publish_ms is None or week.publish_ms > context.now_ms:
+        raise lms_error("NO_OPENING", assignment=data.week_id)
+    context.object = ids.WEEK.id(week.number)
+    try:
+        _require_right(week, current_rights(User.get_by_id(week.author_id)))
+        _require_time_to_work(week, context.now_ms)
+    except LmsError:
+        week.stopped, context.detail = True, "stopped"
+        context.notify(lms.EVENT_KIND_WEEK_STOPPED, context.object, Audience.INSTRUCTORS_ONLY, "")
+    else:
+        _publish(week, data.solution_ids, context)
+    week.publish_ms, week.author_id = None, None
+    week.save()
+    return context.accepted()
+
+
+def _require_right(week: Week, user: Principal) -> None:
+    """Raises LmsError WRONG_ROLE, NOT_ALLOWED."""
+    COMMANDS["publish_week"].require_role(user)
+    if unpublished_assignments(week.number).exists():
+        COMMANDS["create_assignment"].require_role(user)
+
+
+def _require_time_to_work(week: Week, time_ms: int) -> None:
+    """Raises LmsError DUE_BEFORE_PUBLICATION."""
+    for assignment in unpublished_assignments(week.number):
+        if assignment.due_ms <= time_ms and not assignment.on_paper:
+            raise lms_error("DUE_BEFORE_PUBLICATION", assignment=ids.ASSIGNMENT.id(assignment.number))
+
+
+def _publish(week: Week, solution_ids: Container[str], context: ApplyContext) -> None:
+    published = []
+    for row in list(unpublished_materials(week.number)):
+        if ids.SCHEDULED.id(row.number) in solution_ids:
+            # It is due by itself now, so the schedule puts it on hold and tells the instructors.
+            row.at_ms = context.now_ms
+            row.save()
+        else:
+            published.append(publish_silently(row, context))
+    assignments = list(unpublished_assignments(week.number))
+    for assignment in assignments:
+        # For students, and for the dates of the next term, it is created now.
+        assignment.awaited_week_id, assignment.created_ms = "", context.now_ms
+        if (assignment.opens_ms or 0) <= context.now_ms:
+            assignment.announced_ms = context.now_ms
+        assignment.save()
+        published.append(ids.ASSIGNMENT.id(assignment.number))
+    if published:
+        WeekItem.update(published_ms=context.now_ms).where(among(WeekItem.item_id, published)).execute()
+        kind = lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED if assignments else lms.EVENT_KIND_WEEK_PUBLISHED
+        context.notify(kind, ids.WEEK.id(week.number), Audience.STUDENTS, "")
+
+
+def early_solutions(week_id: str, now_ms: int) -> list[str]:
+    """The ids of the week's unpublished materials that may give away open work. The proposing node finds
+    them, because the words for solutions can change."""
+    if (number := ids.WEEK.number(week_id)) is None:
+        return []
+    rows = unpublished_materials(number)
+    return [ids.SCHEDULED.id(row.number) for row in rows if open_work(content_of(row).material, now_ms)]
+
+
+def due_weeks(now_ms: int) -> list[lms.NewWeekPublication]:
+    """The publications to propose now. Like scheduled materials, they wait for work that is on its way."""
+    weeks = list(Week.select().where(Week.publish_ms <= now_ms).order_by(Week.position, Week.number))
+    if not weeks or quizzes_awaiting_answers(now_ms):
+        return []
+    periods = arrival_periods()
+    due = [
+        ids.WEEK.id(week.number) for week in weeks if publication_ms(week.publish_ms or 0, periods) <= now_ms
+    ]
+    return [lms.NewWeekPublication(week_id=id_, solution_ids=early_solutions(id_, now_ms)) for id_ in due]

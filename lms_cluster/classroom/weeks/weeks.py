@@ -1,0 +1,143 @@
+"""Adds, renames, orders, deletes and reads weeks."""
+
+from __future__ import annotations
+
+from peewee import Value
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import editable_assignment
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.course.schedule import changeable_item, content_of
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, require_allowed
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.weeks.members import append_items, member_id, stored_week, week_number
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.limits import TITLE_CHARACTERS_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.materials import Material
+from storage.state.models.schedule import Scheduled, is_waiting
+from storage.state.models.weeks import Week, WeekItem
+from storage.state.sets import among, grouped, tuples
+
+
+@command(
+    "change_week",
+    posted="week_change",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_MATERIALS,
+    action="change weeks",
+    label="{author} changes a week",
+    since=14,
+)
+def change_week(data: lms.NewWeekChange, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    fields.line("title", data.title, TITLE_CHARACTERS_MAX, optional=True)
+    fields.done()
+    week = stored_week(data.week_id)
+    if data.HasField("title"):
+        week.title = data.title
+        week.save()
+    append_items(week, [_checked_id(item_id, week, context) for item_id in data.item_ids])
+    if data.delete:
+        _delete(week)
+    return context.accepted(week_item(week))
+
+
+def _checked_id(item_id: str, week: Week, context: ApplyContext) -> str:
+    """Returns the id under which a week has the item. Raises LmsError if the author cannot put it there."""
+    if ids.MATERIAL.number(item_id) is not None:
+        return ids.MATERIAL.id(ids.MATERIAL.existing(Material, item_id).number)
+    if ids.ASSIGNMENT.number(item_id) is not None:
+        assignment = editable_assignment(item_id)
+        if assignment.awaited_week_id not in {"", ids.WEEK.id(week.number)}:
+            # The other week may be published earlier.
+            require_allowed(context.author, lms.PERMISSION_ASSIGNMENTS, "change_assignment")
+        return ids.ASSIGNMENT.id(assignment.number)
+    row = changeable_item(item_id, context)
+    if not content_of(row).HasField("material"):
+        raise ids.MATERIAL.unknown(item_id)
+    return member_id(row)
+
+
+def _delete(week: Week) -> None:
+    """Raises LmsError WEEK_NOT_EMPTY."""
+    members = [row.item_id for row in WeekItem.select().where(WeekItem.week == week.number)]
+    waiting = {member_id(row) for row in Scheduled.select().where(is_waiting())}
+    if _current_titles(members) or waiting.intersection(members):
+        raise lms_error("WEEK_NOT_EMPTY")
+    WeekItem.delete().where(WeekItem.week == week.number).execute()
+    week.delete_instance()
+
+
+@command(
+    "order_weeks",
+    posted="week_order",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_MATERIALS,
+    action="reorder weeks",
+    label="{author} reorders the weeks",
+    since=14,
+)
+def order_weeks(data: lms.NewWeekOrder, context: ApplyContext) -> lms.PostResponse:
+    """The positions are the weeks' own numbers in another order, so a later week still comes last."""
+    numbers = dict.fromkeys(map(week_number, data.week_ids))
+    for number, position in zip(numbers, sorted(numbers), strict=True):
+        week = stored_week(ids.WEEK.id(number))
+        week.position = position
+        week.save()
+    return context.accepted()
+
+
+@collection(
+    lms.KIND_WEEK,
+    ids=ids.WEEK,
+    see_all=READERS,
+    events=[
+        lms.EVENT_KIND_WEEK_PUBLISHED,
+        lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED,
+        lms.EVENT_KIND_WEEK_STOPPED,
+    ],
+)
+def find_weeks(search: Search) -> list[lms.Item]:
+    if search.principal.left_term:
+        return []
+    members = WeekItem.select().where(WeekItem.published_ms.is_null(False)).order_by(WeekItem.position)
+    if search.keys is not None:
+        members = members.where(WeekItem.week.in_(search.keys))
+    titles = _current_titles([row.item_id for row in members])
+    published = grouped((row.week_id, row) for row in members if row.item_id in titles)
+    is_staff = search.principal.is_staff
+    weeks = Week.select() if is_staff else Week.select().where(among(Week.number, published))
+    items = []
+    for week in search.page(weeks, Week.number):
+        item = week_item(week, for_staff=is_staff)
+        for row in published.get(week.number, ()):
+            item.week.published.add(
+                item_id=row.item_id, title=titles[row.item_id], published_at=timestamp(row.published_ms or 0)
+            )
+        items.append(item)
+    return items
+
+
+def _current_titles(item_ids: list[str]) -> dict[str, str]:
+    """The titles of those materials and assignments that are neither withdrawn nor of a past term, by id."""
+    material_id = Value(ids.MATERIAL.letter).concat(Material.number)
+    materials = Material.select(material_id, Material.title)
+    materials = materials.where(among(material_id, item_ids), ~Material.withdrawn, Material.only_term == 0)
+    assignment_id = Value(ids.ASSIGNMENT.letter).concat(Assignment.number)
+    assignments = Assignment.select(assignment_id, Assignment.title).where(
+        among(assignment_id, item_ids), Assignment.withdrawn_ms.is_null(), Assignment.past_term == 0
+    )
+    return dict([*tuples(materials), *tuples(assignments)])
+
+
+def week_item(week: Week, *, for_staff: bool = True) -> lms.Item:
+    data = lms.Week(number=week.number, title=week.title, position=week.position)
+    if for_staff:
+        data.stopped = week.stopped
+        if week.publish_ms is not None:
+            data.publish_at.FromMilliseconds(week.publish_ms)
+    return lms.Item(id=ids.WEEK.id(week.number), week=data)

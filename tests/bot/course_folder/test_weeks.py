@@ -1,0 +1,69 @@
+"""A week that was built by hand, in an export and a sync."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from bot.client import AssignmentRules
+from bot.commands.materials.outline import read_outline
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+from tests.bot.commands.sync.test_sync import Chats, titles
+from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
+
+pytestmark = pytest.mark.slow
+
+
+async def outline(chat: Chat) -> list[object]:
+    return [
+        (
+            week.name,
+            week.note,
+            [(item.title, item.is_unpublished) for item in week.items if not item.is_withdrawn],
+        )
+        for week in (await read_outline(chat)).weeks
+    ]
+
+
+async def build(grace: Chat, clock: Clock) -> None:
+    lms = grace.lms
+    for week, name in (("1", "herons.txt"), ("2", "owls [new].txt"), ("2", "bats.txt")):
+        await grace.run("week", basis=week, files=(grace.attach(name, name.encode()),))
+    due = clock() + timedelta(days=9)
+    await lms.add_assignment(request_id(), "Count", "All.", 5, due, AssignmentRules(awaited_week_id="W2"))
+    await lms.change_week(request_id(), 2, title="Night", item_ids=["P2", "A1", "P3"])
+    await lms.order_weeks(request_id(), [2, 1, 3])
+    await lms.publish_week(request_id(), 1)
+    await lms.schedule_week(request_id(), 2, clock() + timedelta(days=2))
+
+
+async def test_a_sync_publishes_nothing_of_the_week_and_keeps_later_changes(
+    chat: Chats, clock: Clock
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await build(grace, clock)
+    await check_export(grace)
+    files = await exported_contents(grace)
+    await synced(grace, files)
+    await grace.lms.change_week(request_id(), 2, title="Dusk", item_ids=["P2"])
+    before = await outline(grace)
+    await synced(grace, files | {"week02/bats.txt": b"More bats."})
+    await synced(grace, {"course.toml": "start = 2026-11-02"})
+    assert await outline(grace) == before
+    assert (await titles(ada), await ada.lms.assignments()) == (["M1 herons"], [])
+
+
+async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await build(grace, clock)
+    before, files = await outline(grace), await exported_contents(grace)
+    for id_ in ("P2", "P3"):
+        await grace.lms.change_schedule(request_id(), id_, None)
+    await grace.lms.withdraw_assignment(request_id(), "A1")
+    await grace.lms.order_weeks(request_id(), [1, 2, 3])
+    for week in (2, 3):
+        await grace.lms.delete_week(request_id(), week)
+    await synced(grace, files, "new week02/Count/task.md")
+    assert await outline(grace) == before

@@ -1,0 +1,93 @@
+"""Staff build a week in the place Materials."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.conftest import Site
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+DROP = """(target, names) => {
+  const dataTransfer = new DataTransfer();
+  for (const name of names) dataTransfer.items.add(new File([`About ${name}`], name));
+  for (const type of ["dragenter", "dragover", "drop"])
+    target.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
+}"""
+
+
+def day(days_ahead: int) -> str:
+    return f"{datetime.now(UTC) + timedelta(days_ahead):%Y-%m-%d}"
+
+
+async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
+    grace = await site.open("grace", viewport={"width": 1366, "height": 768})
+    ada = await site.open("ada", fragment="#materials")
+    page, view = grace.page, grace.view
+    await page.get_by_role("button", name="Publish a week").first.click()
+    await expect(grace.view_button("Add a week")).to_be_visible()
+    await grace.screenshot("weeks-empty")
+    for title in ("Week 1: Birds", "Week 2: Bats"):
+        await grace.view_button("Add a week").click()
+        await view.get_by_label("Title").fill(title)
+        await page.keyboard.press("Enter")
+        await expect(view.get_by_role("heading", name=title)).to_be_visible()
+        await expect(grace.view_button("Add a week")).to_be_focused()
+    week = view.get_by_role("group", name="Week 1: Birds")
+    items = week.locator(".row-target")
+    await week.evaluate(DROP, ["herons.txt", "owls.txt"])
+    await expect(items).to_have_text(["herons", "owls"])
+    await grace.screenshot("weeks-dropped")
+
+    await week.get_by_role("button", name="Add an assignment").click()
+    await grace.task.get_by_label("Title").fill("Count")
+    await grace.task.get_by_label("Points").first.fill("5")
+    await grace.task.locator("input[type=date]").first.fill(day(9))
+    await grace.task.get_by_label("Instructions").fill("Count them.")
+    await grace.press("Add to the week", "Added “Count” to the week")
+    await expect(items).to_have_text(["herons", "owls", "Count"])
+
+    # The focus moves with the row, so a key can be pressed again.
+    await grace.view_button("Move “herons” down").press("Enter")
+    await expect(items).to_have_text(["owls", "herons", "Count"])
+    await page.keyboard.press("Enter")
+    await grace.view_button("Move “Week 1: Birds” down").press("Enter")
+    for old, new in (("owls", "Owls"), ("Count", "Census")):
+        await grace.view_button(f"Edit “{old}”").click()
+        await week.get_by_label("Title").fill(new)
+        await page.keyboard.press("Enter")
+        await expect(grace.view_button(f"Edit “{new}”")).to_be_focused()
+    await expect(items).to_have_text(["Owls", "Census", "herons"])
+    await expect(view.locator(".week h3")).to_have_text(["Week 2: Bats", "Week 1: Birds"])
+
+    await week.get_by_role("button", name="Add a quiz").click()
+    await view.get_by_label("Title").fill("Check")
+    await view.locator("#edit-closes").fill(day(9))
+    await view.get_by_label("Question", exact=True).fill("How many wings?")
+    await view.get_by_label("What students do").select_option(label="Type a number")
+    await view.get_by_label("Right number").fill("2")
+    await grace.view_button("Continue").click()
+    await grace.view_button("Add to the week").click()
+
+    await week.get_by_role("button", name="Publish later").click()
+    await grace.task.locator("input[type=date]").fill(day(2))
+    await grace.check_screen("weeks-later")
+    await grace.press("Save", "Scheduled")
+    await week.get_by_role("button", name="Not yet").click()
+    await expect(week).to_contain_text("Students do not see 4 items yet.")
+    await grace.button("Close").click()
+    await grace.resize({"width": 390, "height": 844})
+    await grace.view_button("Edit “Owls”").click()
+    await grace.check_screen("weeks-phone")
+    await expect(ada.view).to_contain_text("There are no materials yet.")
+
+    await week.get_by_role("button", name="Publish now").click()
+    await grace.press("Publish", "Published “Week 1: Birds”")
+    await expect(page).to_have_url(f"{grace.url}#materials")
+    await expect(ada.view.locator(".row-target")).to_have_text(["Owls", "Census", "herons", "Check"])
+    await ada.open_chat()
+    await expect(ada.replies("Census")).to_have_count(1)
+    await ada.screenshot("weeks-student")

@@ -1,0 +1,159 @@
+"""Weeks: who knows an unpublished item, and what a publication does."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from lms_cluster.api.calendars import calendar_of
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.node.scheduler import scheduled_commands
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
+from tests.lms_cluster.course import START_MS, Course, at, token
+
+DUE = at(START_MS + 72 * HOUR_MS)
+TASK = {"title": "Zeppelin lab", "instructions": "Fly.", "points": 1, "due": DUE}
+QUIZ = {"questions": [{"text": "Zeppelin?", "points": 1, "choices": ["yes", "no"], "right": [0]}]}
+NOW = {"week_id": "W1", "now": True}
+
+
+def build(course: Course) -> None:
+    course.accepted("grace", change_week={"week_id": "W1", "title": "Airships"})
+    course.accepted("grace", schedule_material=material(course, awaited_week_id="W1"))
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W1"})
+    quiz = {"title": "Check", "quiz": QUIZ, "cutoff": DUE, "opens": at(START_MS), "awaited_week_id": "W1"}
+    course.accepted("grace", create_assignment=TASK | quiz)
+
+
+def schedule(course: Course, author: str = "grace") -> None:
+    course.accepted(author, publish_week={"week_id": "W1", "at": at(course.now_ms + HOUR_MS)})
+
+
+def wait(course: Course, hours: int) -> None:
+    """Two leaders propose whatever is due."""
+    course.now_ms += hours * HOUR_MS
+    with course.classroom.reading():
+        due = scheduled_commands(course.now_ms)
+    for command in due * 2:
+        kind = str(command.WhichOneof("data"))
+        course.outcome("", **{kind: getattr(command, kind)})
+
+
+def events(course: Course, username: str) -> list[int]:
+    return [event.kind for event in course.events(username)]
+
+
+def test_for_students_the_course_looks_as_if_the_week_did_not_exist(course: Course) -> None:
+    def known() -> list[object]:
+        with course.classroom.reading():
+            calendar = calendar_of(principal_of(token("ann")), course.now_ms)
+        return [known_to(course, "ann"), calendar]
+
+    course.accepted("grace", set_grade_weights={"groups": [{"name": "All", "weight": 100}]})
+    before = known()
+    build(course)
+    # A client that does not know the week cannot publish the assignment by a change.
+    course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": TASK | {"points": 2}})
+    for hours in (0, 60, 20):
+        wait(course, hours)
+        assert known() == before
+    course.accepted("grace", withdraw_assignment={"assignment_id": "A1"})
+    assert known() == before
+
+
+@pytest.mark.parametrize(
+    ("author", "write"),
+    [
+        ("ann", {"submit": {"assignment_id": "A1", "text": "Early."}}),
+        ("ann", {"answer_quiz": {"assignment_id": "A2", "attempt": 1, "choices": [0]}}),
+        ("ann", {"send_personal_message": {"assignment_id": "A1", "text": "Ill.", "due": DUE}}),
+        ("grace", {"grant_extension": {"assignment_id": "A1", "student": "ann", "due": DUE}}),
+        ("grace", {"grade": {"assignment_id": "A1", "student": "ann", "points": 1}}),
+        ("grace", {"set_teams": {"assignment_id": "A1", "team_max": 2}}),
+        ("grace", {"announce": {"without_work": "A1", "text": "Hurry."}}),
+    ],
+)
+def test_no_write_tells_a_student_of_an_unpublished_assignment(
+    course: Course, author: str, write: dict[str, Any]
+) -> None:
+    build(course)
+    assert course.refused(author, **write).reason == "UNPUBLISHED"
+
+
+@pytest.mark.parametrize("is_scheduled", [False, True])
+def test_one_publication_is_one_event_with_the_items_in_their_order(
+    course: Course, is_scheduled: bool
+) -> None:
+    build(course)
+    course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": TASK | {"title": "Lab"}})
+    course.accepted("grace", change_week={"week_id": "W1", "item_ids": ["A2", "P1", "A1"]})
+    if is_scheduled:
+        schedule(course)
+    else:
+        course.accepted("grace", publish_week=NOW)
+    wait(course, 1)
+    wait(course, 1)
+    (event,) = course.events("ann")
+    assert [each.title for each in event.item.week.published] == ["Check", "Zeppelin", "Lab"]
+    assert course.one("ann", lms.KIND_MATERIAL, "M1").material.placement.week_title == "Airships"
+    assert not course.one("ann", lms.KIND_ASSIGNMENT, "A1").assignment.changes
+    course.submission("ann", "A1")
+    assert course.refused("grace", publish_week=NOW).reason == "NOTHING_UNPUBLISHED"
+
+
+def test_not_yet_cancels_the_time_and_a_passed_due_date_prevents_the_publication(course: Course) -> None:
+    build(course)
+    schedule(course)
+    course.accepted("grace", publish_week={"week_id": "W1"})
+    wait(course, 2)
+    schedule(course)
+    wait(course, 80)
+    assert (events(course, "ann"), events(course, "grace")) == ([], [lms.EVENT_KIND_WEEK_STOPPED])
+    assert course.refused("grace", publish_week=NOW).reason == "DUE_BEFORE_PUBLICATION"
+    assert course.refused("grace", change_week={"week_id": "W1", "delete": True}).reason == "WEEK_NOT_EMPTY"
+
+
+def test_an_assistant_needs_both_permissions_also_at_the_scheduled_time(course: Course) -> None:
+    build(course)
+    course.add("tom", lms.ROLE_ASSISTANT)
+    both = [lms.PERMISSION_MATERIALS, lms.PERMISSION_ASSIGNMENTS]
+    course.accepted("root", change_staff={"username": "tom", "allow": both})
+    schedule(course, "tom")
+    course.accepted("root", change_staff={"username": "tom", "forbid": [lms.PERMISSION_ASSIGNMENTS]})
+    assert course.refused("tom", publish_week=NOW).reason == "NOT_ALLOWED"
+    wait(course, 1)
+    assert events(course, "ann") == []
+
+
+def test_a_solution_in_the_week_of_its_assignment_is_put_on_hold(course: Course) -> None:
+    build(course)
+    solution = material(course, text="42", awaited_week_id="W1")
+    solution.version.material.title = "Zeppelin lab solutions"
+    course.accepted("grace", schedule_material=solution)
+    schedule(course)
+    wait(course, 1)
+    wait(course, 1)
+    assert course.ids("ann", lms.KIND_MATERIAL) == ["M1"]
+    assert course.one("grace", lms.KIND_SCHEDULED, "P2").scheduled.awaited_id == "A1"
+
+
+@pytest.mark.parametrize("was_published", [False, True])
+def test_a_new_term_keeps_the_week_but_not_its_time(course: Course, was_published: bool) -> None:
+    build(course)
+    schedule(course)
+    wait(course, int(was_published))
+    copies = [{"assignment_id": id_, "due": DUE, "cutoff": DUE} for id_ in ("A1", "A2")]
+    course.accepted(
+        "grace", start_term={"name": "Spring", "starts": at(course.now_ms), "assignments": copies}
+    )
+    course.add("nina", lms.ROLE_STUDENT)
+    wait(course, 2)
+    if not was_published:
+        assert course.ids("nina", lms.KIND_ASSIGNMENT) + course.ids("nina", lms.KIND_MATERIAL) == []
+        course.accepted("grace", publish_week=NOW)
+        assert course.ids("ann", lms.KIND_ASSIGNMENT) + course.ids("ann", lms.KIND_MATERIAL) == []
+    placements = [course.one("nina", lms.KIND_MATERIAL, "M1").material.placement]
+    placements += [each.assignment.placement for each in course.get("nina", lms.KIND_ASSIGNMENT).items]
+    assert [(each.week_title, each.position) for each in placements] == [("Airships", n) for n in (1, 2, 3)]
