@@ -56,6 +56,7 @@ RUBRIC_LINES_MAX: Final = 20
 CRITERION_CHARACTERS_MAX: Final = 100
 LATE_INTERVAL_SECONDS_MIN: Final = 60
 LATE_INTERVAL_SECONDS_MAX: Final = 366 * 24 * 3600
+LATE_STEPS_MAX: Final = 10
 SENT_AGO_MAX: Final = timedelta(days=7)
 """An earlier time of sending is ignored."""
 SUBMISSION_DELAY_MAX_MS: Final = 300_000

@@ -2457,32 +2457,66 @@ Global___MaterialsWithHiddenParts: _TypeAlias = MaterialsWithHiddenParts  # noqa
 
 @_typing.final
 class LatePolicy(_message.Message):
-    """For each interval that has begun after the due date, late work loses a share of the maximum points."""
+    """Late work loses a share of the maximum points: for each interval that has begun after the due date, or in steps."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
     PERCENT_FIELD_NUMBER: _builtins.int
     INTERVAL_SECONDS_FIELD_NUMBER: _builtins.int
     MINIMUM_PERCENT_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
     percent: _builtins.int
     """The share of the maximum points that each interval costs: 1 to 100."""
     interval_seconds: _builtins.int
     minimum_percent: _builtins.int
     """The penalty does not reduce a grade below this share of the maximum points."""
+    @_builtins.property
+    def steps(self) -> _containers.RepeatedCompositeFieldContainer[Global___LateStep]:
+        """Instead of `percent` and `interval_seconds`. Each step is later and costs more than the one before it.
+        For clients that do not know steps, responses have the last step's `percent` with an interval of 366 days.
+        A change of an assignment that repeats these two values keeps the steps.
+        """
+
     def __init__(
         self,
         *,
         percent: _builtins.int = ...,
         interval_seconds: _builtins.int = ...,
         minimum_percent: _builtins.int = ...,
+        steps: _abc.Iterable[Global___LateStep] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["interval_seconds", b"interval_seconds", "minimum_percent", b"minimum_percent", "percent", b"percent"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["interval_seconds", b"interval_seconds", "minimum_percent", b"minimum_percent", "percent", b"percent", "steps", b"steps"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___LatePolicy: _TypeAlias = LatePolicy  # noqa: Y015
+
+@_typing.final
+class LateStep(_message.Message):
+    """Work that is more than `after_minutes` late loses `percent` of the maximum points in all, unless a later step applies."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    AFTER_MINUTES_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    after_minutes: _builtins.int
+    percent: _builtins.int
+    """1 to 100."""
+    def __init__(
+        self,
+        *,
+        after_minutes: _builtins.int = ...,
+        percent: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_minutes", b"after_minutes", "percent", b"percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LateStep: _TypeAlias = LateStep  # noqa: Y015
 
 @_typing.final
 class RubricLine(_message.Message):
@@ -6752,22 +6786,28 @@ class CourseRules(_message.Message):
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     LETTERS_FIELD_NUMBER: _builtins.int
     REGRADE_DAYS_FIELD_NUMBER: _builtins.int
+    LATE_FIELD_NUMBER: _builtins.int
     regrade_days: _builtins.int
     """Students can request a regrade for so many times 24 hours after each release of their grade. 0: until the term ends."""
     @_builtins.property
     def late_days(self) -> Global___LateDayBudget: ...
     @_builtins.property
     def letters(self) -> Global___LetterScale: ...
+    @_builtins.property
+    def late(self) -> Global___LatePolicy:
+        """The default for new assignments. Each gets a copy, so a change affects no stored assignment."""
+
     def __init__(
         self,
         *,
         late_days: Global___LateDayBudget | None = ...,
         letters: Global___LetterScale | None = ...,
         regrade_days: _builtins.int = ...,
+        late: Global___LatePolicy | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["late", b"late", "late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["late", b"late", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7533,7 +7573,9 @@ class NewAssignment(_message.Message):
     @_builtins.property
     def cutoff(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
-    def late(self) -> Global___LatePolicy: ...
+    def late(self) -> Global___LatePolicy:
+        """Empty: no penalty. Absent: the same in a change, but a new assignment that accepts late work gets CourseRules.late."""
+
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricLine]: ...
     @_builtins.property
@@ -9716,6 +9758,7 @@ class NewCourseRules(_message.Message):
 
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     REGRADE_DAYS_FIELD_NUMBER: _builtins.int
+    LATE_FIELD_NUMBER: _builtins.int
     LETTERS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     regrade_days: _builtins.int
@@ -9724,18 +9767,23 @@ class NewCourseRules(_message.Message):
     @_builtins.property
     def late_days(self) -> Global___LateDayBudget: ...
     @_builtins.property
+    def late(self) -> Global___LatePolicy:
+        """The default for new assignments. Empty: there is none. It changes no grade, and nobody is notified."""
+
+    @_builtins.property
     def letters(self) -> Global___LetterScale: ...
     def __init__(
         self,
         *,
         late_days: Global___LateDayBudget | None = ...,
         regrade_days: _builtins.int | None = ...,
+        late: Global___LatePolicy | None = ...,
         letters: Global___LetterScale | None = ...,
         dry_run: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "late", b"late", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "dry_run", b"dry_run", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days", "dry_run", b"dry_run", "late", b"late", "late_days", b"late_days", "letters", b"letters", "regrade_days", b"regrade_days"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__regrade_days: _TypeAlias = _typing.Literal["regrade_days"]  # noqa: Y015
     _WhichOneofArgType__regrade_days: _TypeAlias = _typing.Literal["_regrade_days", b"_regrade_days"]  # noqa: Y015

@@ -4,61 +4,33 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from bot import arguments
 from bot.arguments.named_lists import named_items
 from bot.chat import Chat
-from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
+from bot.client import Access, Assignment, AssignmentRules, RubricLine
 from bot.core import phrases
 from bot.core.blocks import FactPair
 from bot.core.command import BadValue
 from bot.core.dates import Calendar, elapsed
 from bot.core.errors import unless_failed
-from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
-from bot.core.inputs import Cells, Column, Kind, Rows
+from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext
+from bot.core.inputs import Column, Kind, Rows
 from bot.core.parser import quote
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
-    LATE_INTERVAL_SECONDS_MAX,
     POINTS_MAX,
     RUBRIC_LINES_MAX,
 )
 
 DUE_QUESTION = N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.")
-_LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
 _RUBRIC_NEEDS_WHOLE_POINTS = N_(
     "A criterion needs whole points. Round each one up or down, so that they add up to your total."
 )
 
-HOUR = timedelta(hours=1)
-
-_INTERVALS = {"hour": HOUR, "day": timedelta(days=1), "week": timedelta(weeks=1)}
 _NEEDS_QUOTES = re.compile('[:,]|^"')
-_LATE = re.compile(
-    r"(?P<percent>\d{1,3}) ?%? ?/ ?(?:(?P<name>hour|day|week)|(?P<hours>\d{1,4}) ?h?)", re.ASCII
-)
-
-
-def late(words: str) -> LatePolicy:
-    """Reads `10%/day`, `5%/hour`, `20%/week`, `10%/12h`. Raises BadValue."""
-    match = _LATE.fullmatch(words.strip().lower())
-    if match is None:
-        raise BadValue(_LATE_NOT_UNDERSTOOD)
-    interval = _INTERVALS[match["name"]] if match["name"] else int(match["hours"]) * HOUR
-    is_valid_interval = HOUR <= interval <= timedelta(seconds=LATE_INTERVAL_SECONDS_MAX)
-    if not (1 <= int(match["percent"]) <= 100 and is_valid_interval):
-        raise BadValue(_LATE_NOT_UNDERSTOOD)
-    return LatePolicy(int(match["percent"]), interval)
-
-
-def late_words(policy: LatePolicy) -> str:
-    """Writes the policy as it is typed: `10%/day min=40%`."""
-    hours = policy.interval // HOUR
-    interval = {1: "hour", 24: "day", 168: "week"}.get(hours, f"{hours}h")
-    minimum = f" min={policy.minimum_percent}%" if policy.minimum_percent else ""
-    return f"{policy.percent}%/{interval}{minimum}"
 
 
 def percent(word: str) -> int:
@@ -102,24 +74,6 @@ def _criterion_key(name: str) -> str:
     return typed_criterion(arguments.bounded(CRITERION_CHARACTERS_MAX)(name)).casefold()
 
 
-def _late_cells(words: str) -> list[Cells]:
-    policy = late(words)
-    unit = next(name for name in reversed(_INTERVALS) if not policy.interval % _INTERVALS[name])
-    return [(str(policy.percent), str(policy.interval // _INTERVALS[unit]), unit)]
-
-
-def _typed_late(rows: Sequence[Cells]) -> str:
-    ((share, count, unit),) = rows
-    interval = int(count) * _INTERVALS[unit.lower()]
-    if interval.total_seconds() > LATE_INTERVAL_SECONDS_MAX:
-        raise BadValue(_("The period can be at most a year."))
-    return f"{_penalty(share)}%/{unit if int(count) == 1 else f'{interval // HOUR}h'}"
-
-
-def _penalty(word: str) -> int:
-    return arguments.whole_number(1, 100)(word.removesuffix("%"))
-
-
 RUBRIC_ROWS = Rows(
     (
         Column(N_("Criterion"), Kind.LINE, _criterion_key, is_unique=True),
@@ -130,17 +84,6 @@ RUBRIC_ROWS = Rows(
     N_("Add a criterion"),
     RUBRIC_LINES_MAX,
     is_ordered=True,
-)
-_UNITS = (("hour", N_("Hours")), ("day", N_("Days")), ("week", N_("Weeks")))
-LATE_ROW = Rows(
-    (
-        Column(N_("Percent"), Kind.NUMBER, _penalty),
-        Column(N_("For every"), Kind.NUMBER, arguments.whole_number(1, 9999), preset="1"),
-        Column(N_("Unit"), Kind.CHOICE, arguments.one_of(*_INTERVALS), _UNITS, preset="day"),
-    ),
-    _late_cells,
-    _typed_late,
-    hint=N_("A period that has begun counts in full."),
 )
 
 
@@ -181,29 +124,6 @@ def late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> str:
     return _("accepted until {when}", when=when)
 
 
-def describe_late(policy: LatePolicy) -> str:
-    penalty = _("{percent} of the points", percent=percentage(policy.percent))
-    penalty = f"{penalty} {_for_every(policy.interval)}"
-    if not policy.minimum_percent:
-        return penalty
-    minimum = percentage(policy.minimum_percent)
-    return _("{penalty}, but the score stays at {minimum} or more", penalty=penalty, minimum=minimum)
-
-
-def _for_every(interval: timedelta) -> str:
-    minutes = interval // timedelta(minutes=1)
-    match minutes:
-        case 60:
-            return _("for every hour started")
-        case 1440:
-            return _("for every day started")
-        case 10080:
-            return _("for every week started")
-    if minutes % 60:
-        return _("for every {minutes} minutes started", minutes=minutes)
-    return _("for every {hours} hours started", hours=minutes // 60)
-
-
 def opens_later(rules: AssignmentRules, now: datetime) -> datetime | None:
     """The opening date of proposed rules, or None once it has passed."""
     return rules.opens if rules.opens is not None and rules.opens > now else None
@@ -238,21 +158,6 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
                 assignment=title,
             )
     return reason
-
-
-def explain_penalty(policy: LatePolicy, late_by: timedelta, late_days: int) -> str:
-    """ "27 hours late, 10% for every day started"."""
-    penalty = f"{_late_by(late_by)}, {percentage(policy.percent)} {_for_every(policy.interval)}"
-    return _("{penalty} after the free late days", penalty=penalty) if late_days else penalty
-
-
-def _late_by(span: timedelta) -> str:
-    minutes = span // timedelta(minutes=1)
-    if minutes < 120:
-        return ngettext("{count} minute late", "{count} minutes late", minutes)
-    if minutes < 48 * 60:
-        return ngettext("{count} hour late", "{count} hours late", minutes // 60)
-    return ngettext("{count} day late", "{count} days late", minutes // (24 * 60))
 
 
 def due_question(calendar: Calendar) -> LazyText:

@@ -186,13 +186,32 @@ class GroupTotal(GroupTotalFields):
 
 
 @dataclass(frozen=True, slots=True)
-class LatePolicy:
-    """Deducts `percent` of the maximum points for every interval that has begun after the due date."""
+class LateStep:
+    """Work that is more than so late loses `percent` of the maximum points in all."""
 
+    after_minutes: int
     percent: int
-    interval: timedelta = field(metadata={"message": "interval_seconds"})
+
+
+@dataclass(frozen=True, slots=True)
+class LatePolicy:
+    """Deducts `percent` of the maximum points for every interval that has begun after the due date, or else
+    has steps. An empty one is false, and asks for no penalty whatever the course's default is."""
+
+    percent: int = 0
+    interval: timedelta = field(default=timedelta(0), metadata={"message": "interval_seconds"})
     minimum_percent: int = 0
     """Of the maximum points: late penalties do not lower a grade below it."""
+    steps: tuple[LateStep, ...] = ()
+
+    def __post_init__(self) -> None:
+        if self.steps:
+            # The nodes add a rate for earlier clients. Without it, typed steps equal the stored ones.
+            object.__setattr__(self, "percent", 0)
+            object.__setattr__(self, "interval", timedelta(0))
+
+    def __bool__(self) -> bool:
+        return bool(self.percent or self.steps)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.derived import LatePolicy
 from bot.client.types import Receipt, from_message, to_message
 from bot.client.values import AssignmentEffects, Behind, CourseRules, LateDayBudget, LateDays, LetterScale
 from protos import lms_pb2
@@ -28,6 +29,7 @@ class SyllabusCalls(Calls):
         late_days: LateDayBudget | None = None,
         letters: LetterScale | None = None,
         regrade_days: int | None = None,
+        late: LatePolicy | None = None,
         dry_run: bool = False,
     ) -> Receipt[ChangedRules]:
         """A part that is None stays as it is, and an empty one is removed."""
@@ -35,6 +37,7 @@ class SyllabusCalls(Calls):
             late_days=None if late_days is None else to_message(lms_pb2.LateDayBudget, late_days),
             letters=None if letters is None else to_message(lms_pb2.LetterScale, letters),
             regrade_days=regrade_days,
+            late=None if late is None else to_message(lms_pb2.LatePolicy, late),
             dry_run=dry_run,
         )
         response = await self._post(post_request(request_id, new))

@@ -518,6 +518,7 @@ class CourseRules:
     late_days: LateDayBudget
     letters: LetterScale
     regrade_days: int = 0
+    late: LatePolicy | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -87,6 +87,8 @@ class Rows:
     is_ordered: bool = False
     shown_min: int = 0
     """A form adds empty rows until it has so many."""
+    from_released: Callable[[Cells], Cells] = tuple
+    """Converts a sent row if it has the columns of an earlier release."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,11 +19,6 @@ def _late_work_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
     return _("Late work"), assignment_rules.late_work(content.rules, content.due, calendar)
 
 
-def _late_penalty_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
-    policy = content.rules.late
-    return _("Late penalty"), assignment_rules.describe_late(policy) if policy else None
-
-
 def _late_days_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
     days = content.rules.late_days_max
     limit = _("at most {count}", count=days) if days else _("cannot be spent on it")
@@ -99,9 +94,8 @@ ASSIGNMENT_SETTINGS = SettingTable(
         "rules.late",
         kinds.LATE_PENALTY,
         N_("Late penalty"),
-        N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
-        example="10%/day",
-        card_line=_late_penalty_line,
+        N_('What is the late penalty? For example 10%/day, 5%/hour or "10% at once, 30% after 1 day".'),
+        example="10% at once, 30% after 1 day",
     ),
     Setting(
         "min",

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any, Generic, TypeVar
 
 from bot import arguments
-from bot.arguments import assignment_rules
+from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.weeks import MORNING, NOW, Weeks
 from bot.core import phrases
 from bot.core.dates import Calendar
@@ -152,9 +152,9 @@ RUBRIC = ValueKind(
     to_file=lambda rubric: assignment_rules.rubric_text(rubric, ", "),
 )
 LATE_PENALTY = ValueKind(
-    assignment_rules.late,
-    Input(Kind.LINE, rows=assignment_rules.LATE_ROW),
-    typed=lambda policy: assignment_rules.late_words(replace(policy, minimum_percent=0)),
-    shown=assignment_rules.late_words,
+    late_penalties.parse,
+    Input(Kind.LINE, rows=late_penalties.ROWS),
+    typed=late_penalties.typed,
+    shown=late_penalties.describe,
 )
 """Its minimum is a setting of its own."""

@@ -163,6 +163,7 @@ COUNTS: Mapping[str, int] = {
     "tokens": limits.JOIN_CHECKS_MAX,
     "week_ids": limits.WEEKS_MAX + 1,
     **dict.fromkeys(("item_ids", "solution_ids"), limits.WEEK_ITEMS_MAX),
+    "LatePolicy.steps": FEW,
     "NewQuiz.questions": limits.QUIZ_POOL_MAX,
     "ReadChunksRequest.sha256": limits.CHUNKS_READ_MAX,
 }

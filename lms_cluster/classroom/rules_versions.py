@@ -161,5 +161,7 @@ EXACT_ADJUSTMENTS_VERSION: Final = 14
 """A scaled adjustment keeps its exact fraction, and the total of scaled work is rounded once."""
 KEPT_PARTS_VERSION: Final = 14
 """A new total for a piece keeps the points of its parts."""
+LATE_STEPS_VERSION: Final = 14
+"""A late penalty can have steps, and the course a default. An empty policy means no penalty."""
 UNREAD_PARTS_VERSION: Final = 14
 """A grader's position is stored. Points for undecided parts are an effect of saving the whole."""

@@ -25,6 +25,8 @@ FIELD_ERRORS = {
     "RULE_REPLACES_ITSELF": "a score cannot replace itself",
     "RULE_REPEATED": "an earlier rule already decides this; combine the two",
     "RULE_NEEDS_PERCENT": "{group} drops or weighs its grades, so give its full credit in percent",
+    "STEPS_NOT_RISING": "each step must be later and cost more than the one before it",
+    "STEPS_WITH_INTERVAL": "a late penalty has either steps or an interval, not both",
     "WEIGHT_FOR_EACH_GROUP": "give one weight for each of these groups",
     "ONLY_EXTRA_CREDIT": "extra credit needs other groups, whose weights add up to 100",
 }

@@ -55,6 +55,7 @@ _SCORING: Final = [
     "late_percent",
     "late_interval_ms",
     "late_minimum_percent",
+    "late_steps",
     "late_days_max",
     "best_attempt",
     "withdrawn_ms",

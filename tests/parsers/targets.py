@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters.web.viewer.formats import show
 from bot.adapters.web.viewer.jobs import Job, Place
-from bot.arguments import assignment_rules
+from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.days import read_days
 from bot.arguments.grade_groups import parse_groups
 from bot.arguments.letter_scales import parse_scale
@@ -264,7 +264,7 @@ PARSERS = (
     ),
     Parser("results-pytest", lambda content: Progress.read(content).report(1), [samples.PYTEST_EVENTS]),
     _typed("rubric", assignment_rules.rubric, "clarity:8, the proof:12", '"a: \\"b":8'),
-    _typed("penalty", assignment_rules.late, "10%/day"),
+    _typed("penalty", late_penalties.parse, "10%/day"),
     _typed(
         "weights", partial(parse_groups, existing=("A1", "A2", "A3")), "Work 60% drop 1: A1-A2; Exam 40: A3"
     ),

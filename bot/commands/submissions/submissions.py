@@ -10,7 +10,7 @@ from datetime import timedelta
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments import assignment_rules
+from bot.arguments import late_penalties
 from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
@@ -526,7 +526,7 @@ async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) 
         assignment = await chat.lms.assignment_for(assignment.id, submission.student)
     # Work from before an upgrade can be late by less than a minute.
     late_by = max(elapsed(assignment.due, submission.submitted_at), timedelta(minutes=1))
-    how_late = assignment_rules.explain_penalty(policy, late_by, submission.late_days)
+    how_late = late_penalties.explain(policy, late_by, submission.late_days)
     percent = percentage(submission.late_percent)
     return _("{how_late}: up to {percent} of the points off", how_late=how_late, percent=percent)
 

@@ -11,7 +11,7 @@ from functools import partial
 from typing import NotRequired
 
 from bot import arguments
-from bot.arguments import assignment_rules
+from bot.arguments import assignment_rules, late_penalties
 from bot.chat import Chat
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.client.drafts import ending
@@ -398,7 +398,7 @@ def _penalty(assignment: Assignment, lateness: Lateness, now: datetime) -> str:
         return ""
     return _(
         "{how_late}: up to {points} of {points_max} points off ({percent})",
-        how_late=assignment_rules.explain_penalty(policy, elapsed(assignment.due, now), lateness.late_days),
+        how_late=late_penalties.explain(policy, elapsed(assignment.due, now), lateness.late_days),
         points=phrases.format_points(lateness.percent * assignment.points),
         points_max=assignment.points,
         percent=percentage(lateness.percent),

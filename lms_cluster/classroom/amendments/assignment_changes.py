@@ -27,6 +27,7 @@ from lms_cluster.classroom.assignments.assignments import (
     notify_class,
     put_parts,
 )
+from lms_cluster.classroom.assignments.late_policies import with_changed_policy
 from lms_cluster.classroom.autograding.points import follows_maximum
 from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
@@ -190,6 +191,7 @@ def _checked(
     """The new version with its files. Raises LmsError INVALID_FIELD."""
     fields = Fields()
     data = _with_quiz(data, before, assignment, fields, context.version)
+    data = with_changed_policy(data, before.late, context.version)
     check_task(data, fields)
     # A date in the past is allowed: it excuses late work, or restores a date that was changed by mistake.
     check_rules(data, fields.moment("due", data.due), fields, context)

@@ -3,11 +3,13 @@ them."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.due_dates import late_policy
 from lms_cluster.classroom.deadlines.opening import was_open
 from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.names import shown_name
@@ -46,6 +48,7 @@ def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
     is valid."""
     unset = {each.name for each in _STORED_AS_POSTED if each.has_presence}
     unset -= {each.name for each, _ in data.ListFields()}
+    steps = [(step.after_minutes, step.percent) for step in data.late.steps]
     return {
         **{each.name: None if each.name in unset else getattr(data, each.name) for each in _STORED_AS_POSTED},
         "due_ms": instant_ms(data.due),
@@ -55,6 +58,7 @@ def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
         "late_percent": data.late.percent,
         "late_interval_ms": data.late.interval_seconds * 1000,
         "late_minimum_percent": data.late.minimum_percent,
+        "late_steps": json.dumps(steps) if steps else "",
     }
 
 
@@ -70,10 +74,12 @@ def fields_of(row: Assignment) -> dict[str, Any]:
 
 
 def _late_message(assignment: Assignment) -> lms.LatePolicy:
+    steps = late_policy(assignment).steps
     return lms.LatePolicy(
         percent=assignment.late_percent,
         interval_seconds=assignment.late_interval_ms // 1000,
         minimum_percent=assignment.late_minimum_percent,
+        steps=[lms.LateStep(after_minutes=minutes, percent=percent) for minutes, percent in steps],
     )
 
 

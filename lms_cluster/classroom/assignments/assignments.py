@@ -20,6 +20,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     fields_of,
     rubrics_of,
 )
+from lms_cluster.classroom.assignments.late_policies import check_policy, with_first_policy
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -51,8 +52,6 @@ from protos.limits import (
     ATTEMPTS_MAX,
     CRITERION_CHARACTERS_MAX,
     LATE_DAYS_MAX,
-    LATE_INTERVAL_SECONDS_MAX,
-    LATE_INTERVAL_SECONDS_MIN,
     POINTS_MAX,
     QUIZ_MINUTES_MAX,
     RUBRIC_LINES_MAX,
@@ -102,6 +101,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.best_attempt": 9,
     "NewAssignment.late_days_max": 9,
     "NewAssignment.final_grade": 13,
+    "LatePolicy.steps": 14,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
@@ -189,6 +189,7 @@ def find_extensions(search: Search) -> list[lms.Item]:
     new_fields={"PostRequest.quiz": 8, "NewAssignment.quiz": 8, **NEW_CONTENT_FIELDS},
 )
 def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.PostResponse:
+    data = with_first_policy(data, context.version)
     fields = Fields()
     check_task(data, fields)
     # An exam is often entered when its grades are there.
@@ -253,7 +254,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
         fields.wrong("cutoff", "CUTOFF_BEFORE_DUE", due=utc(due_ms), sent=utc(cutoff_ms))
     fields.at_most("attempts_max", data.attempts_max, ATTEMPTS_MAX, "TOO_HIGH")
     if data.HasField("late"):
-        _check_late(data.late, fields)
+        check_policy(data.late, fields)
     fields.points("late_days_max", data.late_days_max, LATE_DAYS_MAX)
     for field, _ in data.ListFields() if data.on_paper else ():
         if field.name in _FOR_HANDING_IN:
@@ -330,13 +331,6 @@ def assignment_for_work(assignment_id: str) -> Assignment:
     if quizzes_of([assignment.number]):
         raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
     return assignment
-
-
-def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
-    least, most = LATE_INTERVAL_SECONDS_MIN, LATE_INTERVAL_SECONDS_MAX
-    fields.between("late.percent", late.percent, 1, 100)
-    fields.between("late.interval_seconds", late.interval_seconds, least, most, "SECONDS_OUT_OF_RANGE")
-    fields.between("late.minimum_percent", late.minimum_percent, 0, 100)
 
 
 def _check_rubric(data: lms.NewAssignment, fields: Fields, version: int) -> None:

@@ -7,7 +7,8 @@ Whether work is late depends on the current due date, so an extension can excuse
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import json
+from collections.abc import Collection, Iterable, Sequence
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
@@ -34,19 +35,30 @@ class LatePolicy(NamedTuple):
     interval_ms: int
     minimum_percent: int = 0
     """Late penalties do not lower a grade below this share of the maximum points."""
+    steps: Sequence[Sequence[int]] = ()
+    """The minutes after which each step applies, and its percent. They replace the rate."""
 
     def percent_lost(self, submitted_ms: int, due_ms: int, late_days: int = 0) -> int:
         """The deduction from full marks, in percent of the maximum points. It begins after `late_days`."""
         start_ms, end_ms = late_period_ms(due_ms, submitted_ms)
-        late_ms = end_ms - start_ms
-        if late_ms <= 0 or not self.percent or not self.interval_ms:
+        if end_ms <= start_ms or not self.percent or not self.interval_ms:
             return 0
-        if late_days:
-            late_ms = max(0, days_between_ms(start_ms, end_ms) - late_days * DAY_MS)
-        elif self.interval_ms % DAY_MS == 0:
-            late_ms = max(1, days_between_ms(start_ms, end_ms))
-        begun = -(-late_ms // self.interval_ms)
-        return min(100 - self.minimum_percent, self.percent * begun)
+
+        def late_ms(period_ms: int) -> int:
+            """The lateness to compare with a period. Whole days follow the course's clock."""
+            if late_days:
+                return max(0, days_between_ms(start_ms, end_ms) - late_days * DAY_MS)
+            if period_ms % DAY_MS == 0:
+                return max(1, days_between_ms(start_ms, end_ms))
+            return end_ms - start_ms
+
+        if self.steps:
+            steps = ((60_000 * minutes, percent) for minutes, percent in self.steps)
+            lost = max((percent for after_ms, percent in steps if late_ms(after_ms) > after_ms), default=0)
+        else:
+            intervals_begun = -(-late_ms(self.interval_ms) // self.interval_ms)
+            lost = self.percent * intervals_begun
+        return min(100 - self.minimum_percent, lost)
 
     def deducted_hundredths(self, earned: int, maximum: int, percent_lost: int) -> int:
         """The deduction. Work below the minimum loses nothing. `earned`, `maximum` and the result are in
@@ -226,7 +238,10 @@ def due_ms_for(assignment: Assignment, student: str) -> int:
 
 
 def late_policy(assignment: Assignment) -> LatePolicy:
-    return LatePolicy(assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent)
+    steps = json.loads(assignment.late_steps) if assignment.late_steps else ()
+    return LatePolicy(
+        assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent, steps
+    )
 
 
 def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:

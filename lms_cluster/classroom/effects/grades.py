@@ -212,6 +212,8 @@ def _setting_rules(data: lms.NewCourseRules, context: ApplyContext) -> Iterator[
     rules = course_rules(0)
     if data.HasField("regrade_days") and rules.regrade_days:
         yield Effect("REPLACES_REGRADE_DAYS", count=rules.regrade_days)
+    if data.HasField("late") and rules.HasField("late"):
+        yield Effect("REPLACES_LATE_PENALTY", rules.late)
     if data.HasField("late_days") and rules.late_days.days:
         yield Effect("REPLACES_LATE_DAYS", rules.late_days, count=rules.late_days.days)
     if data.HasField("letters") and rules.letters.letters:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.deadlines.due_dates import DueDates
+from lms_cluster.classroom.deadlines.due_dates import DueDates, late_policy
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.questions.logistics_questions import Fact
@@ -20,6 +20,8 @@ from storage.state.models.assignments import Assignment
 _MINUTE_MS = 60_000
 _PENALTIES = {60: "PENALTY_HOUR", 24 * 60: "PENALTY_DAY", 7 * 24 * 60: "PENALTY_WEEK"}
 """The phrase for a late penalty, by its interval in minutes."""
+_STEPS = {0: "PENALTY_AT_ONCE", 60: "PENALTY_AFTER_HOUR", 24 * 60: "PENALTY_AFTER_DAY"}
+"""The phrase for a step of a late penalty, by the minutes after which it applies."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,21 +108,18 @@ class AssignmentFacts:
 
     def _late(self) -> Iterator[lms.Text]:
         yield self._late_work_rule()
-        percent, minimum = self.assignment.late_percent, self.assignment.late_minimum_percent
+        policy = late_policy(self.assignment)
         if self.dates.cutoff_ms == self.dates.due_ms:
             return
-        if not percent:
+        if not policy.percent:
             yield translatable("NO_PENALTY")
             return
-        minutes = self.assignment.late_interval_ms // _MINUTE_MS
-        if minutes in _PENALTIES:
-            yield translatable(_PENALTIES[minutes], percent=percent)
-        elif minutes % 60:
-            yield translatable("PENALTY_MINUTES", percent=percent, count=minutes)
+        if policy.steps:
+            yield from (_step(minutes, percent) for minutes, percent in policy.steps)
         else:
-            yield translatable("PENALTY_HOURS", percent=percent, count=minutes // 60)
-        if minimum:
-            yield translatable("PENALTY_MINIMUM", minimum=minimum)
+            yield _rate(policy.interval_ms // _MINUTE_MS, policy.percent)
+        if policy.minimum_percent:
+            yield translatable("PENALTY_MINIMUM", minimum=policy.minimum_percent)
         if self.late_days.budget.days:
             yield self._late_days()
 
@@ -156,3 +155,21 @@ class AssignmentFacts:
             yield translatable("FINAL_GRADE")
         if most and self.attempts_used is not None:
             yield translatable("ATTEMPTS_LEFT", count=max(0, most - self.attempts_used))
+
+
+def _rate(minutes: int, percent: int) -> lms.Text:
+    if minutes in _PENALTIES:
+        return translatable(_PENALTIES[minutes], percent=percent)
+    if minutes % 60:
+        return translatable("PENALTY_MINUTES", percent=percent, count=minutes)
+    return translatable("PENALTY_HOURS", percent=percent, count=minutes // 60)
+
+
+def _step(minutes: int, percent: int) -> lms.Text:
+    if minutes in _STEPS:
+        return translatable(_STEPS[minutes], percent=percent)
+    if minutes % 60:
+        return translatable("PENALTY_AFTER_MINUTES", percent=percent, count=minutes)
+    if minutes % (24 * 60):
+        return translatable("PENALTY_AFTER_HOURS", percent=percent, count=minutes // 60)
+    return translatable("PENALTY_AFTER_DAYS", percent=percent, count=minutes // (24 * 60))

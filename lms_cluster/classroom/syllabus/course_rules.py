@@ -1,4 +1,4 @@
-"""Sets and shows the late days and letter grades of the course, and the late days of each student."""
+"""Sets and shows the course's rules for late work, regrades and letters, and each student's late days."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_student
+from lms_cluster.classroom.assignments.late_policies import check_policy, stored_policy
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.gradebook.letters import check_scale
 from lms_cluster.classroom.gradebook.statistics import students_on_page
@@ -37,7 +38,7 @@ RULES_ID = "rules"
     action="set late days and letter grades",
     label="the rules of the course are set",
     since=9,
-    new_fields={"NewCourseRules.regrade_days": 13, "LetterScale.exact": 13},
+    new_fields={"NewCourseRules.regrade_days": 13, "LetterScale.exact": 13, "NewCourseRules.late": 14},
 )
 def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
     """Nobody is notified of a part that stays the same."""
@@ -47,12 +48,15 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
     fields.points("regrade_days", data.regrade_days, REGRADE_DAYS_MAX)
     check_scale(data.letters, fields)
     check_letters(current_rules(), data.letters, "letters", fields)
-    fields.done()
     before = course_rules(0)
+    late = stored_policy(data.late if data.HasField("late") else before.late)
+    if late is not None:
+        check_policy(late, fields)
+    fields.done()
     budget = data.late_days if data.HasField("late_days") else before.late_days
     scale = data.letters if data.HasField("letters") else before.letters
     rules = lms.CourseRules(
-        late_days=budget if budget.days else None, letters=scale if scale.letters else None
+        late_days=budget if budget.days else None, letters=scale if scale.letters else None, late=late
     )
     rules.regrade_days = data.regrade_days if data.HasField("regrade_days") else before.regrade_days
     store_rules(rules)

@@ -6,7 +6,8 @@ from random import Random
 
 import pytest
 
-from bot.arguments.assignment_rules import LATE_ROW, RUBRIC_ROWS, rubric, rubric_text
+from bot.arguments import late_penalties
+from bot.arguments.assignment_rules import RUBRIC_ROWS, rubric, rubric_text
 from bot.arguments.grade_groups import group_rows
 from bot.arguments.letter_scales import LETTER_ROWS
 from tests.bot.web.client import Json, Page, Refused, text_of
@@ -47,7 +48,9 @@ def test_any_name_stays_as_typed(seed: int) -> None:
     [(("10", "1", "day"), "10%/day"), (("5", "12", "hour"), "5%/12h"), (("20", "2", "week"), "20%/336h")],
 )
 def test_the_parts_of_a_late_penalty(cells: tuple[str, ...], typed: str) -> None:
-    assert (LATE_ROW.write([cells]), LATE_ROW.read(typed)) == (typed, [cells])
+    rows = late_penalties.ROWS
+    row = rows.from_released(cells)
+    assert (rows.write([row]), rows.read(typed)) == (typed, [row])
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bot.arguments import assignment_rules
+from bot.arguments import assignment_rules, late_penalties
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue
@@ -36,7 +36,7 @@ async def assign(chat: Chats, due: datetime, **values: Any) -> str:
     ],
 )
 def test_a_late_policy_is_read(words: str, policy: LatePolicy) -> None:
-    assert assignment_rules.late(words) == policy
+    assert late_penalties.parse(words) == policy
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_a_late_policy_is_read(words: str, policy: LatePolicy) -> None:
 )
 def test_what_is_no_late_policy_is_refused(words: str) -> None:
     with pytest.raises(BadValue):
-        assignment_rules.late(words)
+        late_penalties.parse(words)
 
 
 def test_a_rubric_is_read() -> None:

@@ -10,8 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.arguments import assignment_rules
-from bot.arguments.assignment_rules import late_words
+from bot.arguments import late_penalties
 from bot.client import LmsError
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.core.command import PREPARED, BadFiles, Card
@@ -107,7 +106,7 @@ async def test_both_commands_wait_until_all_nodes_know_them(
     st.sampled_from(["hour", "day", "week", "5h", "36h"]),
     st.integers(0, 100),
 )
-def test_late_penalties_are_shown_as_they_are_typed(percent: int, interval: str, minimum: int) -> None:
+def test_late_penalties_are_written_as_they_are_typed(percent: int, interval: str, minimum: int) -> None:
     typed = f"{percent}%/{interval}"
-    policy = replace(assignment_rules.late(typed), minimum_percent=minimum)
-    assert late_words(policy) == (f"{typed} min={minimum}%" if minimum else typed)
+    policy = replace(late_penalties.parse(typed), minimum_percent=minimum)
+    assert late_penalties.typed(policy) == typed
