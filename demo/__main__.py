@@ -136,10 +136,14 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
     else:
         cluster, (username, password) = own_course.create(folder, HOME, arguments.title or "", arguments.user)
     web = _start_web(cluster)
-    print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
-    print("Type /invite for one link for the class; if you have a roster, /importusers first.")
-    print("To publish materials and grade yourself, type /teach.")
-    print(f"Then /sync publishes a week or a whole term from a folder, as does {COMMAND} sync FOLDER.")
+    if own_course.creator_teaches():
+        print(f"\n“{cluster.config.title}” is open, and you are its administrator and instructor.")
+        print("Sign in at the address below to publish your first week and invite the class.")
+    else:
+        print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
+        print("To publish materials and grade yourself, type /teach.")
+    print("In the chat, /invite gives one link for the class; if you have a roster, /importusers first.")
+    print(f"/sync publishes a week or a whole term from a folder, as does {COMMAND} sync FOLDER.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")
     _print_ways_in(web)

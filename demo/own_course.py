@@ -1,4 +1,4 @@
-"""`homeroom new`: begins one's own course, with the user as its administrator."""
+"""`homeroom new`: begins one's own course, with the user as its administrator and instructor."""
 
 from __future__ import annotations
 
@@ -91,13 +91,21 @@ def ask_credentials(username: str) -> Credentials:
     return Credentials(username, os.environ.get(PASSWORD_VARIABLE) or _new_password())
 
 
+def creator_teaches() -> bool:
+    """A script may set the course up for somebody else, and teaching cannot be undone. Released scripts also
+    answer the question of /teach by position."""
+    return sys.stdin.isatty()
+
+
 def add_administrator(cluster: LocalCluster, credentials: Credentials) -> Credentials:
     """Asks for other credentials after a refusal, and returns the accepted ones. Raises ClusterError."""
     while True:
         name, password = credentials
         try:
             cluster.operator().bootstrap(
-                BootstrapRequest(username=name, password=password, display_name=name.title())
+                BootstrapRequest(
+                    username=name, password=password, display_name=name.title(), teaches=creator_teaches()
+                )
             )
         except OperationRefused as refused:
             if refused.reason != "INVALID_FIELD" or not sys.stdin.isatty() or PASSWORD_VARIABLE in os.environ:

@@ -274,6 +274,7 @@ class AdminService(AdminServiceServicer):
             username=request.username,
             display_name=request.display_name or request.username,
             password_hash=await self.passwords.hash(request.password, "password", ADMINISTRATOR),
+            teaches=request.teaches,
         )
         await self.proposer.propose_new(Command(add_first_administrator=administrator), b"", deadline)
         return lms.BootstrapResponse()

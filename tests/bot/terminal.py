@@ -23,12 +23,12 @@ WHERE = "\x1b[6n"
 _PROGRAM = """
 import os, runpy
 os.close(os.open(os.ttyname(0), os.O_RDWR))
-runpy.run_module("bot", run_name="__main__", alter_sys=True)
+runpy.run_module("{module}", run_name="__main__", alter_sys=True)
 """
 
 
 class TerminalProcess:
-    """`python -m bot WORDS` in a pseudo-terminal; `stdout` is a file that takes its replies instead."""
+    """`python -m MODULE WORDS` in a pseudo-terminal; `stdout` is a file that takes its replies instead."""
 
     def __init__(
         self,
@@ -37,7 +37,9 @@ class TerminalProcess:
         columns: int = 80,
         stdout: Path | None = None,
         locale: str = "C.UTF-8",
+        module: str = "bot",
     ) -> None:
+        self._program = _PROGRAM.format(module=module)
         self._words = words
         self._locale = locale
         self._size = rows, columns
@@ -57,7 +59,7 @@ class TerminalProcess:
         self._process = await asyncio.create_subprocess_exec(
             sys.executable,
             "-c",
-            _PROGRAM,
+            self._program,
             *self._words,
             stdin=self._theirs,
             stdout=stdout,

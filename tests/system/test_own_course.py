@@ -14,6 +14,7 @@ from demo.__main__ import main
 from lms_cluster.dev_cluster.classrooms import current, exists
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests import programs
+from tests.bot import terminal
 
 PYTHONPATH = os.pathsep.join((str(Path(__file__).parents[2]), os.environ["PYTHONPATH"]))
 
@@ -54,10 +55,11 @@ def test_a_course_of_ones_own_begins_beside_the_demo(shell: Shell) -> None:
     (shell.home / "accounts.json").touch()
     said = shell.homeroom(
         *("new", "--title", "Soil science", "--user", "ada"),
-        typed="/whoami\n/invite\n",
+        typed="/whoami\n/invite\n/teach\n:press Confirm\n",
         HOMEROOM_ADMIN_PASSWORD="correct horse battery",
     )
     assert "“Soil science” is open, and you are its administrator." in said
+    assert "You can now teach" in said.partition("Teach this course, too?")[2]
     web = LocalCluster.open(shell.home / "course").web.address()
     assert f"in your browser: {web.url}\nThis address works only on this computer." in said
     assert f"In a browser: {web.url}#start=join-" in said
@@ -67,6 +69,22 @@ def test_a_course_of_ones_own_begins_beside_the_demo(shell: Shell) -> None:
     with pytest.raises(subprocess.CalledProcessError) as failed:
         shell.homeroom("new", "--title", "Another")
     assert "You already have a course, “Soil science”" in failed.value.stderr
+
+
+async def test_who_creates_a_course_at_a_terminal_teaches_it(
+    shell: Shell, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    LocalCluster.create(shell.home, 1)
+    monkeypatch.chdir(shell.home.parent)
+    monkeypatch.setenv("PYTHONPATH", PYTHONPATH)
+    monkeypatch.setenv("HOMEROOM_QUOTES_ONLY", "1")
+    monkeypatch.setenv("HOMEROOM_ADMIN_PASSWORD", "correct horse battery")
+    monkeypatch.setattr(terminal, "PATIENCE_SECONDS", programs.SECONDS_MAX)
+    async with terminal.TerminalProcess("new", "--title", "Soil", "--user", "ada", module="demo") as process:
+        await process.shows("Welcome to Soil")
+        await process.prompts("ada>")
+        assert "Publish materials and assignments" in process.written
+        assert "/teach" not in process.written
 
 
 def test_a_title_that_is_refused_leaves_nothing_behind(shell: Shell) -> None:

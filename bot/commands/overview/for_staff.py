@@ -140,10 +140,16 @@ async def _administering(chat: Chat) -> Screen:
         (ngettext("{count} student", "{count} students", students), Role.STUDENT),
         (ngettext("{count} instructor", "{count} instructors", instructors), Role.INSTRUCTOR),
     )
+    add_user, invite, teach = map(menu_button, ("adduser", "invite", "teach"))
+    if instructors:
+        state, buttons = _("Nothing waits for you."), [add_user, invite, teach]
+    else:
+        state = _("Nobody teaches this course yet. Teach it yourself, or add an instructor.")
+        buttons = [teach.primary, add_user, invite]
     reply = overview_reply(
-        task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
+        task_list(tasks, _("Waiting for you")) if tasks else state,
         Listing([Row(line, button=button(line, "users", role.value)) for line, role in counted], _("Users")),
-        buttons=[menu_button(name) for name in ("adduser", "invite", "teach")],
+        buttons=buttons,
     )
     places = (Place(menu_button("users")), Place(button(_("Servers"), "status")), Place(menu_button("audit")))
     return Screen(reply, (*places, Place(menu_button("course"))), chat.calendar.now() + FRESH)

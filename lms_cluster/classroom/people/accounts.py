@@ -260,11 +260,13 @@ def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostR
     action="set up the classroom",
     label="the first administrator is added",
     fingerprint=without_password,
+    new_fields={"AddFirstAdministrator.teaches": 14},
 )
 def add_first_administrator(data: AddFirstAdministrator, context: ApplyContext) -> lms.PostResponse:
     if User.select().exists():
         raise lms_error("CLASSROOM_HAS_USERS")
-    return _add_user(data, lms.ROLE_ADMINISTRATOR, context)
+    response = _add_user(data, lms.ROLE_ADMINISTRATOR, context)
+    return _let_teach(data.username, context) if data.teaches else response
 
 
 @command(
@@ -300,7 +302,11 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
 )
 def start_teaching(_: lms.NewTeaching, context: ApplyContext) -> lms.PostResponse:
     """The author, an administrator, becomes an instructor as well."""
-    user = existing_user(context.author.username)
+    return _let_teach(context.author.username, context)
+
+
+def _let_teach(administrator: str, context: ApplyContext) -> lms.PostResponse:
+    user = existing_user(administrator)
     if not user.teaching_since:
         user.role = lms.ROLE_INSTRUCTOR
         user.teaching_since = context.index
