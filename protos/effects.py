@@ -89,7 +89,7 @@ LISTED: Mapping[str, str] = {
     "REPLACES_TOTAL_RULES": "Rules of the course total until now: {count}.",
     "REPLACES_FINAL_GRADE": "This replaces the final grade of {student}: {text}",
     "REPLACES_LETTERS": "This replaces the letter grades: {letters}.",
-    "REPLACES_LATE_PENALTY": "This replaces the default late penalty. Existing assignments keep theirs.",
+    "REPLACES_LATE_PENALTY": "This replaces the default late penalty.",
     "REPLACES_LATE_DAYS": "Free late days until now: {count}.",
     "REPLACES_REGRADE_DAYS": "Days for regrade requests until now: {count}.",
     "REPLACES_EXTRA_LATE_DAYS": "Extra late days of {student} until now: {count}.",

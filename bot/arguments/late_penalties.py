@@ -34,8 +34,10 @@ _STEP = re.compile(rf"{_PERCENT}(?:(?:at )?once|sofort|(?:after|nach) {_COUNT}{_
 
 
 def parse(words: str) -> LatePolicy:
-    """Reads `10%/day`, `10%/12h`, or `10% at once, 30% after 1 day`. Raises BadValue."""
-    words = " ".join(words.lower().split())
+    """Reads `10%/day`, `10%/12h`, `10% at once, 30% after 1 day` or `none`. Raises BadValue."""
+    words = " ".join(words.lower().split()).strip('"“”')
+    if words in arguments.NONE_WORDS:
+        return LatePolicy()
     rate = _RATE.fullmatch(words)
     if rate and (minutes := _minutes_in(rate)):
         return LatePolicy(_percent_in(rate), minutes * _MINUTE)
@@ -75,6 +77,8 @@ def _minutes_in(match: re.Match[str]) -> int:
 
 def typed(policy: LatePolicy) -> str:
     """Writes what `parse` reads, which is all but the minimum."""
+    if not policy:
+        return "none"
     if policy.steps:
         return ", ".join(map(_typed_step, policy.steps))
     minutes = policy.interval // _MINUTE
@@ -101,7 +105,7 @@ def _in_largest_unit(minutes: int) -> tuple[int, str]:
 
 def _rows_of(words: str) -> list[Cells]:
     policy = parse(words)
-    if not policy.steps:
+    if policy.percent:
         return [_row("every", policy.interval // _MINUTE, policy.percent)]
     return [_row("after", step.after_minutes, step.percent) for step in policy.steps]
 
@@ -160,6 +164,8 @@ ROWS = Rows(
 
 def describe(policy: LatePolicy) -> str:
     """ "10% of the points for every day started, but the score stays at 40% or more"."""
+    if not policy:
+        return _("none")
     (percent, when), *later = _parts(policy)
     first = _("{percent} of the points", percent=percent), when
     penalty = ", ".join(map(" ".join, [first, *later]))

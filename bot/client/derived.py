@@ -141,6 +141,10 @@ class AssignmentContent:
         """In hundredths of a point."""
         return 100 * self.points + self.hundredths
 
+    @property
+    def accepts_late_work(self) -> bool:
+        return not self.rules.on_paper and self.rules.cutoff != self.due
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Grade(GradeFields):
@@ -209,6 +213,8 @@ class LatePolicy:
             # The nodes add a rate for earlier clients. Without it, typed steps equal the stored ones.
             object.__setattr__(self, "percent", 0)
             object.__setattr__(self, "interval", timedelta(0))
+        elif not self.percent:
+            object.__setattr__(self, "minimum_percent", 0)
 
     def __bool__(self) -> bool:
         return bool(self.percent or self.steps)

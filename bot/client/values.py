@@ -518,7 +518,7 @@ class CourseRules:
     late_days: LateDayBudget
     letters: LetterScale
     regrade_days: int = 0
-    late: LatePolicy | None = None
+    late: LatePolicy
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -249,6 +249,8 @@ class Arg:
     """The form for a new item shows this option without "More options"."""
     preset: str = ""
     """The value with which its field begins."""
+    inherited: Callable[[Conversation[Any]], Awaitable[str]] | None = None
+    """Returns the value that a new item gets without this option. Its field treats that as stored."""
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
     former_value: str = ""

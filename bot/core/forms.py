@@ -283,7 +283,7 @@ class Forms:
         values: Mapping[str, object],
         present: Present | None,
     ) -> Field:
-        stored = present.words.get(arg.name, "") if present else ""
+        stored = present.words.get(arg.name, "") if present else await self._inherited(arg)
         given = {**(present.given if present else {}), **dialog.words}
         rejected, unclear = self._rejections(dialog).get(arg.name), steps.name_question(dialog, arg)
         value = given.get(arg.name, stored) if rejected is None or rejected.word is None else rejected.word
@@ -326,6 +326,11 @@ class Forms:
             time=arg.declared_input.time,
             grid=form_rows.grid(rows, value, stored, by_row) if rows and not unclear else None,
         )
+
+    async def _inherited(self, arg: Arg) -> str:
+        with suppress(LmsError):
+            return await arg.inherited(self._conversation) if arg.inherited else ""
+        return ""
 
     async def _choices(self, command: Command, arg: Arg, values: Mapping[str, object]) -> list[Choice]:
         """Without them, the value is typed."""

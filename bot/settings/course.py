@@ -9,6 +9,7 @@ from bot.client import (
     Forum,
     ForumMode,
     LateDayBudget,
+    LatePolicy,
     LetterScale,
     LmsClient,
     Tutoring,
@@ -18,7 +19,7 @@ from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_ASSIGN
 from bot.core.i18n import N_
 from bot.settings import course_kinds, kinds
 from bot.settings.groups import SettingGroup, Source
-from bot.settings.setting import Setting
+from bot.settings.setting import Setting, no_line
 from bot.settings.table import SettingTable
 from protos.limits import LATE_DAYS_MAX, REGRADE_DAYS_MAX, SUPPORT_CONTACT_CHARACTERS_MAX
 
@@ -33,7 +34,7 @@ async def _read_contact(lms: LmsClient) -> SupportContact:
 
 
 _RULES = Source(
-    CourseRules(late_days=LateDayBudget(), letters=LetterScale()),
+    CourseRules(late_days=LateDayBudget(), letters=LetterScale(), late=LatePolicy()),
     lambda lms: lms.course_rules(),
     lambda lms, request_id, parts: lms.set_course_rules(request_id, **parts),
     MAY_ASSIGN,
@@ -93,6 +94,33 @@ LATE_WORK = SettingGroup(
             default_text=N_("no limit"),
             needs="days",
             released_key="late_days_per_assignment",
+        ),
+        Setting(
+            "late",
+            "late",
+            kinds.LATE_PENALTY,
+            N_("Default late penalty"),
+            N_(
+                "Which late penalty do new assignments get? For example 10%/day, 5%/hour, "
+                '"10% at once, 30% after 1 day" or none.'
+            ),
+            example="10% at once, 30% after 1 day",
+            default=LatePolicy(),
+            default_text=N_("none"),
+            released_key="late_penalty",
+        ),
+        Setting(
+            "min",
+            "late.minimum_percent",
+            kinds.PERCENT,
+            N_("Minimum score after the penalty"),
+            N_("What is the minimum score after late penalties? For example 40%."),
+            example="40%",
+            default=0,
+            default_text=N_("none"),
+            needs="late",
+            card_line=no_line,
+            released_key="late_penalty_min",
         ),
     ),
 )

@@ -266,7 +266,7 @@ IN_FILES = {
     "Full name",
     "course.toml, late_days",
     "course.toml, letters",
-    *("[end group]", "[fixed order]", "[as written]"),
+    *("[end group]", "[fixed order]", "[as written]", "% at once"),
     *total_rules.EXAMPLES.values(),
 }
 """The same in every language."""

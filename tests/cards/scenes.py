@@ -98,6 +98,9 @@ SCENES = {
     ),
     "regradewindow": Scene("grace: /regradewindow 7", "alan: /regradewindow 9 | [Confirm]", "9"),
     "latedays": Scene("grace: /latedays 5", LATE_DAYS, "9"),
+    "latedays, penalty": Scene(
+        "grace: /latedays late=5%/hour", "alan: /latedays late=9%/day | [Confirm]", "9%"
+    ),
     "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]"),
     "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]"),
     "grade, sentence": Scene(

@@ -264,7 +264,7 @@ PARSERS = (
     ),
     Parser("results-pytest", lambda content: Progress.read(content).report(1), [samples.PYTEST_EVENTS]),
     _typed("rubric", assignment_rules.rubric, "clarity:8, the proof:12", '"a: \\"b":8'),
-    _typed("penalty", late_penalties.parse, "10%/day"),
+    _typed("penalty", late_penalties.parse, "10%/day", "10% at once, 30% after 1 day"),
     _typed(
         "weights", partial(parse_groups, existing=("A1", "A2", "A3")), "Work 60% drop 1: A1-A2; Exam 40: A3"
     ),

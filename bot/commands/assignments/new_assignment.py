@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -50,6 +49,7 @@ from bot.replies import button, card, saved_card, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
 from bot.replies.scheduled import waits_for_week
+from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from protos.shared.dates import moved_cutoff
 
@@ -57,7 +57,7 @@ IN_WEEK = ButtonOption("week", parse_week_id, submit_label=N_("Add to the week")
 """Adds the new assignment or quiz to this week, unpublished."""
 
 
-class NewAssignmentArgs(TypedDict):
+class NewAssignmentArgs(Prepared):
     week: str | None
     title: str
     points: int
@@ -93,10 +93,13 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
-async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
-    _require_consistent(chat, values)
+async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
+    default = await default_penalty.read(chat.lms)
+    content = _content(values, default)
+    _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
-    return _publication_card(chat, _content(values), values["files"], doubts=doubts)
+    shown = _publication_card(chat, content, values["files"], doubts=doubts)
+    return Card(shown, default_penalty.encoded(default))
 
 
 @router.command(
@@ -104,7 +107,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     N_("create an assignment"),
     '/newassignment "Elections" 20 "fri 18:00" cutoff=+10d late=10%/day Explain PreVote.',
     MAY_ASSIGN,
-    *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg),
+    *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg, **default_penalty.args()),
     IN_WEEK,
     ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True),
     OptionalFiles(
@@ -118,7 +121,8 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
 )
 async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     files = await upload_files(chat, values["files"])
-    content = _content(values)
+    default = default_penalty.decoded(values.get(PREPARED) or "")
+    content = default_penalty.for_request(_content(values, default), default)
     task = content.title, content.instructions, content.points, content.due
     return await _published(
         chat, await chat.lms.add_assignment(chat.request_id, *task, replace(content.rules, files=files))
@@ -140,6 +144,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     shown = _publication_card(chat, content, template.rules.files, template.questions, doubts)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
+    content = default_penalty.for_request(content, await default_penalty.read(chat.lms))
     return Card(replace(shown, only_repeats_input=False), encoded_assignment(content, quiz))
 
 
@@ -266,15 +271,15 @@ def _late_opening(chat: Chat, opens: datetime | None, due: datetime) -> dict[str
     return {"opens": _("must be before the due date ({due})", due=chat.calendar.deadline(due))}
 
 
-def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
+def _require_consistent(chat: Chat, values: NewAssignmentArgs, *, has_penalty: bool) -> None:
     """Raises LmsError for arguments that contradict each other."""
     due = values["due"]
     wrong = _late_opening(chat, values["opens"], due)
     if values["cutoff"] is not None and values["cutoff"] < due:
         wrong["cutoff"] = _("must not be before the due date ({due})", due=chat.calendar.deadline(due))
-    if values["min"] is not None and values["late"] is None:
+    if values["min"] and not has_penalty:
         wrong["late"] = _("a minimum score needs a late penalty")
-    elif values["latedays"] and values["late"] is None:
+    elif values["latedays"] and not has_penalty:
         wrong["late"] = _("late days are spent only where late work has a penalty")
     for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
     if values["paper"] and (for_handing_in or values["latedays"] is not None) and not wrong:
@@ -288,10 +293,11 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
         raise BadArguments(wrong)
 
 
-def _content(values: NewAssignmentArgs) -> AssignmentContent:
+def _content(values: NewAssignmentArgs, default: LatePolicy | None) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
     empty = AssignmentContent("", "", 0, values["due"], AssignmentRules(awaited_week_id=values["week"] or ""))
-    content = ASSIGNMENT_SETTINGS.with_values(empty, values)
+    minimum = default.minimum_percent if default and values["min"] is None else values["min"]
+    content = default_penalty.applied(ASSIGNMENT_SETTINGS.with_values(empty, values), default, minimum)
     return ASSIGNMENT_SETTINGS["final"].put(content, False) if values["paper"] else content
 
 

@@ -1,4 +1,4 @@
-"""/latedays: the budget of free late days, and who has spent them on what."""
+"""/latedays: the default late penalty, the free late days, and who has spent them on what."""
 
 from __future__ import annotations
 
@@ -72,6 +72,8 @@ async def preview(chat: Chat, values: LateDaysArgs) -> Reply | None:
     before, changed = await LATE_WORK.current(chat), (await set_rules(chat, LATE_WORK, values)).item
     budget = changed.rules.late_days
     others = _BESIDES_BUDGET.changes(before, changed.rules, chat.calendar)
+    if changed.rules.late != before.late:
+        others.append(_("This is for new assignments. Existing ones keep their late penalty."))
     notified = [_("The students are notified.")] if changed.effects.notified else []
     if not _changes_budget(values):
         return card(_("Change the rules for late work?"), *others, *notified)
@@ -87,7 +89,7 @@ async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
 
 @router.command(
     "latedays",
-    N_("show or set the free late days"),
+    N_("show or set late days and the default penalty"),
     EXAMPLE,
     STUDENTS | STAFF,
     *LATE_WORK.args(parse=_days_or_name, none_word="0"),
@@ -122,7 +124,9 @@ def _changes_budget(values: LateDaysArgs) -> bool:
 
 
 def _other_facts(chat: Chat, rules: CourseRules) -> Facts:
-    return facts(*_BESIDES_BUDGET.facts(rules, chat.calendar))
+    """Students read the penalty in each assignment, where it can differ from the default."""
+    shown = _BESIDES_BUDGET.without("late") if chat.role is Role.STUDENT else _BESIDES_BUDGET
+    return facts(*shown.facts(rules, chat.calendar))
 
 
 async def _preview_extra(chat: Chat, student: str, extra: int) -> Reply:

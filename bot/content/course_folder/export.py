@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from itertools import count
 from pathlib import PurePosixPath
@@ -41,6 +41,7 @@ from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.messages import ArchiveMember, StoredFile
+from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.course import COURSE_GROUPS
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
@@ -129,9 +130,11 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
             placement = (await lms.scheduled_item(waiting.id)).placement
             at = None if waiting.awaits_week else waiting.at
             export.add_material(waiting.id, waiting.material, at, placement, waiting.material_id)
+    default_late = await default_penalty.read(lms)
     for assignment, quiz in assignments:
+        rules = default_penalty.for_request(assignment.content, default_late).rules
         tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
-        export.add_assignment(assignment, quiz, groups, tests)
+        export.add_assignment(replace(assignment, rules=rules), quiz, groups, tests)
     export.add_weeks(await lms.weeks())
     texts = [(each.announced_at, each.text, each.sections) for each in announcements]
     texts += [

@@ -24,7 +24,7 @@ from bot.content.course_folder.lines import Step
 from bot.content.course_folder.plan_announcements import plan_announcements
 from bot.content.course_folder.plan_assignments import plan_assignments
 from bot.content.course_folder.plan_materials import plan_materials
-from bot.content.course_folder.plan_settings import plan_settings
+from bot.content.course_folder.plan_settings import plan_settings, planned_default_penalty
 from bot.content.course_folder.plan_tests import plan_tests
 from bot.content.course_folder.plan_weeks import plan_weeks
 from bot.content.course_folder.plan_weights import plan_weights
@@ -62,7 +62,7 @@ async def plan_for(
         plan = Plan(lms, calendar, origins, answers, contents)
         await plan_materials(plan, materials, scheduled)
         await plan_announcements(plan, scheduled)
-        ids = await plan_assignments(plan)
+        ids = await plan_assignments(plan, await planned_default_penalty(plan))
         await plan_tests(plan, ids)
         await plan_weeks(plan, materials, scheduled)
         await plan_weights(plan, ids)

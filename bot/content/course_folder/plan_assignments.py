@@ -13,6 +13,7 @@ from bot.client import (
     AssignmentContent,
     AssignmentRules,
     File,
+    LatePolicy,
     LmsClient,
     Quiz,
     QuizQuestion,
@@ -39,6 +40,7 @@ from bot.core.score_changes import change_lines
 from bot.replies import previewed
 from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
+from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.quizzes import (
     ATTEMPT_SETTINGS,
@@ -149,7 +151,7 @@ async def _doubt_about_typed(new: FolderAssignment, old: Assignment | None) -> s
     return why and _("{why} To publish these instructions, move them from course.toml into a file.", why=why)
 
 
-async def plan_assignments(plan: Plan) -> dict[str, str]:
+async def plan_assignments(plan: Plan, default_late: LatePolicy | None) -> dict[str, str]:
     """Returns the ids by FolderAssignment.place. That of a new one is empty until its step has run."""
     existing = await existing_assignments(plan.lms)
     titles = [each.title for each, _quiz in existing]
@@ -158,18 +160,20 @@ async def plan_assignments(plan: Plan) -> dict[str, str]:
         [_item(plan, each, titles) for each in existing],
     )
     ids = {}
-    for entry, item in pairs:
-        content = entry.value.content
+    for written, item in pairs:
+        content = default_penalty.applied(written.value.content, default_late)
+        # The digests stay as the file has them, so another default changes no stored assignment.
+        entry = replace(written, value=replace(written.value, content=content))
         if why := await _doubt_about_typed(entry.value, item.value[0] if item else None):
             plan.screening.leave_out(entry.key, why, decides_points=True)
             if item and not item.value[0].withdrawn:
                 ids[entry.key] = item.id
         elif item is not None:
-            if await _change(plan, entry, item):
+            if await _change(plan, entry, _with_comparable_penalty(item, entry, default_late)):
                 ids[entry.key] = item.id
         elif content.due <= plan.calendar.now() and not content.rules.on_paper:
             plan.screening.leave_out(entry.key, _("Its due date has passed."), decides_points=True)
-        elif await _create(plan, entry, ids):
+        elif await _create(plan, entry, ids, default_late):
             ids[entry.key] = plan.item_ids[entry.path] = ""
     for item in missing:
         withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
@@ -177,6 +181,21 @@ async def plan_assignments(plan: Plan) -> dict[str, str]:
         step = Step(section_of_missing(item), item.name, details, item.id, run=withdraw, decides_points=True)
         await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
     return ids
+
+
+def _with_comparable_penalty(
+    item: Item[Existing], entry: Entry[FolderAssignment], default: LatePolicy | None
+) -> Item[Existing]:
+    """The course stores only the penalty. A file can also say "none", or leave it to the default."""
+    stored, unnamed = item.value[0].rules.late, digest(None)
+    was_unnamed = remembered(item.origin).get("late", unnamed) == unnamed
+    if stored == entry.value.content.rules.late:
+        compared = entry.settings["late"]
+    elif was_unnamed and (default or stored is None):
+        compared = unnamed
+    else:
+        compared = digest(stored or LatePolicy())
+    return replace(item, settings={**item.settings, "late": compared})
 
 
 async def _scores_after_withdrawal(plan: Plan, assignment_id: str, request_id: str) -> list[str]:
@@ -228,9 +247,13 @@ def _item(plan: Plan, existing: Existing, titles: Sequence[str]) -> Item[Existin
     )
 
 
-async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str]) -> bool:
+async def _create(
+    plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str], default_late: LatePolicy | None
+) -> bool:
     """Returns whether the plan has the step."""
-    new, content, calendar = entry.value, entry.value.content, plan.calendar
+    new, calendar = entry.value, plan.calendar
+    # A default that this sync removes is still there when the assignment is created.
+    content = default_penalty.for_request(new.content, default_late or await default_penalty.read(plan.lms))
     if (week := plan.contents.awaited_week(entry.path)) is not None:
         content = replace(content, rules=replace(content.rules, awaited_week_id=week_id(week)))
     embedded = await _embedded(plan, entry, content)
@@ -275,6 +298,8 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
         else _("Assignment “{title}”", title=content.title)
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
+    if content.rules.late and content.rules.late == default_late:
+        details.append(_("default late penalty"))
     details += describe_settings(_of_folder(new).quiz, calendar)
     details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []

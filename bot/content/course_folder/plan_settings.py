@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from bot.client import Origin
+from bot.client import LatePolicy, Origin
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.folder_settings import FolderPart
 from bot.content.course_folder.lines import Section, Step
-from bot.content.course_folder.origins import compare, digest, encoded
+from bot.content.course_folder.origins import Differences, compare, digest, encoded
 from bot.content.course_folder.steps import Plan, overwritten
+from bot.settings.course import LATE_WORK
 from bot.settings.groups import part_of
 from bot.settings.table import SettingTable
 
@@ -17,14 +18,32 @@ async def plan_settings(plan: Plan) -> None:
         await _plan_part(plan, part)
 
 
+async def planned_default_penalty(plan: Plan) -> LatePolicy | None:
+    """The default late penalty that the course has after the sync."""
+    setting, record = LATE_WORK.table["late"], await LATE_WORK.source.read(plan.lms)
+    for part in plan.contents.settings:
+        if setting in part.settings and _differences(plan, part, record).from_folder:
+            record = part.record
+    return setting.of(record) or None
+
+
+def _digests(part: FolderPart, record: object) -> dict[str, str]:
+    first = part.settings[0]
+    return {first.key: digest(getattr(record, part_of(first)))}
+
+
+def _differences(plan: Plan, part: FolderPart, stored: object) -> Differences:
+    origin = plan.origins.get(part.settings[0].key)
+    return compare(_digests(part, part.record), _digests(part, stored), origin, plan.calendar.now())
+
+
 async def _plan_part(plan: Plan, part: FolderPart) -> None:
     first, *others = part.settings
     source, field, key, name = part.group.source, part_of(first), first.key, str(first.short_label)
     stored = await source.read(plan.lms)
     new = getattr(part.record, field)
-    in_folder, in_course = {key: digest(new)}, {key: digest(getattr(stored, field))}
-    origin = Origin(item_id=key, settings=encoded(in_folder))
-    differences = compare(in_folder, in_course, plan.origins.get(key), plan.calendar.now())
+    origin = Origin(item_id=key, settings=encoded(_digests(part, part.record)))
+    differences = _differences(plan, part, stored)
     plan.keep(COURSE_FILE, [name] if differences.from_chat else [])
     if not differences.from_folder:
         plan.remember(origin)

@@ -10,6 +10,9 @@ from bot.arguments import late_penalties
 from bot.arguments.assignment_rules import RUBRIC_ROWS, rubric, rubric_text
 from bot.arguments.grade_groups import group_rows
 from bot.arguments.letter_scales import LETTER_ROWS
+from bot.core.command import Arg
+from bot.core.form_rows import as_typed, sent_word
+from bot.settings.kinds import LATE_PENALTY
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.test_forms import DUE, column, form_of, with_assignment
 from tests.seeds import seeds
@@ -51,6 +54,7 @@ def test_the_parts_of_a_late_penalty(cells: tuple[str, ...], typed: str) -> None
     rows = late_penalties.ROWS
     row = rows.from_released(cells)
     assert (rows.write([row]), rows.read(typed)) == (typed, [row])
+    assert as_typed(Arg("late", "", input=LATE_PENALTY.input), sent_word([list(cells)])) == typed
 
 
 @pytest.mark.slow

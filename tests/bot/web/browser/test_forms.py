@@ -31,12 +31,13 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await form.get_by_text("More options").click()
     await form.get_by_label("Opens", exact=True).fill("2037-11-02")
     await expect(form.get_by_label("Opens: time")).to_have_value("08:00")
+    await form.get_by_role("button", name="Add a penalty").click()
     await form.get_by_label("Percent").fill("lots")
     await grace.page.wait_for_function("() => dispatchEvent(new Event('beforeunload', {cancelable: true}))")
     await grace.page.reload()
 
     await expect(form.get_by_label("Percent")).to_have_value("lots")
-    await form.get_by_label("Percent").press("Enter")
+    await form.get_by_label("Title").press("Enter")
     points = form.get_by_label("Points")
     await expect(points).to_have_accessible_description("“many” is not a whole number.")
     await expect(points).to_be_focused()
@@ -70,7 +71,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await grace.press("Cancel", "Cancelled /extend")
     await expect(form).to_have_count(0)
     await grace.history.get_by_role("button", name="Open the form again").first.click()
-    await grace.press("Continue", "Late penalty: 10%/day → none")
+    await grace.press("Continue", "Late penalty: 10% of the points for every day started → none")
 
 
 async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:

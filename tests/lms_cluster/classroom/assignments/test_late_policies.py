@@ -183,3 +183,14 @@ def test_the_tutor_states_each_step(course: Course) -> None:
         "Work that is more than a day late loses 67 % in all.",
         "Work that is more than 2 days late loses 100 % in all.",
     ]
+
+
+def test_each_member_of_a_team_reaches_the_step_after_their_own_late_days(course: Course) -> None:
+    set_budget(course, 1)
+    course.accepted("grace", grant_late_days={"student": "ann", "days": 1})
+    task = publish(course, late=THIRDS)
+    course.accepted("grace", set_teams={"assignment_id": task, "teams": [{"members": ["ann", "bob"]}]})
+    course.now_ms = DUE_MS + 2 * DAY_MS + 2 * HOUR_MS
+    grade = {"submission_id": course.submission("ann", task), "points": 30}
+    graded = course.accepted("grace", grade_team={"grade": grade}).items
+    assert [item.grade.late_percent for item in graded] == [33, 67]

@@ -1,0 +1,24 @@
+"""An administrator's first visit to a course that nobody teaches."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from bot.client import Part
+from tests.world import PEOPLE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_one_press_lets_the_administrator_teach(site) -> None:
+    root = site.client.as_user((await site.client.login("root", PEOPLE["root"].password)).token)
+    for user in (await root.enabled_users("instructor", Part(0, 20))).items:
+        await root.set_disabled(f"disable-{user.username}", user.username, disabled=True)
+    tab = await site.open("root")
+    bar = tab.page.get_by_role("navigation")
+    await bar.get_by_role("link", name="Overview").click()
+    await expect(tab.page.get_by_text("Nobody teaches this course yet.")).to_be_visible()
+    await tab.page.locator("button.primary", has_text="Teach this course").click()
+    await expect(bar.get_by_role("link", name="Gradebook")).to_be_visible()
+    await tab.screenshot("first-visit")

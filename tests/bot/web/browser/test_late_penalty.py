@@ -1,0 +1,36 @@
+"""The default late penalty, from Settings to a new assignment."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_steps_are_entered_as_rows_and_fill_the_form_of_a_new_assignment(site) -> None:
+    grace = await site.open("grace", viewport={"width": 1366, "height": 900})
+    page, form = grace.page, grace.page.locator("form.form:visible")
+    await page.get_by_role("navigation").get_by_text("Settings").click()
+    await page.get_by_role("listitem").filter(has_text="Default late penalty").get_by_role("button").click()
+    for percent in ("10", "30"):
+        await form.get_by_role("button", name="Add a penalty").click()
+        await form.get_by_label("Percent off").last.fill(percent)
+    await form.get_by_label("When").first.select_option(label="At once")
+    await form.get_by_role("button", name="Continue").click()
+    await expect(form.locator(".field-error")).to_contain_text("A rate must be the only row")
+    await form.get_by_label("When").last.select_option(label="After more than")
+    await grace.check_screen("late-steps")
+    await form.get_by_role("button", name="Continue").click()
+    await page.get_by_role("button", name="Confirm").click()
+    await expect(page.get_by_text("Saved the rules for late work").first).to_be_attached()
+
+    await page.set_viewport_size({"width": 390, "height": 844})
+    await grace.say("/newassignment Essay 5 2037-11-03", "Late penalty")
+    await expect(form.get_by_label("Percent off").last).to_have_value("30")
+    await form.get_by_label("Instructions").fill("Write.")
+    await form.get_by_label("Percent off").last.scroll_into_view_if_needed()
+    await grace.check_screen("late-steps-phone")
+    for number in (2, 1):
+        await form.get_by_role("button", name=f"Remove row {number}").click()
+    await expect(await grace.press("Publish", "Published Essay")).to_contain_text("accepted without penalty")
