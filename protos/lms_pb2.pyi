@@ -4851,6 +4851,8 @@ class Statistics(_message.Message):
     PIECES_FIELD_NUMBER: _builtins.int
     FREQUENT_DEDUCTIONS_FIELD_NUMBER: _builtins.int
     COMPARISONS_FIELD_NUMBER: _builtins.int
+    UNGRADED_PIECES_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     assignment_title: _builtins.str
     points_max: _builtins.int
@@ -4871,6 +4873,8 @@ class Statistics(_message.Message):
     """0 to 99, in addition to `points_max`."""
     pieces: _builtins.int
     """The number of graded pieces of work. In this field and the following, a team's work counts once. A list of all assignments lacks them."""
+    ungraded_pieces: _builtins.int
+    """The number of pieces that wait for a grade."""
     @_builtins.property
     def scores_hundredths(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Sorted. Empty for students."""
@@ -4882,6 +4886,10 @@ class Statistics(_message.Message):
     @_builtins.property
     def comparisons(self) -> _containers.RepeatedCompositeFieldContainer[Global___GraderComparison]:
         """The total, each criterion and each deduction that has several graders. The clear differences come first."""
+
+    @_builtins.property
+    def parts(self) -> _containers.RepeatedCompositeFieldContainer[Global___PartStatistics]:
+        """The criteria of the rubric, or the questions of a quiz that staff grade. A part that no piece has is left out."""
 
     def __init__(
         self,
@@ -4905,14 +4913,55 @@ class Statistics(_message.Message):
         pieces: _builtins.int = ...,
         frequent_deductions: _abc.Iterable[Global___Comment] | None = ...,
         comparisons: _abc.Iterable[Global___GraderComparison] | None = ...,
+        ungraded_pieces: _builtins.int = ...,
+        parts: _abc.Iterable[Global___PartStatistics] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "comparisons", b"comparisons", "excused", b"excused", "frequent_deductions", b"frequent_deductions", "graded", b"graded", "hundredths_max", b"hundredths_max", "late", b"late", "lower_quartile_hundredths", b"lower_quartile_hundredths", "mean_hundredths", b"mean_hundredths", "median_hundredths", b"median_hundredths", "missing", b"missing", "pieces", b"pieces", "points_max", b"points_max", "released", b"released", "scores_hundredths", b"scores_hundredths", "students", b"students", "submitted", b"submitted", "upper_quartile_hundredths", b"upper_quartile_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "comparisons", b"comparisons", "excused", b"excused", "frequent_deductions", b"frequent_deductions", "graded", b"graded", "hundredths_max", b"hundredths_max", "late", b"late", "lower_quartile_hundredths", b"lower_quartile_hundredths", "mean_hundredths", b"mean_hundredths", "median_hundredths", b"median_hundredths", "missing", b"missing", "parts", b"parts", "pieces", b"pieces", "points_max", b"points_max", "released", b"released", "scores_hundredths", b"scores_hundredths", "students", b"students", "submitted", b"submitted", "ungraded_pieces", b"ungraded_pieces", "upper_quartile_hundredths", b"upper_quartile_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Statistics: _TypeAlias = Statistics  # noqa: Y015
+
+@_typing.final
+class PartStatistics(_message.Message):
+    """A criterion or an essay in the work of a class. Points are hundredths, before the late penalty."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    MAXIMUM_FIELD_NUMBER: _builtins.int
+    PIECES_FIELD_NUMBER: _builtins.int
+    GRADED_FIELD_NUMBER: _builtins.int
+    IN_MEAN_FIELD_NUMBER: _builtins.int
+    MEAN_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    maximum: _builtins.int
+    pieces: _builtins.int
+    """The number of graded and ungraded pieces that have this part."""
+    graded: _builtins.int
+    """The number of pieces with a grade, or in which a grader or the tests have given points for this part."""
+    in_mean: _builtins.int
+    """The number of pieces in the mean, which leaves out grades that have only a total. 0 if those are half or more."""
+    mean_hundredths: _builtins.int
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        maximum: _builtins.int = ...,
+        pieces: _builtins.int = ...,
+        graded: _builtins.int = ...,
+        in_mean: _builtins.int = ...,
+        mean_hundredths: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["graded", b"graded", "in_mean", b"in_mean", "maximum", b"maximum", "mean_hundredths", b"mean_hundredths", "name", b"name", "pieces", b"pieces"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PartStatistics: _TypeAlias = PartStatistics  # noqa: Y015
 
 @_typing.final
 class GraderComparison(_message.Message):

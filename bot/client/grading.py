@@ -260,8 +260,10 @@ class GradingCalls(Calls):
     async def regrades(self, *, pending: bool) -> list[Regrade]:
         return await self._list(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending))
 
-    async def regrades_part(self, part: Part, *, pending: bool, student: str = "") -> Window[Regrade]:
-        wanted = lms_pb2.Filter(pending=pending, student=student)
+    async def regrades_part(
+        self, part: Part, *, pending: bool, student: str = "", assignment_id: str = ""
+    ) -> Window[Regrade]:
+        wanted = lms_pb2.Filter(pending=pending, student=student, assignment_id=assignment_id)
         return await self._window(Regrade, lms_pb2.KIND_REGRADE, wanted, part)
 
     async def regrade(self, regrade_id: str) -> Regrade:

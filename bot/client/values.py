@@ -116,6 +116,7 @@ __all__ = [
     "PageFinding",
     "Paper",
     "PaperPage",
+    "PartStatistics",
     "Piece",
     "PiecePart",
     "Placement",
@@ -1194,6 +1195,16 @@ class PaperPage:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class PartStatistics:
+    name: str = ""
+    maximum: int = 0
+    pieces: int = 0
+    graded: int = 0
+    in_mean: int = 0
+    mean_hundredths: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Piece:
     assignment_id: str = ""
     submission_id: str = ""
@@ -1696,6 +1707,8 @@ class StatisticsFields:
     pieces: int = 0
     frequent_deductions: tuple[Comment, ...] = ()
     comparisons: tuple[GraderComparison, ...] = ()
+    ungraded_pieces: int = 0
+    parts: tuple[PartStatistics, ...] = ()
 
 
 class Study(Enum):

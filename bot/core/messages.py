@@ -241,6 +241,8 @@ class Weight(Enum):
     PRIMARY = "primary"
     """The step that most people take next. A reply has at most one."""
     PLAIN = "plain"
+    QUIET = "quiet"
+    """One of many beside the primary one. A page draws it without a frame."""
     DANGEROUS = "dangerous"
     """It deletes or withdraws something."""
 
@@ -267,6 +269,10 @@ class Button:
     @property
     def primary(self) -> Button:
         return replace(self, weight=Weight.PRIMARY)
+
+    @property
+    def quiet(self) -> Button:
+        return replace(self, weight=Weight.QUIET)
 
     @property
     def dangerous(self) -> Button:

@@ -221,12 +221,13 @@ async def assignment_card(
     """Without content, only its document has the files and the students' instructions."""
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
+    has_key_figures = chat.role is Role.INSTRUCTOR and not with_content
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
     details: list[Content] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
         *([waits_for_week()] if assignment.rules.awaited_week_id and not assignment.withdrawn else []),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
-        await _facts(chat, assignment, about, with_state=not is_hidden),
+        await _facts(chat, assignment, about, with_state=not (is_hidden or has_key_figures)),
         *_extended(chat, assignment),
         *late_days_available(assignment),
     ]

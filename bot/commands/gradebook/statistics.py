@@ -23,30 +23,27 @@ from bot.commands.assignments.assignments import (
     find_assignment,
 )
 from bot.commands.gradebook import router
+from bot.commands.gradebook.assignment_report import count_of, has_only_grades, report, score_histogram
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.gradebook.grader_statistics import (
-    clear_differences,
-    frequent_deductions,
     graders_button,
     graders_card,
 )
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
+from bot.core.blocks import Badge, Facts, Listing, Row, facts
 from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, ButtonOption, Option
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import Content
-from bot.core.richtext import label as one_line
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
-from bot.replies.charts import Bar, as_rows, bars, histogram, ranges
+from bot.replies.charts import Bar, bars, histogram
 from bot.replies.grade_lines import grade_points, total_and_letter
 from bot.replies.people_lists import nobody_matches
 
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
-FAILED_TESTS_SHOWN = 5
 
 
 class StatsArgs(TypedDict):
@@ -76,13 +73,12 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
     title = assignment.label
     if values["about"] == "graders":
         return graders_card(stats, title)
-    # Grades can also be recorded for an ordinary assignment that was done in class.
-    on_paper = not stats.submitted and (assignment.rules.on_paper or stats.graded > 0)
+    on_paper = has_only_grades(assignment, stats)
     counts = facts(
-        (_("Handed in"), None if on_paper else _count_of(stats.submitted, stats.students)),
+        (_("Handed in"), None if on_paper else count_of(stats.submitted, stats.students)),
         (_("Late"), None if on_paper else str(stats.late)),
         (_("Overdue"), None if on_paper and not stats.missing else str(stats.missing)),
-        (_("Graded"), _count_of(stats.graded, stats.students) if on_paper else str(stats.graded)),
+        (_("Graded"), count_of(stats.graded, stats.students) if on_paper else str(stats.graded)),
         (_("Released"), str(stats.released)),
         (_("Excused"), str(stats.excused) if stats.excused else None),
     )
@@ -97,12 +93,12 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         headline = _released(title, stats.released, stats.graded + ungraded.total)
         return card(headline, counts, buttons=buttons)
     scores = stats.scores_hundredths
-    failed = await _failed_tests(chat, assignment.id) if assignment.autograded else []
+    blocks = await report(chat, assignment, stats)
     if not scores:
         headline = _("Statistics of {assignment}", assignment=title)
-        return card(headline, counts, _("Nothing is graded yet."), *failed, buttons=buttons)
-    # A bonus can exceed the maximum.
-    counted = ranges(scores, -(-max(stats.maximum, scores[-1]) // 100))
+        is_begun = any(part.graded for part in stats.parts)
+        state = _("No grade is complete yet.") if is_begun else _("Nothing is graded yet.")
+        return card(headline, counts, state, *blocks, buttons=buttons)
     quartiles = map(phrases.format_points, (stats.lower_quartile_hundredths, stats.upper_quartile_hundredths))
     spread = facts(
         (_("Lowest score"), phrases.format_points(scores[0])),
@@ -118,33 +114,18 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
             points_max=phrases.format_points(stats.maximum),
         ),
         Facts([*counts.facts, *spread.facts]),
-        Table((_("Score"), _("Students")), as_rows(counted)),
-        *failed,
-        frequent_deductions(stats),
-        *clear_differences(stats),
+        *blocks,
         buttons=[*graders_button(stats), *buttons],
     )
     chart = partial(
         histogram,
         f"{assignment.id}-scores.png",
         _("Statistics of {assignment}", assignment=assignment.title),
-        counted,
+        score_histogram(stats).ranges,
         _("Score after late penalty"),
         _("Students"),
     )
     return replace(reply, chart=chart)
-
-
-def _count_of(part: int, whole: int) -> str:
-    return _("{part} of {whole}", part=part, whole=whole)
-
-
-async def _failed_tests(chat: Chat, assignment_id: str) -> list[Table]:
-    tests = (await chat.lms.autograder(assignment_id)).failed_tests[:FAILED_TESTS_SHOWN]
-    rows = [
-        (phrases.shorten(one_line(each.name), 100), _count_of(each.failed, each.students)) for each in tests
-    ]
-    return [Table((_("Most failed tests"), _("Students")), rows)] if rows else []
 
 
 def _released(title: str, released: int, expected: int) -> str:
@@ -256,8 +237,8 @@ async def _grade_line(chat: Chat, student: str, assignment_id: str) -> str:
 
 def _details(progress: Progress) -> list[Content]:
     counts = facts(
-        (_("Materials read"), _count_of(progress.materials_read, progress.materials)),
-        (_("Handed in"), _count_of(progress.assignments_submitted, progress.assignments)),
+        (_("Materials read"), count_of(progress.materials_read, progress.materials)),
+        (_("Handed in"), count_of(progress.assignments_submitted, progress.assignments)),
         (_("Graded"), str(progress.assignments_graded) if progress.assignments_graded else None),
     )
     return [*missing_work(progress), *total_details(progress), counts]

@@ -13,6 +13,7 @@ from bot.commands.materials.materials import material_facts
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.overview import material_groups, material_row
 from bot.commands.places import router
+from bot.commands.places.staff_assignment import for_staff
 from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, name_term
 from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
@@ -35,12 +36,13 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         has_work = chat.role is Role.STUDENT and assignment.submissions
         own_attempts = [menu_button("submissions", assignment.id)] if has_work else []
         copy = [button(_("Make a copy"), "copyassignment", assignment.id)] if chat.roles & MAY_ASSIGN else []
-        return replace(
+        view = replace(
             view,
             badge=urgent_badge(chat, assignment),
             buttons=[*view.buttons, *own_attempts, *copy],
             notes_look=chat.role is Role.STUDENT,
         )
+        return await for_staff(chat, request, view, assignment) if chat.role is Role.INSTRUCTOR else view
     found, own = await chat.lms.assignments(), await own_work(chat)
     rows: dict[str, list[Row]] = {_("To do"): [], _("Current assignments"): [], _("Opens later"): []}
     for each in sorted(found, key=lambda each: (bool(each.withdrawn), by_urgency(each))):

@@ -83,6 +83,8 @@ class PlaceView:
     """The page sends the action `note_look` when the user has opened it."""
     fresh_seconds: int = 0
     """The page reads the place again after this time. 0: only after a change."""
+    report: Blocks | None = None
+    """Charts and lists below the buttons. With a report, the chosen section applies to the whole place."""
 
 
 def name_term(chat: ChatConversation, reply: Reply) -> Reply:

@@ -38,6 +38,7 @@ class GradedWork(NamedTuple):
     graders: Mapping[str, str]
     """It has the same keys, but only for what one person has graded."""
     comments: Sequence[lms.Comment]
+    start: Start
 
     @property
     def deductions(self) -> Mapping[str, lms.Comment]:
@@ -54,9 +55,10 @@ def graded_work(assignment: Assignment, grades: Sequence[StoredGrade]) -> Iterat
     marked = markings((each.submission, each.version) for each in grades)
     start_of = starts(dict.fromkeys(numbers, assignment.number))
     scores = parts_by_version(numbers, RubricScore.place, RubricScore.points, RubricScore.hundredths)
-    saved = GradedPart.select(GradedPart.submission, GradedPart.part, GradedPart.grader)
-    saved = saved.where(among(GradedPart.submission, numbers) & GradedPart.in_grade)
-    by_part = {(number, part): grader for number, part, grader in tuples(saved)}
+    columns = GradedPart.part, GradedPart.grader, GradedPart.adjustment, GradedPart.whole_adjustment
+    rows = GradedPart.select(GradedPart.submission, *columns)
+    rows = rows.where(among(GradedPart.submission, numbers) & GradedPart.in_grade)
+    saved = grouped((row[0], row[1:]) for row in tuples(rows))
     tests = Autograder.select().where(Autograder.assignment == assignment)
     tested = [each.settings.criterion for each in tests]
     criteria = dict(enumerate(maximums(assignment)))
@@ -65,20 +67,29 @@ def graded_work(assignment: Assignment, grades: Sequence[StoredGrade]) -> Iterat
         key, start = (grade.submission, grade.version), start_of[grade.submission]
         marking = marked.get(key)
         points = {criteria[at]: 100 * whole + rest for at, whole, rest in scores[key] if at in criteria}
-        # Without scores, the marks give the points of each part, unless a grader has set another total.
-        counted = marking.tally() if marking else tally((), start)
-        if not points and counted.earned == grade.earned:
-            points = dict(counted.parts)
+        if not points:
+            counted = marking.tally() if marking else tally((), start)
+            adjustment = grade.earned - counted.earned
+            shares = {part: own for part, _, own, whole in saved[grade.submission] if whole == adjustment}
+            points = _adjusted(counted.parts, shares, adjustment)
+        by_part = {part: grader for part, grader, *_ in saved[grade.submission]}
         by_hand = [name for name in start.parts if name not in tested]
-        graders = {name: by_part.get((grade.submission, name), grade.grader) for name in by_hand}
+        graders = {name: by_part.get(name, grade.grader) for name in by_hand}
         is_automatic = not by_hand and (grade.by_tests or is_quiz)
         if len(people := set(graders.values()) or {grade.grader}) == 1 and not is_automatic:
             graders[TOTAL] = people.pop()
         comments = [mark.comment for mark in marking.marks] if marking else []
-        yield GradedWork({TOTAL: grade.earned, **points}, graders, comments)
+        yield GradedWork({TOTAL: grade.earned, **points}, graders, comments, start)
 
 
-def _partly_graded(start_of: Mapping[int, Start]) -> Iterator[tuple[int, GradedWork]]:
+def _adjusted(marked: Mapping[str, int], shares: Mapping[str, int], adjustment: int) -> dict[str, int]:
+    """Adds each part's share of the adjustment to the points that its marks give. Returns no parts if they do
+    not explain the adjustment, because a grader has set another total."""
+    parts = {name: max(0, points + shares.get(name, 0)) for name, points in marked.items()}
+    return parts if sum(parts.values()) - sum(marked.values()) == adjustment else {}
+
+
+def partly_graded(start_of: Mapping[int, Start]) -> Iterator[tuple[int, GradedWork]]:
     copies = load_copies(start_of)
     rows = GradedPart.select().where(among(GradedPart.submission, start_of), ~GradedPart.in_grade)
     saved = grouped((row.submission_id, row) for row in records(rows))
@@ -89,7 +100,7 @@ def _partly_graded(start_of: Mapping[int, Start]) -> Iterator[tuple[int, GradedW
             row.part: row.grader_id for row in saved[number] if row.maximum == start.parts.get(row.part)
         }
         points = {name: each for name, each in sheet.points(start).parts.items() if name in graders}
-        yield number, GradedWork(points, graders, [mark.comment for mark in sheet.all_marks()])
+        yield number, GradedWork(points, graders, [mark.comment for mark in sheet.all_marks()], start)
 
 
 @collection(
@@ -112,7 +123,7 @@ def find_graded_work(search: Search) -> list[lms.Item]:
     rows = list(search.page(of_students(query, search), Submission.number))
     start_of = starts({row.number: row.assignment_id for row in rows})
     newest = newest_grades(among(Submission.number, start_of))
-    work = dict(_partly_graded({number: each for number, each in start_of.items() if number not in newest}))
+    work = dict(partly_graded({number: each for number, each in start_of.items() if number not in newest}))
     for number, own in grouped((each.assignment, each) for each in newest.values()).items():
         work.update(
             zip(
@@ -125,16 +136,16 @@ def find_graded_work(search: Search) -> list[lms.Item]:
             *(name for each in work.values() for name in each.graders.values()),
         ]
     )
-    return [_item(row, work[row.number], start_of[row.number], names) for row in rows]
+    return [_item(row, work[row.number], names) for row in rows]
 
 
-def _item(row: Submission, work: GradedWork, start: Start, names: Mapping[str, str]) -> lms.Item:
+def _item(row: Submission, work: GradedWork, names: Mapping[str, str]) -> lms.Item:
     data = lms.GradedWork(
         student_name=names[row.student_id],
         piece_id=ids.SUBMISSION.id(piece_of(row)),
         comment_ids=[each.id for each in work.comments if each.id],
     )
-    for name, most in {TOTAL: start.maximum, **start.parts}.items():
+    for name, most in {TOTAL: work.start.maximum, **work.start.parts}.items():
         if name in work.graders or (name == TOTAL and name in work.points):
             grader = names.get(work.graders.get(name, ""), "")
             data.parts.add(name=name, maximum=most, earned=work.points.get(name), grader=grader)

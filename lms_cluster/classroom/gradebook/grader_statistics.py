@@ -26,9 +26,13 @@ FALSE_ALARMS = 0.05
 ByGrader = Mapping[str, Sequence[int]]
 
 
-def grader_statistics(assignment: Assignment, grades: Sequence[StoredGrade]) -> lms.Statistics:
-    """Returns the fields about deductions and graders. `grades` are those that count, without excuses."""
-    pieces = list(graded_work(assignment, _one_for_each_piece(assignment, grades)))
+def graded_pieces(assignment: Assignment, grades: Sequence[StoredGrade]) -> list[GradedWork]:
+    """`grades` are those that count, without excuses."""
+    return list(graded_work(assignment, _one_for_each_piece(assignment, grades)))
+
+
+def grader_statistics(pieces: Sequence[GradedWork]) -> lms.Statistics:
+    """Returns the fields about deductions and graders."""
     comments = {id_: comment for each in pieces for id_, comment in each.deductions.items()}
     data = lms.Statistics(pieces=len(pieces))
     for id_, uses in Counter(id_ for each in pieces for id_ in each.deductions).most_common(DEDUCTIONS_MAX):

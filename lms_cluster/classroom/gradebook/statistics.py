@@ -9,8 +9,10 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.gradebook.averages import mean, quantile
 from lms_cluster.classroom.gradebook.course_total import Result
-from lms_cluster.classroom.gradebook.grader_statistics import grader_statistics
+from lms_cluster.classroom.gradebook.grader_statistics import graded_pieces, grader_statistics
+from lms_cluster.classroom.gradebook.part_statistics import part_statistics, waiting_work
 from lms_cluster.classroom.gradebook.total_questions import explain_total
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.names import shown_name
@@ -47,20 +49,6 @@ def find_statistics(search: Search) -> list[lms.Item]:
     return [_statistics(assignment, search) for assignment in list(search.page(query, Assignment.number))]
 
 
-def quantile(scores: Sequence[int], quarters: int) -> int:
-    """As QUARTILE.INC in spreadsheets: interpolates between sorted scores, and rounds halves up. `scores` is
-    not empty."""
-    whole, rest = divmod((len(scores) - 1) * quarters, 4)
-    if not rest:
-        return scores[whole]
-    return (4 * scores[whole] + rest * (scores[whole + 1] - scores[whole]) + 2) // 4
-
-
-def mean(scores: Sequence[int]) -> int:
-    """Rounds halves up. `scores` is not empty."""
-    return (2 * sum(scores) + len(scores)) // (2 * len(scores))
-
-
 def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     counted = search.in_sections(counted_in_statistics(assignment), User.username, assignment.past_term)
     students = set(values(counted))
@@ -93,8 +81,14 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
         data.lower_quartile_hundredths = quantile(scores, 1)
         data.median_hundredths = quantile(scores, 2)
         data.upper_quartile_hundredths = quantile(scores, 3)
-        if search.keys is not None or search.filter.assignment_id:
-            data.MergeFrom(grader_statistics(assignment, grades))
+    if search.keys is not None or search.filter.assignment_id:
+        graded = graded_pieces(assignment, grades)
+        waiting = waiting_work(
+            assignment, {number for number, row in attempts.items() if row.student in students}
+        )
+        data.MergeFrom(grader_statistics(graded))
+        data.ungraded_pieces = len(waiting)
+        data.parts.extend(part_statistics(assignment, graded, waiting))
     return lms.Item(id=ids.ASSIGNMENT.id(assignment.number), statistics=data)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4
 
@@ -20,11 +20,16 @@ from tests.bot.web.client import text_of
 pytestmark = pytest.mark.slow
 
 
-async def with_exam(classroom):
+async def with_exam(classroom, days_ago: int = 0):
     """Returns Grace's client."""
     grace = classroom.client.as_user(classroom.open_session("grace"))
     await grace.add_assignment(
-        uuid4().hex, "Midterm", "", 20, datetime.now(UTC), AssignmentRules(on_paper=True)
+        uuid4().hex,
+        "Midterm",
+        "",
+        20,
+        datetime.now(UTC) - timedelta(days_ago),
+        AssignmentRules(on_paper=True),
     )
     return grace
 

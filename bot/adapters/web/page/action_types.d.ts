@@ -814,6 +814,7 @@ export interface PlaceView {
   outline: Outline | null;
   notesLook: boolean;
   freshSeconds: number;
+  report: Block[] | null;
 }
 
 export interface PollControl {

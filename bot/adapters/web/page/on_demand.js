@@ -11,10 +11,13 @@ import { _ } from "./texts.js";
 import { html, useEffect, useState } from "./ui.js";
 
 Object.assign(MODULES, {
+  BarChart: () => import("./figures.js"),
   Desk: () => import("./desk/in_chat.js"),
   FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
   PollPreview: () => import("./poll/preview.js"),
+  Histogram: () => import("./figures.js"),
+  KeyFigures: () => import("./figures.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
   Writers: () => import("./writers.js"),

@@ -13,7 +13,7 @@ export interface Span {
 export interface Button {
   label: string;
   data: string;
-  weight?: "primary" | "dangerous";
+  weight?: "primary" | "quiet" | "dangerous";
 }
 
 /** Its other fields are those of the class in `bot/core/blocks.py` that has the kind's name. */

@@ -8,7 +8,7 @@ from fractions import Fraction
 from hypothesis import given
 from hypothesis import strategies as st
 
-from lms_cluster.classroom.gradebook.statistics import mean, quantile
+from lms_cluster.classroom.gradebook.averages import mean, quantile
 from protos.lms_pb2 import KIND_STATISTICS, LatePolicy, NewAssignment, Statistics
 from tests.lms_cluster.course import MINUTE_MS, Course, at
 

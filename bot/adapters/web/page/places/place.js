@@ -62,8 +62,8 @@ export function Place({ address, isShown }) {
         ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
         ${
           view &&
-          html`<${Summary} view=${view} />
-            <${Filters} visit=${visit} view=${view} />
+          html`<${Summary} visit=${visit} view=${view} />
+            ${!view.report && html`<${Filters} visit=${visit} view=${view} />`}
             ${view.outline ? html`<${Weeks} outline=${view.outline} />` : html`<${Rows} visit=${visit} />`}`
         }
       </div>
@@ -89,8 +89,9 @@ function useLook(place) {
   }, [place]);
 }
 
-/** @param {{view: PlaceView}} props */
-function Summary({ view: { title, parent, badge, details, buttons, files, document } }) {
+/** @param {{visit: import("./visits.js").Visit, view: PlaceView}} props */
+function Summary({ visit, view }) {
+  const { title, parent, badge, details, buttons, files, document, report } = view;
   const subject = useMemo(() => document && { document }, [JSON.stringify(document)]);
   // Handed-in work needs the whole height, so it opens in the panel.
   const work = document?.label ? subject : null;
@@ -117,6 +118,7 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
       <div class="summary-title">
         <h2 key=${title}>${title}</h2>
         ${badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`}
+        ${report && html`<${Filters} visit=${visit} view=${view} />`}
       </div>
       <${Blocks} blocks=${details.slice(0, end)} controls=${CONTROLS} />
       ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${storedFile(file)} onOpen=${openPanel} />`)}
@@ -124,6 +126,7 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
         ${work && html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`}
         ${loose.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
       </div>
+      ${report && html`<div class="charts"><${Blocks} blocks=${report} controls=${CONTROLS} /></div>`}
       <${Blocks} blocks=${details.slice(end)} controls=${CONTROLS} />
     </div>
     ${subject && !work && html`<${Reader} subject=${subject} />`}`;

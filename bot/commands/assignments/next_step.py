@@ -1,0 +1,120 @@
+"""What staff do next with an assignment. A step that the user may not take is skipped."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from bot.chat import Chat
+from bot.client import Assignment, Part, Statistics
+from bot.commands.assignments import sent_earlier
+from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.assignments.student_view import preview_button
+from bot.commands.routing import menu_button
+from bot.core.command import MAY_EXTEND, MAY_RELEASE
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.replies import button
+
+
+class Step(NamedTuple):
+    reason: str
+    button: Button
+
+
+async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
+    if assignment.withdrawn or assignment.past_term:
+        return None
+    if assignment.opens_later:
+        return Step(_("It has not opened yet"), preview_button("assignments", assignment.id))
+    if not stats.students:
+        return Step(_("No students yet"), button(_("Students"), "progress"))
+    collecting = _collecting_papers if assignment.rules.on_paper else _collecting_work
+    return (
+        await collecting(chat, assignment, stats)
+        or _grading(assignment, stats)
+        or await _requests(chat, assignment)
+        or await _finishing(chat, assignment, stats)
+    )
+
+
+def _has_begun_grading(assignment: Assignment, stats: Statistics) -> bool:
+    return bool(stats.pieces or assignment.partly_graded)
+
+
+def _without_grade(stats: Statistics) -> int:
+    return stats.students - stats.graded - stats.excused
+
+
+def _no_grade(count: int) -> str:
+    return ngettext("{count} student has no grade", "{count} students have no grade", count)
+
+
+async def _collecting_papers(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
+    if stats.released or stats.submitted == stats.students or not _without_grade(stats):
+        return None
+    if unnamed := sum(not paper.student for paper in await chat.lms.papers(assignment.id)):
+        reason = ngettext("{count} paper has no student", "{count} papers have no student", unnamed)
+        return Step(reason, button(_("Scans"), "scans", assignment.id))
+    if stats.submitted:
+        return None
+    if stats.graded:
+        return Step(_no_grade(_without_grade(stats)), button(_("Enter grades"), "grade", assignment.id))
+    return Step(_("No scans or grades yet"), button(_("Upload scans"), "scans", assignment.id))
+
+
+async def _collecting_work(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
+    is_complete = stats.submitted + stats.excused >= stats.students or not _without_grade(stats)
+    if assignment.past_due or is_complete:
+        return None
+    if stats.ungraded_pieces and _has_begun_grading(assignment, stats):
+        return None
+    reason = _("Students are working on it")
+    if assignment.limit_minutes and chat.roles & MAY_EXTEND:
+        return Step(reason, button(_("Who is writing"), "quiz", assignment.id, "step=writers"))
+    if assignment.questions and stats.submitted:
+        return Step(reason, button(_("Results"), "quiz", assignment.id))
+    return Step(reason, _outstanding_button(assignment))
+
+
+def _outstanding_button(assignment: Assignment) -> Button:
+    return button(_("Who has not handed in"), "outstanding", assignment.id)
+
+
+def _grading(assignment: Assignment, stats: Statistics) -> Step | None:
+    if not stats.ungraded_pieces:
+        return None
+    reason = ngettext("{count} submission to grade", "{count} submissions to grade", stats.ungraded_pieces)
+    label = _("Continue grading") if _has_begun_grading(assignment, stats) else _("Start grading")
+    return Step(reason, button(label, "gradenext", assignment.id))
+
+
+async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
+    if chat.roles & MAY_EXTEND and (held := (await sent_earlier.read_waiting(chat, assignment.id)).total):
+        reason = ngettext(
+            "{count} submission was sent earlier", "{count} submissions were sent earlier", held
+        )
+        return Step(reason, sent_earlier.list_button())
+    regrades = await chat.lms.regrades_part(Part(0, 1), pending=True, assignment_id=assignment.id)
+    if regrades.total:
+        reason = ngettext("{count} regrade request", "{count} regrade requests", regrades.total)
+        return Step(reason, menu_button("regrades"))
+    return None
+
+
+async def _finishing(chat: Chat, assignment: Assignment, stats: Statistics) -> Step:
+    results = button(_("Gradebook"), "gradebook")
+    if assignment.questions:
+        results = button(_("Results"), "quiz", assignment.id)
+    if assignment.scores_held:
+        return Step(_("Students get their scores when the quiz has closed for everybody."), results)
+    if drafts := await drafts_of(chat, assignment):
+        if not chat.roles & MAY_RELEASE:
+            return Step(_("An instructor has to release the grades"), results)
+        reason = ngettext("{count} draft grade to release", "{count} draft grades to release", drafts)
+        return Step(reason, button(_("Release the grades"), "release", assignment.id))
+    if not _without_grade(stats):
+        return Step(_("All grades are released"), results)
+    reason = _no_grade(_without_grade(stats))
+    if assignment.id in {lacking.id for lacking in await chat.lms.assignments_lacking_zeros()}:
+        return Step(reason, button(_("Missing work"), "missing", assignment.id))
+    return Step(reason, results)

@@ -1,0 +1,37 @@
+"""What the page of an assignment adds for staff: the next step, and how it went."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.client import Assignment
+from bot.commands.assignments.next_step import next_step
+from bot.commands.gradebook.assignment_report import key_figures, report
+from bot.commands.gradebook.grader_statistics import graders_button
+from bot.commands.places.views import PlaceRequest, PlaceView, details, in_sections
+from bot.core.blocks import Listing, Row
+from bot.core.richtext import Content
+
+
+async def for_staff(chat: Chat, request: PlaceRequest, view: PlaceView, assignment: Assignment) -> PlaceView:
+    if assignment.past_term:  # Today's sections say nothing about its students.
+        return await _with_report(chat, view, assignment)
+    return await in_sections(chat, request, lambda chat, _request: _with_report(chat, view, assignment))
+
+
+async def _with_report(chat: Chat, view: PlaceView, assignment: Assignment) -> PlaceView:
+    stats = await chat.lms.statistics(assignment.id)
+    buttons = [other.quiet for other in (*view.buttons, *graders_button(stats))]
+    first: list[Content] = []
+    if step := await next_step(chat, assignment, stats):
+        first.append(Listing([Row(step.reason, actions=[step.button.primary])]))
+        buttons = [step.button.primary, *(other for other in buttons if other.data != step.button.data)]
+    if stats.students and not assignment.opens_later:
+        first.append(key_figures(assignment, stats))
+    return replace(
+        view,
+        details=details(*first, view.details.content),
+        buttons=buttons,
+        report=details(*await report(chat, assignment, stats)),
+    )

@@ -1,0 +1,28 @@
+"""The page of an assignment, as staff see it."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.documents import Course
+from tests.bot.web.test_assignment_page import confirmed
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_the_page_follows_the_grading_and_leads_to_the_desk(site) -> None:
+    course, elsewhere = Course(site.client), await site.other("grace")
+    await elsewhere.say('/newassignment rubric="clarity:8,proof:12" Proofs 20 +7d Prove it.')
+    await elsewhere.press("Confirm")
+    for username in ("ada", "edsger", "linus"):
+        await course.hand_in(username, "A1", {}, "My proof.")
+    grace = await site.open("grace", fragment="#assignments/A1", **PHONE)
+    await expect(grace.view.locator(".primary")).to_have_text(["Start grading"])
+    await confirmed(elsewhere, "/grade S1 clarity 6, proof 9")
+    await expect(grace.view.get_by_role("img", name="14 to 16 points: 1")).to_be_visible()
+    await expect(grace.view.locator(".bar-chart .figure-value")).to_have_text(["6 of 8", "9 of 12"])
+    await grace.check_screen("assignment-report-phone")
+    await grace.view_button("Continue grading").tap()
+    await grace.desk_shows("S2")

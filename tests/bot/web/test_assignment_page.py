@@ -1,0 +1,119 @@
+"""The page of an assignment tells staff how it went, and what to do next."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.room import set_assignment
+from tests.bot.web.test_overview import hand_in
+from tests.bot.web.test_places import place
+from tests.bot.web.test_scans import with_exam
+
+pytestmark = pytest.mark.slow
+
+
+async def confirmed(page: Page, line: str) -> None:
+    reply = await page.say(line)
+    for button in buttons_of(reply):
+        if (
+            button["label"] in {"Confirm", "Release", "Give 0 points", "Withdraw"}
+            and reply["kind"] != "saved"
+        ):
+            reply = await page.press(button["label"])
+    assert reply["kind"] == "saved", (text_of(reply), buttons_of(reply))
+
+
+async def next_step(page: Page, **request: str) -> str:
+    view = await place(page, "assignments", **{"item": "A1"} | request)
+    (prominent,) = (button for button in view["buttons"] if button["weight"] != "quiet")
+    assert view["details"][0]["rows"][0]["actions"] == [prominent]
+    return prominent["data"]
+
+
+def figures(view: Json) -> dict[str, list[str]]:
+    return {
+        figure["label"]: [figure["value"], *figure["details"]]
+        for block in (*view["details"], *view["report"])
+        for figure in block.get("figures", ())
+    }
+
+
+async def test_the_next_step_and_the_figures_follow_the_work(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+    assert await next_step(grace) == "outstanding:A1"
+    for student in (ada, await room.open("edsger"), await room.open("linus")):
+        await hand_in(student)
+    for line in ("S1 7.25", "S2 10", "S3 7"):
+        assert await next_step(grace) == "gradenext:A1"
+        await confirmed(grace, f"/grade {line}")
+    assert await next_step(grace) == "release:A1"
+    await confirmed(grace, "/release A1")
+    assert await next_step(grace) == "gradebook"
+
+    view = await place(grace, "assignments", item="A1")
+    assert figures(view) == {
+        "Handed in": ["3 of 3"],
+        "Graded": ["3 of 3", "3 released"],
+        "Mean": [f"{(7.25 + 10 + 7) / 3:.2f} of 10", "median 7.25"],
+    }
+    (histogram,) = view["report"]
+    assert [column["count"] for column in histogram["ranges"]] == [0, 0, 0, 0, 0, 0, 0, 2, 0, 1]
+    in_chat = await grace.say("how did Essay go?")
+    assert histogram in in_chat["blocks"]
+    assert "mean 8.08, median 7.25" in text_of(in_chat)
+    own = await place(ada, "assignments", item="A1")
+    assert own["report"] is None
+    assert "KeyFigures" not in json.dumps(own)
+    await ada.say("/regrade A1 See page 2.")
+    assert await next_step(grace) == "regrades"
+
+
+async def test_an_assistant_begins_with_their_section_and_gets_no_step_that_they_may_not_take(room) -> None:
+    room.classroom.seat("tom", "Tom", "assistant", "purple walrus tom")
+    grace, tom = await room.open("grace"), await room.open()
+    await confirmed(grace, "/sections Lab add=edsger,tom")
+    await set_assignment(grace)
+    for username in ("ada", "edsger", "linus"):
+        await hand_in(await room.open(username))
+    await grace.say("/grade S1 9")
+    await grace.say("/grade S2 4")
+    await tom.sign_in("tom", "purple walrus tom")
+    for section, mean, step in ("", "4 of 10", "gradebook"), ("all", "6.5 of 10", "gradenext:section=all:A1"):
+        assert figures(await place(tom, "assignments", item="A1", section=section))["Mean"][0] == mean
+        assert await next_step(tom, section=section) == step
+    assert await next_step(grace, section="Lab") == "release:section=Lab:A1"
+
+
+async def test_an_exam_on_paper_goes_from_its_scans_to_the_absent_students(room) -> None:
+    grace = await room.open("grace")
+    await with_exam(room.classroom, days_ago=1)
+    assert await next_step(grace) == "scans:A1"
+    await confirmed(grace, "/grade A1 ada 12")
+    assert await next_step(grace) == "grade:A1"
+    assert list(figures(await place(grace, "assignments", item="A1"))) == ["Graded", "Mean"]
+    await confirmed(grace, "/release A1")
+    assert await next_step(grace) == "missing:A1"
+
+
+async def test_a_quiz_has_the_share_of_right_answers(room) -> None:
+    grace = await room.open("grace")
+    await confirmed(grace, "/newquiz Motion +1d\nHow many axes has a plane?\n= 2")
+    for username, answer in ("ada", "2"), ("edsger", "3"), ("linus", "2"):
+        student = await room.open(username)
+        await student.say("/quiz A1", blocks=False)
+        await student.say(answer, blocks=False)
+    assert figures(await place(grace, "assignments", item="A1"))["Question 1"] == ["67%", "2 of 3"]
+    assert await next_step(grace) == "quiz:A1"
+
+
+async def test_unopened_work_has_no_figures_and_withdrawn_work_no_next_step(room) -> None:
+    grace = await room.open("grace")
+    await confirmed(grace, "/newassignment opens=+1d Essay 10 +7d Write.")
+    assert await next_step(grace) == "assignments:preview=yes:A1"
+    assert not figures(await place(grace, "assignments", item="A1"))
+    await confirmed(grace, "/withdrawassignment A1")
+    assert "primary" not in json.dumps(await place(grace, "assignments", item="A1"))
