@@ -158,7 +158,8 @@ STUDY_VERSION: Final = 13
 the staff only on request. The text extraction has version 6."""
 
 EXACT_ADJUSTMENTS_VERSION: Final = 14
-"""A scaled adjustment keeps its exact fraction, and the total of scaled work is rounded once."""
+"""Scaled adjustments and points from tests keep their exact fractions, and the total of scaled work is
+rounded once. Parts are scaled even if every total is 0."""
 KEPT_PARTS_VERSION: Final = 14
 """A new total for a piece keeps the points of its parts."""
 LATE_STEPS_VERSION: Final = 14

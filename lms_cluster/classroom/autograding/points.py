@@ -6,23 +6,24 @@ A grade with `by_tests` follows the tests, always as a new draft. Every other gr
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from fractions import Fraction
+from typing import NamedTuple
 
 from peewee import JOIN, Expression, fn
 
 from lms_cluster.classroom.autograding.alerts import Cause, alert
 from lms_cluster.classroom.autograding.held_results import has_graded_attempt, held_results, replacing_results
-from lms_cluster.classroom.autograding.reports import Score, points_for
+from lms_cluster.classroom.autograding.reports import Score, exact_points_for
 from lms_cluster.classroom.autograding.settings import TestedPart, autograder_of, part_of
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
-from lms_cluster.classroom.standing.mark_points import Missed, exact_changes, nearest
-from lms_cluster.classroom.standing.markings import markings
+from lms_cluster.classroom.standing.mark_points import Exact, Missed, exact_changes, nearest, rounded
+from lms_cluster.classroom.standing.markings import Marking, markings
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
-    StoredGrade,
     newest_grades,
     parts_by_version,
     write_versions,
@@ -90,34 +91,66 @@ def withdraw_drafts(submissions: Sequence[int]) -> None:
     delete_rows((GradeVersion.submission, GradeVersion.version), drafts)
 
 
+class _Result(NamedTuple):
+    """The columns of SubmissionRun from which its points follow."""
+
+    version: int
+    earned: int | None
+    points: int
+    score: int | None
+    max_score: int
+    is_whole: bool
+
+    def exact_points(self, autograder: Autograder, part: TestedPart) -> Exact | None:
+        if self.version != autograder.version:
+            # The settings belong to other tests, so the share stays until a rerun.
+            return self.earned and Fraction(self.earned * part.points, self.points)
+        if not autograder.proven or autograder.failed_checks:
+            return None
+        score = Score(self.score, self.max_score, self.is_whole)
+        return exact_points_for(score, autograder.settings, part.points, autograder.tried_score)
+
+
+_RESULT_COLUMNS = [getattr(SubmissionRun, name) for name in _Result._fields]
+
+
+def missed_in_runs(assignment: Assignment, submissions: Collection[int]) -> dict[int, Missed]:
+    """Returns what the tested submissions miss of the present maximum, also before their runs follow it."""
+    if (autograder := autograder_of(assignment)) is None:
+        return {}
+    part, missed = part_of(assignment, autograder.settings), {}
+    rows = SubmissionRun.select(SubmissionRun.submission, *_RESULT_COLUMNS)
+    for number, *columns in tuples(rows.where(among(SubmissionRun.submission, submissions))):
+        result = _Result(*columns)
+        if result.earned is not None and (exact := result.exact_points(autograder, part)) is not None:
+            missed[number] = _missed(exact, autograder, assignment, part)
+    return missed
+
+
+def _missed(earned: Exact, autograder: Autograder, assignment: Assignment, part: TestedPart) -> Missed:
+    criterion = "" if part.place is None else autograder.settings.criterion
+    return Missed.of(100 * part.points - earned, criterion, rounds_once=assignment.rounds_once)
+
+
 def follow_results(
     autograder: Autograder, assignment: Assignment, context: ApplyContext, only: Sequence[int] | None = None
 ) -> None:
     """Updates the points and the grades of all tested submissions, or `only` of those with these numbers."""
-    settings = autograder.settings
-    part = part_of(assignment, settings)
+    part = part_of(assignment, autograder.settings)
     work = Submission.assignment == assignment.number if only is None else among(Submission.number, only)
     run = SubmissionRun
     columns = run.submission, Submission.student, Submission.submitted_ms, can_count()
-    result = run.version, run.earned, run.points, run.score, run.max_score, run.is_whole
-    rows = run.select(*columns, *result).join(Submission).join(Assignment)
+    rows = run.select(*columns, *_RESULT_COLUMNS).join(Submission).join(Assignment)
     rows = rows.where(work, run.finished_ms > 0).order_by(run.submission)
     changed, counting, without_grade = [], {}, []
-    for number, student, submitted_ms, counts, version, stored, out_of, reached, maximum, whole in tuples(
-        rows
-    ):
-        if version != autograder.version:
-            # The settings belong to other tests, so the share stays until a rerun.
-            earned = stored and (2 * stored * part.points + out_of) // (2 * out_of)
-        elif autograder.proven and not autograder.failed_checks:
-            score = Score(reached, maximum, whole)
-            earned = points_for(score, settings, part.points, autograder.tried_score)
-        else:
-            earned = None
-        if (earned, part.points) != (stored, out_of):
+    for number, student, submitted_ms, counts, *stored in tuples(rows):
+        result = _Result(*stored)
+        exact = result.exact_points(autograder, part)
+        earned = None if exact is None else rounded(exact)
+        if (earned, part.points) != (result.earned, result.points):
             changed.append((earned, part.points, number))
-        if earned is not None and counts:
-            counting[number] = student, submitted_ms, earned
+        if exact is not None and counts:
+            counting[number] = student, submitted_ms, exact
         if number not in counting or part.place is not None:
             without_grade.append(number)
     update_rows([run.earned, run.points], [run.submission], changed)
@@ -153,7 +186,7 @@ def _write_drafts(
     autograder: Autograder,
     assignment: Assignment,
     part: TestedPart,
-    work: dict[int, tuple[str, int, int]],
+    work: dict[int, tuple[str, int, Exact]],
     context: ApplyContext,
 ) -> None:
     """`work` has the student, the time and the points from the tests, by submission."""
@@ -161,7 +194,8 @@ def _write_drafts(
     grades = newest_grades(among(Submission.number, work))
     scores = parts_by_version(() if place is None else grades, RubricScore.place, LINE_SCORE)
     penalties = Penalties([assignment.number], {student for student, _, _ in work.values()})
-    deductions = _waived_deductions(grades.values(), criterion)
+    marked = markings((each.submission, each.version) for each in grades.values() if each.by_tests)
+    deductions = _waived_deductions(marked.values(), criterion)
     drafts, for_person = [], _left_to_a_person(assignment, work.keys() - grades.keys())
     for number, (student, submitted_ms, from_tests) in work.items():
         grade = grades.get(number)
@@ -170,8 +204,11 @@ def _write_drafts(
         if is_persons or (place is not None and not lines):
             continue
         waived = deductions.get(number, 0)
-        points = max(0, from_tests - waived)
-        if place is not None:
+        points = max(0, rounded(from_tests) - waived)
+        missed = _missed(from_tests, autograder, assignment, part)
+        if grade and place is not None:
+            if assignment.rounds_once and (marking := marked.get((number, grade.version))):
+                lines = _rounded_again(lines, marking, missed)
             lines[place] = points
         earned = sum(lines.values()) if lines else points
         penalty = penalties.of(assignment, student, submitted_ms, earned)
@@ -181,19 +218,24 @@ def _write_drafts(
         elif earned != grade.earned:
             scoring = scoring._replace(grader=grade.grader, for_student=grade.for_student)
             draft = NewVersion(number, grade.version + 1, scoring, grade.feedback, sorted(lines.items()))
-            missed = Missed(100 * part.points - from_tests, criterion)
             drafts.append(draft._replace(files_from=grade.version, missed=missed))
     write_versions(drafts)
 
 
-def _waived_deductions(grades: Iterable[StoredGrade], criterion: str) -> dict[int, int]:
+def _rounded_again(lines: dict[int, int], marking: Marking, missed: Missed) -> dict[int, int]:
+    """In scaled work, a new result can change how the scores that follow from the marks are rounded."""
+    if lines != dict(enumerate(marking.tally().scores.values())):
+        return lines
+    retested = marking._replace(start=marking.start._replace(missed=missed))
+    return dict(enumerate(retested.tally().scores.values())) or lines
+
+
+def _waived_deductions(marked: Iterable[Marking], criterion: str) -> dict[int, int]:
     """Returns by submission what the marks could not deduct, because the tests had given nothing. Once that
     counts, the grade stops following the tests, like every grade with a deduction from their points."""
     waived = {}
-    for (number, _), marking in markings(
-        (each.submission, each.version) for each in grades if each.by_tests
-    ).items():
-        total = marking.tally()
+    for marking in marked:
+        number, total = marking.grade.submission, marking.tally()
         if not total.parts.get(criterion, total.earned):
             points = exact_changes(mark.comment for mark in marking.marks).items()
             waived[number] = max(0, -nearest(sum(each for name, each in points if criterion in ("", name))))
@@ -243,8 +285,11 @@ def missed_in_tests(assignment: Assignment, submission: int) -> Missed:
         return Missed()
     part = part_of(assignment, autograder.settings)
     earned = SubmissionRun.select(SubmissionRun.earned).where(SubmissionRun.submission == submission).scalar()
+    missed = _missed(earned or 0, autograder, assignment, part)
+    if assignment.rounds_once:
+        missed = missed_in_runs(assignment, [submission]).get(submission, missed)
     if part.place is not None:
-        return Missed(100 * part.points - (earned or 0), autograder.settings.criterion)
+        return missed
     graded = GradeVersion.select().where(GradeVersion.submission == submission, GradeVersion.by_tests)
     counts = earned is not None and (graded.exists() or has_graded_attempt(submission))
-    return Missed(100 * part.points - earned) if counts else Missed()
+    return missed if counts else Missed()

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from fractions import Fraction
 from typing import NamedTuple
 
+from lms_cluster.classroom.standing.mark_points import rounded
 from lms_cluster.classroom.validation import Fields
 from protos import limits
 from protos import lms_pb2 as lms
@@ -87,8 +89,16 @@ def full_score_of(settings: lms.AutograderSettings, points: int, maximum: int) -
 
 
 def points_for(score: Score, settings: lms.AutograderSettings, points: int, tried_score: int) -> int | None:
-    """The share of `points` that the score earns, in hundredths and rounded to the nearest. None if there is
-    no score, or if the full score is unknown. `tried_score`: as in Autograder."""
+    """Returns `exact_points_for`, rounded to the nearest hundredth."""
+    exact = exact_points_for(score, settings, points, tried_score)
+    return None if exact is None else rounded(exact)
+
+
+def exact_points_for(
+    score: Score, settings: lms.AutograderSettings, points: int, tried_score: int
+) -> Fraction | None:
+    """The share of `points` that the score earns, in hundredths. None if there is no score, or if the full
+    score is unknown. `tried_score`: as in Autograder."""
     full = full_score_of(settings, points, max(score.maximum, tried_score))
     needs_maximum = full != full_score_of(settings, points, 0)
     is_known = tried_score or score.is_whole or not needs_maximum
@@ -97,7 +107,7 @@ def points_for(score: Score, settings: lms.AutograderSettings, points: int, trie
     has_others = has_command and needs_maximum and 0 < tried_score < score.maximum
     if score.reached is None or has_others or not (full and is_known):
         return None
-    return (200 * points * min(max(score.reached, 0), full) + full) // (2 * full)
+    return Fraction(100 * points * min(max(score.reached, 0), full), full)
 
 
 def has_all_points(score: Score, settings: lms.AutograderSettings, points: int) -> bool:

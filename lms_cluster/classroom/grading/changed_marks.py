@@ -173,7 +173,7 @@ def _points(
         earned += (parts[name] - after[name]) - (given[name] - before[name])
     least = min(old.start.automatic or 0, old.grade.earned)
     earned = _moved(earned, before[WHOLE], after[WHOLE], old.start.maximum)
-    return max(least, rounded(earned)), rounded_together(parts)
+    return max(least, rounded(earned)), rounded_together(parts, old.start)
 
 
 def write_drafts(grades: Sequence[ChangedGrade], now_ms: int) -> None:

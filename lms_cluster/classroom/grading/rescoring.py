@@ -7,6 +7,7 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.autograding.points import missed_in_runs
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
@@ -17,6 +18,7 @@ from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import (
     DIVISOR_MAX,
     Exact,
+    Missed,
     Start,
     amounts,
     exact_amount,
@@ -75,6 +77,12 @@ class Scale(NamedTuple):
             return self.of(nearest(amount), part)
         size = _times(abs(Fraction(amount)), self._factor(part))
         return size if amount > 0 else -size
+
+    def missed(self, old: Missed, *, rounds_once: bool) -> Missed:
+        if not self.is_exact:
+            return old._replace(amount=self.of(old.amount, old.criterion))
+        exact = self._exactly(old.amount + old.rest, old.criterion)
+        return Missed.of(exact, old.criterion, rounds_once=rounds_once)
 
     def reprice(self, points: lms.Deduction) -> None:
         factor = (points.criterion == WHOLE and self.whole_comments) or self._factor(points.criterion)
@@ -181,14 +189,20 @@ class Rescoring:
         self._parts = grouped((row.submission_id, row) for row in records(parts))
         is_marked = bool(marked or saved_part_names(assignment))
         # A draft that only the tests have written follows the maximum with every method.
-        self._has_work = is_marked or any(
-            each.earned
+        by_people = [
+            each
             for each in grades
             if not each.by_tests or each.released_ms or self._scores[each.submission, each.version]
+        ]
+        self._has_grades = bool(by_people)
+        self._has_work = is_marked or any(each.earned for each in by_people)
+        self._has_scores = any(
+            score for each in by_people for _place, score in self._scores[each.submission, each.version]
         )
         self.method = wanted or (lms.RESCORING_KEEP_DEDUCTIONS if is_marked else lms.RESCORING_KEEP_POINTS)
         self._shares: dict[tuple[int, int], Mapping[str, int]] = {}
         """The new adjustments of a grade's parts, by its submission and its old adjustment."""
+        self._runs_before = missed_in_runs(assignment, self._work)
         self._scaled_before = load_copies(self._work) if assignment.rounds_once else {}
         self._scaled: dict[int, list[SheetEntry]] = {}
         """The exact new adjustments of all versions, by submission."""
@@ -213,7 +227,9 @@ class Rescoring:
         self._follow_in_ungraded_work(assignment, scale)
         if self.method == lms.RESCORING_SCALE:
             self._scale_comments(scale)
-        if not self._has_work:
+        has_choice = self._has_work or (is_exact and self._has_scores)
+        # A 0 is the same with every method, but its parts and unsaved changes have to follow.
+        if not has_choice and not (is_exact and self._has_grades):
             return lms.AssignmentEffects()
         if self._is_quiz:
             start_of = {
@@ -230,6 +246,8 @@ class Rescoring:
             if self.method == lms.RESCORING_SCALE:
                 self._scale_unsaved_changes(scale, adjustments)
                 self._store_exact_adjustments()
+        if not has_choice:
+            return lms.AssignmentEffects()
         others = [lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE]
         others += [lms.RESCORING_KEEP_POINTS] if self._points_fit(scale.new) else []
         return lms.AssignmentEffects(
@@ -293,14 +311,16 @@ class Rescoring:
         """Returns the new adjustment of each grade, by its submission and its old adjustment."""
         penalties = Penalties([assignment.number])
         tested = tests.settings.criterion if (tests := autograder_of(assignment)) else WHOLE
+        runs = missed_in_runs(assignment, self._work) if scale.is_exact else {}
         written, adjustments, released = [], {}, {}
         for number, versions in self._work.items():
             if number not in start_of:
                 continue
             self.submissions.add(number)
             version = newest = versions[-1].grade.version
-            for old in versions:
-                new, scores = self._rescored(old, start_of[number], scale, tested)
+            for stored in versions:
+                old = self._with_result(stored) if scale.is_exact else stored
+                new, scores = self._rescored(old, start_of[number], scale, tested, runs.get(number))
                 adjustments[number, old.grade.earned - old.tally().earned] = (
                     new.grade.earned - new.tally().earned
                 )
@@ -338,10 +358,26 @@ class Rescoring:
         )
         return adjustments
 
+    def _with_result(self, old: Marking) -> Marking:
+        """A grade without marks does not store what it has missed in the tests, so this reads it from the
+        run, if that explains the points."""
+        run = self._runs_before.get(old.grade.submission)
+        if old.marks or run is None or not old.grade.by_tests:
+            return old
+        scores = dict(self._scores[old.grade.submission, old.grade.version])
+        lost = {
+            name: most - scores.get(place, 0) for place, (name, most) in enumerate(old.start.parts.items())
+        }
+        lost[WHOLE] = old.start.maximum - old.grade.earned
+        if lost.get(run.criterion) != run.amount:
+            return old
+        return old._replace(start=old.start._replace(missed=run))
+
     def _rescored(
-        self, old: Marking, start: Start, scale: Scale, tested: str
+        self, old: Marking, start: Start, scale: Scale, tested: str, run: Missed | None
     ) -> tuple[Marking, list[tuple[int, int]]]:
-        """Returns the version for the new maximums, and its scores of the rubric."""
+        """Returns the version for the new maximums, and its scores of the rubric. `run` is what the work
+        misses of the new maximum in its latest test run."""
         grade, scores = old.grade, self._scores[old.grade.submission, old.grade.version]
         voided = _voided(old.start, scale)
         stored_parts, start = start.parts, start._replace(parts={**start.parts, **voided})
@@ -350,8 +386,10 @@ class Rescoring:
             _void(sheet, voided)
             words = [*(f"{part}: {text}" for part, text in sheet.feedback.items()), grade.feedback]
             grade = grade._replace(feedback="\n\n".join(filter(None, words)))
+        elif run and old.start.missed == self._runs_before.get(grade.submission):
+            start = start._replace(missed=run)
         else:
-            start = start._replace(missed=old.start.missed._replace(amount=scale.of(*old.start.missed)))
+            start = start._replace(missed=scale.missed(old.start.missed, rounds_once=start.rounds_once))
         follows_tests = grade.by_tests and self.method != lms.RESCORING_SCALE
         from_tests = {
             part: scale.of(amount, part)

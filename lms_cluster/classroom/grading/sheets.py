@@ -125,7 +125,7 @@ class Sheet:
         marked = tally(self._comments(), start)
         if start.rounds_once:
             total, exact = self.exact_points(start)
-            earned, parts = max(0, rounded(total)), rounded_together(exact)
+            earned, parts = max(0, rounded(total)), rounded_together(exact, start)
         else:
             adjustments = self.shown_adjustments(start)
             parts = {name: max(0, each + adjustments.get(name, 0)) for name, each in marked.parts.items()}

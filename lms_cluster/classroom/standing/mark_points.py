@@ -19,6 +19,20 @@ class Missed(NamedTuple):
     amount: int = 0
     criterion: str = ""
     """Empty if they are missing from the total."""
+    remainder: int = 0
+    divisor: int = 1
+
+    @classmethod
+    def of(cls, exact: Exact, criterion: str, *, rounds_once: bool) -> Missed:
+        """Rounds in the student's favour, as the points from the tests are. Scaled work keeps the rest."""
+        amount = -rounded(-exact)
+        rest = Fraction(exact - amount if rounds_once else 0).limit_denominator(DIVISOR_MAX)
+        return cls(amount, criterion, *rest.as_integer_ratio())
+
+    @property
+    def rest(self) -> Fraction:
+        """The exact amount minus `amount`."""
+        return Fraction(self.remainder, self.divisor)
 
 
 class Start(NamedTuple):
@@ -67,11 +81,14 @@ def rounded(points: Exact) -> int:
     return (2 * points + 1) // 2
 
 
-def rounded_together(parts: Mapping[str, Exact]) -> dict[str, int]:
-    """Rounds the parts so that they add up to their rounded sum. The largest remainders are rounded up."""
-    shown = {name: points // 1 for name, points in parts.items()}
+def rounded_together(parts: Mapping[str, Exact], start: Start) -> dict[str, int]:
+    """Rounds the parts so that they add up to their rounded sum. The largest remainders are rounded up. The
+    criterion of the tests is rounded by itself, so that it agrees with their report."""
+    tested = start.missed.criterion
+    shown = {name: rounded(points) if name == tested else points // 1 for name, points in parts.items()}
     missing = rounded(sum(parts.values())) - sum(shown.values())
-    for name in sorted(parts, key=lambda name: shown[name] - parts[name])[:missing]:
+    others = (name for name in parts if name != tested)
+    for name in sorted(others, key=lambda name: shown[name] - parts[name])[:missing]:
         shown[name] += 1
     return shown
 
@@ -86,6 +103,14 @@ def exact_changes(comments: Iterable[lms.Comment]) -> dict[str, int | Fraction]:
     return changes
 
 
+def _changes(comments: Iterable[lms.Comment], missed: Missed) -> dict[str, Exact]:
+    """Returns the changes by the comments, and by the fraction that the tests' rounded points leave out."""
+    changes = exact_changes(comments)
+    if missed.remainder:
+        changes[missed.criterion] = changes.get(missed.criterion, 0) - missed.rest
+    return changes
+
+
 def _full_points(start: Start) -> dict[str, int]:
     missed = start.missed
     return {name: most - missed.amount * (name == missed.criterion) for name, most in start.parts.items()}
@@ -93,7 +118,7 @@ def _full_points(start: Start) -> dict[str, int]:
 
 def exact_tally(comments: Iterable[lms.Comment], start: Start) -> tuple[Exact, dict[str, Exact]]:
     """Returns the points of the whole and of each part, before `tally` rounds them."""
-    changes, full = exact_changes(comments), _full_points(start)
+    changes, full = _changes(comments, start.missed), _full_points(start)
     changes |= {name: max(changes.get(name, 0), -most) for name, most in full.items()}
     total = start.maximum - start.missed.amount + sum(changes.values())
     return max(start.automatic or 0, total), {name: most + changes[name] for name, most in full.items()}
@@ -103,7 +128,7 @@ def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
     """Adds up the comments, and rounds only the sums. Points for a criterion that the work does not have
     count for the total."""
     comments, missed = list(comments), start.missed
-    changes = exact_changes(comments)
+    changes = _changes(comments, missed)
     full = _full_points(start)
     to_hundredths = rounded if start.rounds_once else nearest
     sums = {name: most + to_hundredths(changes.get(name, 0)) for name, most in full.items()}
@@ -117,6 +142,6 @@ def tally(comments: Iterable[lms.Comment], start: Start) -> Tally:
     earned = max(start.automatic or 0, total)
     waived = earned - total + sum(parts.values()) - sum(sums.values())
     shown = start.maximum - missed.amount + sum(each for comment in comments for _, each in amounts(comment))
-    scores = rounded_together(exact_tally(comments, start)[1]) if start.rounds_once else parts
+    scores = rounded_together(exact_tally(comments, start)[1], start) if start.rounds_once else parts
     has_scores = start.automatic is None and sum(scores.values()) == earned
     return Tally(earned, parts, scores if has_scores else {}, waived, earned - waived - shown)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from peewee import BlobField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import Mark
+from storage.state.columns import since
 from storage.state.connection import BaseModel
 from storage.state.models.grading_queue import Comment
 from storage.state.models.submissions import Submission
@@ -38,6 +39,9 @@ class MissedInTests(BaseModel):
     """In hundredths of a point."""
     criterion = written(TextField())
     """Empty if the tests give all points."""
+    remainder = since(13, IntegerField(default=0))
+    divisor = since(13, IntegerField(default=1))
+    """In a scaled assignment, the exact amount is `amount + remainder / divisor`."""
 
     class Meta:
         since = 11

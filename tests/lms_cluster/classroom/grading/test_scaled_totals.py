@@ -148,3 +148,27 @@ def test_any_scalings_and_regrades_agree_with_fractions(course: Course, is_quiz:
             else:
                 mark(course, "S1", {"remove": comment_id})
             check(course, {name: 100 * most * shares[name] for name, most in maximums.items()})
+
+
+@pytest.mark.parametrize(("rules", "expected"), [(13, [6, 9]), (14, [3, 3])])
+def test_parts_are_scaled_although_every_total_is_zero(
+    course: Course, rules: int, expected: list[int]
+) -> None:
+    course.accepted("grace", create_assignment=task())
+    course.submission("ann", "A1")
+    type_points(course, "clarity", 600)
+    type_points(course, "proof", 900)
+    type_points(course, "", 0)
+    new = {"assignment_id": "A1", "assignment": task({"clarity": 4, "proof": 4}), "rescoring": SCALE}
+    course.accepted("grace", change_assignment=new, version=rules)
+    assert (seen(course).points, [score.points for score in seen(course).rubric]) == (0, expected)
+
+
+def test_essays_without_points_get_none_from_scaling(course: Course) -> None:
+    old, new = (quiz(like(ESSAY, points=most), like(ESSAY, text="Why terms?")) for most in (5, 10))
+    course.accepted("grace", create_assignment=old)
+    take(course, "Overlap.", "Order.")
+    for part in "12":
+        type_points(course, part, 0)
+    scale_to(course, new)
+    check(course, {"1": Fraction(0), "2": Fraction(0)})

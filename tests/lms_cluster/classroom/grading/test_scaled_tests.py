@@ -1,0 +1,85 @@
+"""Points from automatic tests are scaled exactly, and rounded together with the others."""
+
+from __future__ import annotations
+
+from fractions import Fraction
+from math import floor
+
+import pytest
+
+from lms_cluster.classroom.points import hundredths_of
+from tests.lms_cluster.classroom.autograding.lab import Lab, passing
+from tests.lms_cluster.classroom.grading.graders import edit
+from tests.lms_cluster.classroom.grading.marking import change, comment, mark, seen, task
+from tests.lms_cluster.classroom.grading.test_rescoring import KEEP, SCALE, scale_to
+from tests.lms_cluster.classroom.grading.test_scaled_totals import type_points
+from tests.lms_cluster.course import Course
+
+TESTS = 24
+
+
+def lab_with_result(course: Course, rubric: dict[str, int], passed: int) -> Lab:
+    lab = Lab(course, points=12, rubric=task(rubric).rubric)
+    lab.set_tests(criterion="tests" if rubric else "")
+    lab.finish(lab.hand_in("ann").submission_id, passing(passed, TESTS))
+    return lab
+
+
+def check(course: Course, exact: Fraction, reader: str = "grace") -> None:
+    grade, piece = seen(course, reader), edit(course, "alan")
+    assert hundredths_of(grade) == piece.earned == floor(100 * exact + Fraction(1, 2))
+    assert not grade.rubric or sum(map(hundredths_of, grade.rubric)) == piece.earned
+    assert "Adjustment" not in grade.feedback
+    assert not piece.unsaved
+
+
+@pytest.mark.parametrize("way", ["comment", "typed"])
+@pytest.mark.parametrize(("passed", "tests", "style"), [(20, 4, 4), (20, 5, 5), (21, 5, 6), (13, 100, 7)])
+def test_a_total_with_a_tested_criterion_is_rounded_once(
+    course: Course, way: str, passed: int, tests: int, style: int
+) -> None:
+    lab_with_result(course, {"tests": 6, "style": 6}, passed)
+    if way == "comment":
+        mark(course, "S1", comment("Odd.", -100, "style"))
+    else:
+        type_points(course, "style", 500)
+    course.release("A1")
+    for version, most in enumerate((tests, 70)):
+        scale_to(course, task({"tests": most, "style": style}), version)
+        check(course, Fraction(passed, TESTS) * most + Fraction(5, 6) * style, "ann")
+        assert seen(course).released
+
+
+@pytest.mark.parametrize(("passed", "most"), [(22, 8), (22, 10), (21, 3)])
+def test_a_total_with_tests_for_the_whole_is_rounded_once(course: Course, passed: int, most: int) -> None:
+    lab_with_result(course, {}, passed)
+    mark(course, "S1", comment("Odd.", -100))
+    scale_to(course, task({}, points=most))
+    check(course, (Fraction(passed, TESTS) - Fraction(1, 12)) * most)
+
+
+def test_scaled_work_stays_exact_through_later_grading_and_new_results(course: Course) -> None:
+    lab = lab_with_result(course, {"tests": 6, "style": 6}, 20)
+    edit(course, "alan", new_comment=comment("Odd.", -100, "style"))
+    scale_to(course, task({"tests": 4, "style": 4}))
+    mark(course, "S1", comment("Slow.", -100, "style"))
+    check(course, Fraction(17, 3))
+    change(course, "C2", delete=True)
+    check(course, Fraction(20, 3))
+    for passed in (24, 14):
+        lab.rerun()
+        lab.finish("S1", passing(passed, TESTS))
+        check(course, Fraction(passed + 20, 6))
+
+
+@pytest.mark.parametrize("method", [KEEP, SCALE])
+@pytest.mark.parametrize(("rules", "total"), [(13, 937), (14, 938)])
+def test_a_released_grade_gets_the_points_of_the_tests(
+    course: Course, method: int, rules: int, total: int
+) -> None:
+    lab_with_result(course, {"tests": 6, "style": 6}, 21)
+    mark(course, "S1", comment("Odd.", -100, "style"))
+    course.release("A1")
+    new = {"assignment_id": "A1", "assignment": task({"tests": 5, "style": 6}), "rescoring": method}
+    course.accepted("grace", change_assignment=new, version=rules)
+    assert hundredths_of(seen(course, "ann")) == total
