@@ -63,21 +63,21 @@ async def _collecting_papers(chat: Chat, assignment: Assignment, stats: Statisti
 
 
 async def _collecting_work(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
+    """Until the due date, staff wait for the class, unless they have begun to grade."""
     is_complete = stats.submitted + stats.excused >= stats.students or not _without_grade(stats)
     if assignment.past_due or is_complete:
         return None
     if stats.ungraded_pieces and _has_begun_grading(assignment, stats):
+        return None
+    is_graded_by_hand = not (assignment.autograded or assignment.questions)
+    if is_graded_by_hand and stats.released < stats.graded:
         return None
     reason = _("Students are working on it")
     if assignment.limit_minutes and chat.roles & MAY_EXTEND:
         return Step(reason, button(_("Who is writing"), "quiz", assignment.id, "step=writers"))
     if assignment.questions and stats.submitted:
         return Step(reason, button(_("Results"), "quiz", assignment.id))
-    return Step(reason, _outstanding_button(assignment))
-
-
-def _outstanding_button(assignment: Assignment) -> Button:
-    return button(_("Who has not handed in"), "outstanding", assignment.id)
+    return Step(reason, button(_("Who has not handed in"), "outstanding", assignment.id))
 
 
 def _grading(assignment: Assignment, stats: Statistics) -> Step | None:

@@ -31,13 +31,14 @@ def has_only_grades(assignment: Assignment, stats: Statistics) -> bool:
 def key_figures(assignment: Assignment, stats: Statistics) -> KeyFigures:
     """They count students, so each member of a team."""
     figures = []
-    if not has_only_grades(assignment, stats):
+    if assignment.rules.on_paper and stats.submitted:
+        figures.append(Figure(_("Scanned"), count_of(stats.submitted, stats.students)))
+    elif not has_only_grades(assignment, stats):
         delays = [
             *unless_zero("{count} is late", "{count} are late", stats.late),
             *unless_zero("{count} is overdue", "{count} are overdue", stats.missing),
         ]
-        label = _("Scanned") if assignment.rules.on_paper else _("Handed in")
-        figures.append(Figure(label, count_of(stats.submitted, stats.students), delays))
+        figures.append(Figure(_("Handed in"), count_of(stats.submitted, stats.students), delays))
     states = [_("{count} released", count=stats.released)] if stats.graded else []
     states += unless_zero("{count} is excused", "{count} are excused", stats.excused)
     figures.append(Figure(_("Graded"), count_of(stats.graded, stats.students), states))

@@ -72,6 +72,15 @@ async def test_the_next_step_and_the_figures_follow_the_work(room) -> None:
     assert await next_step(grace) == "regrades"
 
 
+async def test_work_that_was_graded_early_can_be_released(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await hand_in(await room.open("ada"))
+    assert await next_step(grace) == "outstanding:A1"
+    await confirmed(grace, "/grade S1 9")
+    assert await next_step(grace) == "release:A1"
+
+
 async def test_an_assistant_begins_with_their_section_and_gets_no_step_that_they_may_not_take(room) -> None:
     room.classroom.seat("tom", "Tom", "assistant", "purple walrus tom")
     grace, tom = await room.open("grace"), await room.open()

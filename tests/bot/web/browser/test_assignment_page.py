@@ -20,7 +20,7 @@ async def test_the_page_follows_the_grading_and_leads_to_the_desk(site) -> None:
         await course.hand_in(username, "A1", {}, "My proof.")
     grace = await site.open("grace", fragment="#assignments/A1", **PHONE)
     await expect(grace.view.locator(".primary")).to_have_text(["Start grading"])
-    await confirmed(elsewhere, "/grade S1 clarity 6, proof 9")
+    await confirmed(elsewhere, "/grade S1 6 9")
     await expect(grace.view.get_by_role("img", name="14 to 16 points: 1")).to_be_visible()
     await expect(grace.view.locator(".bar-chart .figure-value")).to_have_text(["6 of 8", "9 of 12"])
     await grace.check_screen("assignment-report-phone")
