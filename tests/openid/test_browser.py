@@ -88,9 +88,10 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
     await campus.client.hold_lease(HoldLeaseRequest(key=key, holder=key, place=key, name="class_bot"))
     async with opened(campus.browser, url) as tab:
         await campus.at_provider(tab, SIGN_IN, "ada")
+        await expect(tab.overview).to_be_visible()
+        assert tab.page.url == url
         await tab.shows("Signed in as ada, student")
         await expect(tab.replies("No password")).to_have_count(0)
-        assert tab.page.url == url
 
         # The test follows the redirect itself, so that nothing goes to Telegram.
         held = Held()

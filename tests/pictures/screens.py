@@ -66,6 +66,11 @@ async def take(tab: Tab, step: str) -> None:
     if await tab.page.locator(".desk").count():
         await tab.button("Back to the chat").click()
     kind, _space, rest = step.partition(" ")
+    if kind == ":file" and await tab.task.count():
+        async with tab.page.expect_response("**/api/messages"):
+            await tab.task.locator("input[type=file]").set_input_files(FILES / rest)
+        await asyncio.sleep(SETTLE_SECONDS)
+        return
     if kind == ":file":
         await tab.attach(rest, (FILES / rest).read_bytes())
     async with tab.page.expect_response("**/api/messages"):
@@ -88,7 +93,7 @@ async def save_screens(device: str, names: Sequence[str], folder: Path) -> None:
                     for step in steps:
                         await take(tab, step)
                     if not names or name in names:
-                        await expect(tab.history.locator(".working")).to_have_count(0)
+                        await expect(tab.page.locator(".working")).to_have_count(0)
                         await expect(tab.page.locator(".loading, #place[aria-busy=true]")).to_have_count(0)
                         try:
                             await tab.check_screen(f"{device}-{username}-{name}")

@@ -39,6 +39,9 @@ export function isEmpty({ text, files }) {
 /** The drafts for recipients that the user has left, one for each. */
 export const parked = new Store({ drafts: /** @type {Parked[]} */ ([]) });
 
+/** The key of the parked draft that the field of a task shows. */
+export const inField = new Store({ key: "" });
+
 /** @param {Parked} entry */
 export function park(entry) {
   const earlier = parked.state.drafts.find(({ to }) => to.key === entry.to.key);

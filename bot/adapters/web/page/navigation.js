@@ -2,10 +2,10 @@
 
 import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
-import { cancelDialog, editedForms, isSignOut, origin, outbox, press } from "./outbox.js";
+import { editedForms, isSignOut, origin, outbox, press, pressInTask } from "./outbox.js";
 import { opensProjector } from "./poll/window.js";
 import { Store } from "./store.js";
-import { askingTask, taskOf } from "./tasks/steps.js";
+import { askingTask, messagesOf, taskOf } from "./tasks/steps.js";
 
 /** @import { PlaceLink } from "./protocol.js" */
 
@@ -152,6 +152,10 @@ function arrive() {
   const { user, secret } = chat.state;
   navigation.set({ isCovered: false, arrival: {} });
   if (!user) return;
+  // The entry can be that of an earlier user, or its messages can be gone.
+  const { task } = navigation.state;
+  const isKnown = messagesOf(task).length > 0 || outbox.state.items.some((item) => item.task === task);
+  if (!isKnown) navigation.set({ task: "" });
   const data = pressAt(navigation.state.address);
   if (data) setAddress(CHAT);
   rewriteAddress();
@@ -178,7 +182,7 @@ function cancelUntouched() {
   const asking = askingTask();
   const cancel = chat.state.prompt?.cancel;
   if (!asking || !cancel || editedForms.size > 0 || outbox.state.items.length > 0) return;
-  if (untouchedTask === asking.id) cancelDialog(cancel, asking.id);
+  if (untouchedTask === asking.id) pressInTask(cancel, asking.id);
 }
 
 /** Shows the chat for what the user writes, and the place to which a reply leads. */

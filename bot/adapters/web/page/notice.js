@@ -41,7 +41,7 @@ export function followNotices() {
   navigation.subscribe((before) => {
     const { address } = navigation.state;
     const message = chat.state.messages.find(({ id }) => id === notice.state.id);
-    const isOutdated = message?.place && address !== before.address;
+    const isOutdated = !message?.task && address !== before.address;
     if (address === CHAT || isOutdated || message?.task?.id === shownTask()) dismiss();
   });
 }

@@ -3,7 +3,7 @@
 import { lastingActions } from "./actions.js";
 import { RequestError, randomId } from "./api.js";
 import { chat, refresh, wake } from "./chat.js";
-import { draft, EMPTY, isEmpty, park, parked } from "./draft.js";
+import { draft, EMPTY, inField, isEmpty, park, parked } from "./draft.js";
 import { advance, Kind } from "./queue.js";
 import { _ } from "./texts.js";
 import { uploads } from "./uploads.js";
@@ -114,7 +114,8 @@ function timeOfSending({ text, files }) {
  */
 export function sendAnswer(content, to, task) {
   const { text, files } = content;
-  const view = { ...endView(beginView()), left: "" };
+  if (!chat.state.prompt && to.press) pressInTask(to.press, task); // the dialog has expired
+  const view = { ...endView(content.view ?? beginView()), left: "" };
   return add({
     text,
     files,
@@ -127,10 +128,10 @@ export function sendAnswer(content, to, task) {
 }
 
 /**
- * @param {string} data of the button that cancels the dialog
+ * @param {string} data of a button that no message needs to have
  * @param {string} task
  */
-export function cancelDialog(data, task) {
+export function pressInTask(data, task) {
   add({ press: data, task });
 }
 
@@ -208,7 +209,9 @@ export function resumeSignOut() {
 
 /** Whether the user has written or attached something that is not on its way to the bot. */
 export function hasUnsent() {
-  const isParked = parked.state.drafts.some(({ to }) => to.key === chat.state.recipient?.key);
+  const isParked = parked.state.drafts.some(
+    ({ to }) => to.key === (inField.state.key || chat.state.recipient?.key),
+  );
   return isParked || !isEmpty(draft.state) || outbox.state.items.some((item) => item.status === "refused");
 }
 

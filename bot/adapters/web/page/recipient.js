@@ -2,7 +2,7 @@
 
 import { actions } from "./actions.js";
 import { chat } from "./chat.js";
-import { draft, EMPTY, isEmpty, park, parked, unpark } from "./draft.js";
+import { draft, EMPTY, inField, isEmpty, park, parked, unpark } from "./draft.js";
 import { input } from "./focus.js";
 import { IconButton, icon } from "./icons.js";
 import { CHAT, choose, DESK, go, navigation, OVERVIEW, setTask, shownTask } from "./navigation.js";
@@ -103,14 +103,14 @@ export function Recipient() {
   const { address } = useStore(navigation);
   const recipient = currentRecipient();
   const asking = askingTask();
-  const hasField = asking?.id === shownTask();
+  const fieldKey = useStore(inField).key;
   const ways = drafts
-    .filter(({ to }) => to.address !== address && !(hasField && to.key === open?.key))
+    .filter(({ to }) => to.address !== address && !(fieldKey && to.key === fieldKey))
     .map(({ to }) => ({ to, label: _("Draft: {recipient}", { recipient: to.name }) }));
   if (open && !recipient && offersReturn && address === CHAT && !ways.some(({ to }) => to.key === open.key))
     ways.push({ to: open, label: _("Continue: {recipient}", { recipient: open.name }) });
   const isCancelling = useStore(outbox).items.some((item) => item.press === prompt?.cancel);
-  const isLeft = asking && !hasField && !isCancelling && (open || prompt?.cancel);
+  const isLeft = asking && asking.id !== shownTask() && !isCancelling && (open || prompt?.cancel);
   if (isLeft && !ways.some(({ to }) => to.key === open?.key)) {
     const to = open ?? { key: asking.id, name: asking.title, press: "" };
     ways.push({ to, label: _("Continue: {recipient}", { recipient: to.name }) });

@@ -94,7 +94,7 @@ async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothi
     is_cut = False
     await expect(banner).to_be_visible()
     await site.start()
-    await expect(ada.view).to_contain_text("no materials")
+    await ada.shows("No materials")
     await expect(page.get_by_text("Please reload")).to_be_visible()
     await ada.screenshot("upgraded")
     await announce(grace, "The room has changed.")

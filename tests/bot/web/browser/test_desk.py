@@ -267,7 +267,7 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
     await tab.page.goto(tab.url)
     await tab.send("/gradenext A1 part=proof")
     await tab.desk_shows("S1")
-    await expect(other.button("Continue grading")).to_be_visible()
+    await other.shows("Continue grading")
     for _ in range(2):
         await tab.page.keyboard.press("ArrowRight")
     for work, page in ("S1", "3 of 4"), ("S2", "3 of 5"), ("S3", "2 of 2"):

@@ -149,8 +149,8 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     await grace.screenshot("overview-staff-phone")
 
     await row.get_by_role("button", name="Message these students").click()
-    await grace.shows("announcement")
-    await grace.answer("It is due soon.", f"Send this to 2 students who have not handed in {TITLES[0]}?")
+    await grace.task.locator("textarea").fill("It is due soon.")
+    await grace.press("Continue", f"Send this to 2 students who have not handed in {TITLES[0]}?")
     await grace.press("Confirm", "Sent announcement")
     await edsger.shows("It is due soon.")
     assert "due soon" not in text_of(await linus.say("/announcements"))

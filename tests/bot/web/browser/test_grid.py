@@ -168,7 +168,7 @@ async def test_a_long_total_keeps_its_first_digit_while_the_import_is_open(site)
     )
     grace = await open_grid(site)
     await grace.view.get_by_role("button", name="Import").click()
-    await expect(grace.page.get_by_role("region", name="Messages")).to_contain_text("Please send the grades")
+    await expect(grace.task).to_contain_text("Please send the grades")
     total = grace.view.locator("[role=gridcell][aria-colindex='2']").first
     await expect(total).to_contain_text("1019.88 / 1020")
     assert await total.evaluate("""(cell) => {

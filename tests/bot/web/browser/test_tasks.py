@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import time
+from dataclasses import replace
+
 import pytest
 from playwright.async_api import expect
 
@@ -33,9 +36,18 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
         await ada.button("Add files").tap()
     await (await dialog.value).set_files({"name": "proof.txt", "mimeType": "text/plain", "buffer": b"QED"})
     await ada.shows("Hand in Essay")
-    await ada.answer("My essay.", "My essay.")
+
+    # The field outlasts its dialog, and the work is not handed in without its text.
+    await field.fill("My essay.")
+    store = site.served.adapter.store
+    (chat,) = (chat for chat in store.chats() if store.username(chat) == "ada")
+    await expect(page.locator(".working")).to_have_count(0)
+    state = store.load(chat)
+    store.save(chat, replace(state, dialog=replace(state.dialog, expires_at=time.time())))
     await announce(grace, "No lecture today.")
     await expect(ada.notice).to_contain_text("No lecture today.")
+    await ada.button("Hand in").tap()  # Playwright dismisses the question
+    await ada.press("Add", "My essay.")
     await expect(ada.replies()).to_have_count(1)
     await ada.check_screen("task-sheet-phone")
 

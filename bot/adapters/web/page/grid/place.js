@@ -2,7 +2,7 @@
 
 import { actions } from "../actions.js";
 import { focusChat, isTouch } from "../focus.js";
-import { choose, go, navigation } from "../navigation.js";
+import { choose, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
@@ -59,7 +59,6 @@ export function Place({ address, isShown }) {
         <h2 class="visually-hidden">${_("Gradebook")}</h2>
         <${Filters} />
         <div class="buttons">
-          ${!isInFront && button(_("Whole screen"), () => go(address))}
           ${button(
             _("Undo"),
             inGrid(() => reverse("undo")),

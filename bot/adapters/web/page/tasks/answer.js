@@ -1,21 +1,23 @@
 // The field for the question of a task. What the user writes is a parked draft, so it survives a reload.
 
 import { chat } from "../chat.js";
-import { EMPTY, isEmpty, parked, withinLimits } from "../draft.js";
+import { EMPTY, inField, isEmpty, parked, withinLimits } from "../draft.js";
 import { UploadingFile } from "../files.js";
 import { isTouch } from "../focus.js";
 import { icon } from "../icons.js";
 import { sendAnswer } from "../outbox.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useRef, useState } from "../ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { Upload } from "../uploads.js";
 
 /** @import { Content } from "../draft.js" */
 /** @import { Prompt, Recipient } from "../protocol.js" */
 
-/** @param {{task: string, prompt: Prompt, recipient: Recipient, hasSheet: boolean}} props */
-export function Answer({ task, prompt, recipient, hasSheet }) {
+/** @typedef {{prompt: Prompt, recipient: Recipient, view: import("../view.js").View}} Question */
+
+/** @param {{task: string, question: Question, hasSheet: boolean}} props */
+export function Answer({ task, question: { prompt, recipient, view }, hasSheet }) {
   useStore(parked);
   const [problem, setProblem] = useState("");
   /** White space alone is not parked. */
@@ -25,6 +27,10 @@ export function Answer({ task, prompt, recipient, hasSheet }) {
   const written = () =>
     parked.state.drafts.find((each) => each.to.key === to.key) ?? { ...EMPTY, text: blank };
   const { text, files } = written();
+  useLayoutEffect(() => {
+    inField.set({ key: to.key });
+    return () => inField.set({ key: "" });
+  }, []);
 
   /** @param {Partial<Content>} changes */
   function change(changes) {
@@ -45,7 +51,7 @@ export function Answer({ task, prompt, recipient, hasSheet }) {
       setProblem(
         _("The message has {count} characters; the limit is {limit}. Send it as a file.", { count, limit }),
       );
-    else if (sendAnswer(written(), to, task)) change(EMPTY);
+    else if (sendAnswer({ ...written(), view }, to, task)) change(EMPTY);
   }
 
   /** @param {{target: HTMLInputElement}} event */
@@ -70,7 +76,8 @@ export function Answer({ task, prompt, recipient, hasSheet }) {
     if (endsLine || event.ctrlKey || event.metaKey) send(event);
   }
 
-  const label = prompt.adds ? _("Text to add") : _("Your answer");
+  const addition = prompt.text === "line" ? _("Correction") : _("Text to add");
+  const label = prompt.adds ? addition : _("Your answer");
   const offersSend = !isEmpty(written()) || (prompt.text && !prompt.adds);
   return html`
     <form class="field task-answer" onSubmit=${send}>
@@ -85,7 +92,7 @@ export function Answer({ task, prompt, recipient, hasSheet }) {
       ${problem && html`<p class="field-error" role="alert">${problem}</p>`}
       ${prompt.files && html`<input ref=${picker} type="file" hidden multiple onChange=${addFiles} />`}
       <div class="buttons">
-        ${offersSend && html`<button class="button primary">${prompt.adds ? _("Add") : _("Send")}</button>`}
+        ${offersSend && html`<button class="button primary">${prompt.adds && prompt.text === "text" ? _("Add") : _("Send")}</button>`}
         ${
           prompt.files &&
           !hasSheet &&

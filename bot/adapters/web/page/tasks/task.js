@@ -2,17 +2,19 @@
 
 import { chat } from "../chat.js";
 import { Composer } from "../composer.js";
+import { parked } from "../draft.js";
 import { discardFilled, filled, formsIn, hasInput } from "../filled.js";
 import { isTouch, successorOf } from "../focus.js";
 import { useSettling } from "../history.js";
 import { IconButton } from "../icons.js";
 import { SentMessage, UnsentMessage, Writing } from "../message.js";
 import { navigation, setTask } from "../navigation.js";
-import { cancelDialog, outbox } from "../outbox.js";
+import { outbox, pressInTask } from "../outbox.js";
 import { openFromMessage, side } from "../side.js";
 import { useChanges, useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef } from "../ui.js";
+import { beginView } from "../view.js";
 import { Answer } from "./answer.js";
 import { askingTask, currentStep, messagesOf } from "./steps.js";
 
@@ -20,7 +22,7 @@ import { askingTask, currentStep, messagesOf } from "./steps.js";
 
 /** @param {{id: string}} props */
 export function Task({ id }) {
-  const { writing, failure, secret, prompt, recipient } = useStore(chat);
+  const { writing, failure, secret } = useStore(chat);
   const sending = useStore(outbox).items.filter(({ task }) => task === id);
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const isSettling = useSettling();
@@ -28,14 +30,14 @@ export function Task({ id }) {
   const replies = step.filter(({ own }) => !own);
   const last = replies.at(-1);
   const asks = askingTask()?.id === id;
-  const asking = asks ? (replies.find((reply) => reply.id === prompt?.message) ?? last) : undefined;
+  const question = useQuestion(asks, `${last?.id} ${last?.task?.step}`);
+  const asking = replies.find((reply) => reply.id === question?.prompt.message) ?? last;
   const field =
+    question &&
     asking &&
-    prompt &&
-    recipient &&
     !hasOwnFields(asking) &&
-    html`<${Answer} key=${recipient.key} task=${id} prompt=${prompt} recipient=${recipient} hasSheet=${hasBlock(asking, "Sheet")} />`;
-  const title = (asks && recipient?.name) || messagesOf(id).findLast(({ task }) => task?.title)?.task?.title;
+    html`<${Answer} key=${question.recipient.key} task=${id} question=${question} hasSheet=${hasBlock(asking, "Sheet")} />`;
+  const title = question?.recipient.name ?? messagesOf(id).findLast(({ task }) => task?.title)?.task?.title;
 
   useFocus(frame, `${last?.id} ${last?.kind} ${Boolean(field)}`);
   useChanges(chat, (before) => {
@@ -75,6 +77,23 @@ export function Task({ id }) {
     </section>`;
 }
 
+/**
+ * The question that the task's field answers. It outlasts an expired dialog, because the user may be typing.
+ * @param {boolean} asks whether the task has the open prompt
+ * @param {string} step changes with the step
+ */
+function useQuestion(asks, step) {
+  const { prompt, recipient } = chat.state;
+  const kept = useRef({ step, question: /** @type {import("./answer.js").Question | null} */ (null) });
+  if (prompt || step !== kept.current.step) {
+    const question = asks && prompt && recipient ? { prompt, recipient, view: beginView() } : null;
+    kept.current = { step, question };
+  }
+  const { question } = kept.current;
+  const isWritten = parked.state.drafts.some(({ to }) => to.key === question?.recipient.key);
+  return prompt || isWritten ? question : null;
+}
+
 /** @type {(message: Message, kind: string) => boolean} */
 const hasBlock = ({ blocks = [] }, kind) => blocks.some((block) => block.kind === kind);
 
@@ -98,7 +117,7 @@ function close(task) {
   const isPreview = forms.some(({ stage }) => stage === "checking") || step.some(({ own }) => own);
   if ((hasEdits || (cancel && isPreview)) && !confirm(_("Close without saving?"))) return;
   discardFilled((form) => entered.includes(form));
-  if (cancel) cancelDialog(cancel, task);
+  if (cancel) pressInTask(cancel, task);
   setTask("");
 }
 

@@ -1,0 +1,49 @@
+"""The replies to a request say where it began."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.bot.web.client import Json, Page, Refused
+from tests.bot.web.room import Room, announce, set_assignment
+
+pytestmark = pytest.mark.slow
+
+TASK = "a-task-of-a-place"
+
+
+async def begin(page: Page, press: str) -> Json:
+    await page.post(press=press, task=TASK, blocks=True)
+    await page.poll()
+    return page.last
+
+
+async def test_each_question_names_its_task_its_title_and_its_fields(room: Room) -> None:
+    grace, ada, root = [await room.open(name) for name in ("grace", "ada", "root")]
+    await set_assignment(grace)
+    for page, press, title, text, takes_files in [
+        (ada, "team:A1", "Form a team", "text", False),
+        (ada, "moretime:A1", "Ask for more time", "line", False),
+        (root, "importusers", "Import a roster", "", True),
+    ]:
+        question = await begin(page, press)
+        prompt = page.chat["prompt"]
+        assert (question["task"]["id"], question["task"]["title"]) == (TASK, title)
+        assert (prompt["message"], prompt["text"], prompt["files"]) == (question["id"], text, takes_files)
+        assert (await begin(page, prompt["cancel"]))["task"]["isCancelled"]
+        assert page.chat["prompt"] is None
+
+
+async def test_a_task_survives_a_restart_and_gets_no_other_message(room: Room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+    question = await begin(ada, "submit:A1")
+    await room.restart()
+    await ada.load()
+    assert ada.messages[ada.chat["prompt"]["message"]]["task"] == question["task"]
+    assert ada.chat["prompt"]["cancel"] == "", "closing the task must not delete the draft"
+    await announce(grace, "No lecture today.")
+    assert (await ada.shows("No lecture today."))["task"] is None
+    assert (await ada.say("/whoami"))["task"] is None
+    with pytest.raises(Refused, match="400"):
+        await ada.post(press="help", task="short")
