@@ -26,3 +26,18 @@ async def test_the_page_follows_the_grading_and_leads_to_the_desk(site) -> None:
     await grace.check_screen("assignment-report-phone")
     await grace.view_button("Continue grading").tap()
     await grace.desk_shows("S2")
+
+
+async def test_the_grades_are_released_in_the_page(site) -> None:
+    course, elsewhere = Course(site.client), await site.other("grace")
+    assignment = await course.assign()
+    for username, points in ("ada", 18), ("edsger", 11), ("linus", 19):
+        await confirmed(
+            elsewhere, f"/grade {await course.hand_in(username, assignment, {}, 'Done.')} {points}"
+        )
+    grace = await site.open("grace", fragment="#assignments/A1")
+    await expect(grace.view.locator(".key-figures")).to_contain_text("16 of 20")
+    await grace.check_screen("assignment-report")
+    await grace.view_button("Release the grades").click()
+    await grace.task.get_by_role("button", name="Release", exact=True).click()
+    await expect(grace.view).to_contain_text("All grades are released")
