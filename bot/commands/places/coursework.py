@@ -21,7 +21,7 @@ from bot.core.blocks import Badge, Listing, Row
 from bot.core.command import MAY_ASSIGN, MAY_PUBLISH, SIGNED_IN
 from bot.core.context import PAST_TERM
 from bot.core.i18n import _
-from bot.core.messages import Role
+from bot.core.messages import Button, Role
 from bot.core.richtext import lines
 from bot.replies import button
 from protos.shared.name_search import fit
@@ -39,7 +39,7 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         view = replace(
             view,
             badge=urgent_badge(chat, assignment),
-            buttons=[*view.buttons, *own_attempts, *copy],
+            buttons=[*view.buttons, *own_attempts, *_more_time(chat, assignment), *copy],
             notes_look=chat.role is Role.STUDENT,
         )
         return await for_staff(chat, request, view, assignment) if chat.role is Role.INSTRUCTOR else view
@@ -59,6 +59,11 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         search=_("Search by title") if found else "",
         groups=[Listing(each, heading) for heading, each in rows.items() if each],
     )
+
+
+def _more_time(chat: Chat, assignment: Assignment) -> list[Button]:
+    is_over = assignment.submissions or assignment.withdrawn or PAST_TERM.get()
+    return [menu_button("moretime", assignment.id)] if chat.role is Role.STUDENT and not is_over else []
 
 
 async def _with_threads(chat: Chat, view: PlaceView, subject_id: str) -> PlaceView:

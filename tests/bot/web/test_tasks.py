@@ -21,6 +21,8 @@ async def begin(page: Page, press: str) -> Json:
 async def test_each_question_names_its_task_its_title_and_its_fields(room: Room) -> None:
     grace, ada, root = [await room.open(name) for name in ("grace", "ada", "root")]
     await set_assignment(grace)
+    place = (await ada.act("assignments", {"item": "A1"}))["result"]
+    assert {"label": "Ask for more time", "data": "moretime:A1"} in place["buttons"]
     for page, press, title, text, takes_files in [
         (ada, "team:A1", "Form a team", "text", False),
         (ada, "moretime:A1", "Ask for more time", "line", False),
