@@ -405,8 +405,8 @@ class DialogRunner:
         choices = choice_values(buttons) if arg.decides else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
-        hint = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
-        question = lines(*_item_line(self._unasked, prompt), prompt, *hint, *others)
+        how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
+        question = lines(*_item_line(self._unasked, prompt), prompt, *how, *others)
         if error:
             question = lines(error, question) if repeats_question else plain(str(error))
         if command.subject and command.grades and dialog.unused and not error:

@@ -190,8 +190,8 @@ class Forms:
         if asked is None or asked.secret:
             return reply
         is_needed = asked.required or asked.files or error or steps.name_question(dialog, asked)
-        is_needed = is_needed or asked is steps.field_to_change(command, dialog)
-        if not (is_needed and (asked.label or asked.replaced_by)):
+        is_wanted = is_needed or asked is steps.field_to_change(command, dialog)
+        if not (is_wanted and (asked.label or asked.replaced_by)):
             return await self.for_card(command, dialog, reply)
         if (form := await self._form(command, dialog, Stage.ASKING, error)) is None:
             return reply

@@ -129,15 +129,12 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)
     chat.show_term(0, "")
-    imports = Role.ADMINISTRATOR in chat.roles
+    roster = [menu_button("importusers")] if Role.ADMINISTRATOR in chat.roles else []
     return saved_card(
         receipt,
         _("The term {name} has started", name=receipt.item.term.name),
-        _("Next, import the new students with /importusers.")
-        if imports
-        else _("Next, an administrator imports the new students with /importusers."),
-        _("/changeassignment changes the dates of an assignment. /term shows the past term."),
-        buttons=[menu_button("assignments"), *([menu_button("importusers")] if imports else [])],
+        _("Next, check the dates of the assignments, and invite the new students."),
+        buttons=[menu_button("assignments"), *roster, menu_button("invite"), button(_("Past terms"), "term")],
     )
 
 

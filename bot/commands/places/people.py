@@ -64,10 +64,12 @@ def _graded_work(chat: Chat, grade: Grade) -> Row:
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await chat.lms.progress_part(request.rows(), request.words)
     roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
+    has_late_days = not request.part and (await chat.lms.course_rules()).late_days.days
+    late_days = [menu_button("latedays")] if has_late_days else []
     return PlaceView(
         _("Students"),
         details(ngettext("{count} student", "{count} students", found.total)),
-        [menu_button("invite"), *roster, menu_button("teams")],
+        [menu_button("invite"), *roster, menu_button("teams"), *late_days],
         search=_("Search by name"),
         groups=[Listing([*map(student_row, found.items)])],
         has_more=has_more(request.rows(), found.total),

@@ -21,7 +21,7 @@ from bot.core.conversation import ChatConversation, with_term
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, Reply, Role
 from bot.core.richtext import Content, Text, lines
-from bot.replies import PAGES_MAX
+from bot.replies import PAGES_MAX, button
 
 PART_ROWS = 50
 
@@ -92,6 +92,8 @@ def name_term(chat: ChatConversation, reply: Reply) -> Reply:
     view, reminder = reply.result, with_term(Reply(Text()), chat.state)
     if not (isinstance(view, PlaceView) and isinstance(reminder, Reply) and reminder.text.plain):
         return reply
+    if chat.role is not Role.STUDENT:  # a student may have left the course
+        view = replace(view, buttons=[*view.buttons, button(_("Current term"), "term", "current")])
     return replace(reply, result=replace(view, details=Blocks(view.details.content + reminder.text)))
 
 

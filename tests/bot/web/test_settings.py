@@ -117,6 +117,8 @@ async def test_a_past_term_shows_its_own_rules_and_changes_none(room) -> None:
     assert (await header(grace), await header(ada)) == (("Spring", past), (past, ""))
     assert rows["Late days"]["details"] == ["3 days"]
     assert await commands_of(grace) == {"term"}
+    students = await place(grace, "progress")
+    assert {"latedays", "term:current"} <= {button["data"] for button in students["buttons"]}
 
     # A typed change is for the current term, and takes no value from the past one.
     await save(grace, "/latedays max=2")

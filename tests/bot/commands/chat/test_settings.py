@@ -72,7 +72,9 @@ async def test_the_tutors_policy_is_read_as_people_write_it(
     chat: Chats, line: str, policy: TutorPolicy
 ) -> None:
     command = (await chat("grace")).command("tutor")
-    assert parsed(command, "policy", parser.parse_arguments(line, command.args).words["policy"]) is policy
+    assert (
+        parsed(command, "policy", parser.parse_arguments(line, command.args).words["policy"]) == policy.value
+    )
 
 
 @pytest.mark.parametrize(

@@ -265,7 +265,7 @@ async def test_the_code_check_and_the_tutor_policy_are_set_independently(course:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     assert "Only instructors" in await amara.say("/tutor code=off")
     await staff.say("/tutor code=off")
-    assert "is not checked" in await staff.say("/tutor hint")
+    assert "Check Python code for errors: off" in await staff.say("/tutor hint")
     assert "colon" not in await amara.say(f"/ask tutor {FAULTY}")
     assert "colon" not in await amara.say("/submit A3", "loop.py")
     assert "hints only" in await staff.say("/tutor code=on")

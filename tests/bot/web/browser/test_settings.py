@@ -1,0 +1,63 @@
+"""An instructor changes four settings without a command, and stays in the place."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+DESKTOP, PHONE = {"width": 1366, "height": 768}, {"width": 390, "height": 800}
+
+
+async def test_settings_are_changed_where_they_are_shown(site) -> None:
+    grace = await site.open("grace", viewport=DESKTOP)
+
+    async def finish(*shown: str) -> None:
+        await grace.page.keyboard.press("Escape")
+        await expect(grace.task).to_be_hidden()
+        for words in shown:
+            await expect(grace.view).to_contain_text(words)
+        assert grace.page.url.endswith("#course")
+
+    await grace.place("Settings").click()
+    await expect(grace.view).to_contain_text("until the term ends")
+    await grace.check_screen("settings-empty")
+    await grace.view_button("Change: Late days").click()
+    await grace.task.get_by_label("Free late days of each student").fill("5")
+    await grace.task.get_by_label("At most on one assignment").fill("2")
+    await grace.screenshot("settings-form")
+    await grace.press("Continue", "5 free late days for the term")
+    await grace.button("Confirm").click()
+    await expect(grace.view).to_contain_text("5 days")
+    await grace.screenshot("settings-saved")
+    await finish("2 days")
+    await grace.view_button("Change: Letter grades").click()
+    await grace.press("Begin with A to F", "Use these letter grades?")
+    await grace.press("Confirm", "Saved the letter grades")
+    await finish("A 93; A- 90")
+
+    await grace.resize(PHONE)
+    await grace.place("Overview").click()
+    await grace.overview.get_by_role("button", name="Settings").click()
+    await grace.view_button("Change: Posts to the class").click()
+    await grace.task.get_by_label("Posts wait for approval").check()
+    await grace.screenshot("settings-phone-form")
+    await grace.press("Save", "posts to the class wait for approval")
+    await finish("Posts wait for approval")
+
+    await grace.view_button("New term").click()
+    await grace.task.get_by_label("Name of the new term").fill("Spring 2038")
+    await grace.task.get_by_label("Its first day").fill("2038-02-15")
+    await grace.task.get_by_label("First day of the current term").fill("2037-09-14")
+    await grace.press("Continue", "Start the term Spring 2038?")
+    await grace.press("Confirm", "has started")
+    await grace.screenshot("settings-phone-term")
+    await finish("Spring 2038")
+    await expect(grace.page.locator(".header")).to_contain_text("Spring 2038")
+    await grace.screenshot("settings-phone")
+    await grace.view_button("Past terms").click()
+    await grace.task.get_by_role("button", name="1: 2037-09").click()
+    await expect(grace.page.locator(".header")).to_contain_text("Past term: 2037-09")
+    await finish("The settings of a past term cannot be changed.")
+    await grace.check_screen("settings-phone-past")
