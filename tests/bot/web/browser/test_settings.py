@@ -41,7 +41,7 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await grace.place("Overview").click()
     await grace.overview.get_by_role("button", name="Settings").click()
     await grace.view_button("Change: Posts to the class").click()
-    await grace.task.get_by_label("Posts wait for approval").check()
+    await grace.task.get_by_role("combobox").select_option("held")
     await grace.screenshot("settings-phone-form")
     await grace.press("Save", "posts to the class wait for approval")
     await finish("Posts wait for approval")
