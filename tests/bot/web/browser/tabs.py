@@ -25,7 +25,10 @@ _BACKGROUND = re.compile(r"api/(overview|actions/(assignments|materials|grades|p
 _MESSAGES = "#task, .panes:not(.with-task) #history"
 _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
     (event) => console.error(`CSP: ${event.violatedDirective} ${event.blockedURI}`))"""
-_RUN_AXE = """async () => (await axe.run({resultTypes: ["violations"], preload: false})).violations.flatMap(
+_AXE_OPTIONS = {"dark": {"runOnly": ["color-contrast", "link-in-text-block"]}, "light": {}}
+"""The schemes differ only in colours, so the other rules run once."""
+_RUN_AXE = """async (options) =>
+    (await axe.run({resultTypes: ["violations"], preload: false, ...options})).violations.flatMap(
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
     "#place, .task-step, " +
@@ -232,10 +235,10 @@ class Tab:
         assert await self.page.evaluate(_TOO_WIDE) == [], name
         if not await self.page.evaluate("'axe' in window"):
             await self.page.evaluate(AXE.read_text("utf-8"))
-        for scheme in ("dark", "light"):
+        for scheme, options in _AXE_OPTIONS.items():
             await self.page.emulate_media(color_scheme=scheme)
             await self.screenshot(f"{name}-{scheme}")
-            violations = await self.page.evaluate(_RUN_AXE)
+            violations = await self.page.evaluate(_RUN_AXE, options)
             assert violations == [], f"{name}, {scheme}: {violations}"
 
     async def screenshot(self, name: str) -> None:
