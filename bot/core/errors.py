@@ -104,7 +104,9 @@ def asking_again(argument: str, *, by_row: bool = False) -> Iterator[None]:
     except LmsError as error:
         if not error.violations:
             raise
-        sentences = dict.fromkeys(f"{capitalize(why)}." for why in error.violations.values())
+        sentences = dict.fromkeys(
+            f"{capitalize(why).removesuffix('.')}." for why in error.violations.values()
+        )
         rows: dict[int, str] = {}
         for field, why in error.violations.items():
             if by_row and (place := re.search(r"\[(\d+)\]", field)):
