@@ -24,7 +24,6 @@ from protos.limits import (
     RUBRIC_LINES_MAX,
 )
 
-DUE_QUESTION = N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
 _RUBRIC_NEEDS_WHOLE_POINTS = N_(
     "A criterion needs whole points. Round each one up or down, so that they add up to your total."
@@ -161,7 +160,8 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
 
 
 def due_question(calendar: Calendar) -> LazyText:
-    return DUE_QUESTION.with_values(zone=LazyTimeZone(calendar.course_zone))
+    zone = LazyTimeZone(calendar.course_zone)
+    return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)
 
 
 async def corrections_to_offer(chat: Chat, only_id: str = "") -> list[tuple[str, str]]:

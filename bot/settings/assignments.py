@@ -62,7 +62,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         "due",
         kinds.DEADLINE,
         N_("Due date"),
-        assignment_rules.DUE_QUESTION,
+        assignment_rules.due_question,
         example="week 3 fri 18:00",
         required=True,
         card_label=N_("Due"),

@@ -11,7 +11,7 @@ from bot.arguments.weeks import Weeks
 from bot.core.blocks import FactPair
 from bot.core.command import Arg, Option
 from bot.core.dates import Calendar, continues_date
-from bot.core.i18n import LazyText, LazyTimeZone, _
+from bot.core.i18n import LazyText, _
 from bot.core.inputs import Kind
 from bot.settings.kinds import DateKind, FileDates, ValueKind
 
@@ -30,8 +30,8 @@ class Setting:
     """The path to its value in the record, such as "rules.attempts_max"."""
     kind: ValueKind[Any] | DateKind
     label: LazyText
-    question: LazyText
-    """The chat asks it, and the help shows it. That of a date can contain {zone}."""
+    question: LazyText | Callable[[Calendar], LazyText]
+    """The chat asks it, and the help shows it. A function can name the calendar's time zone."""
     _: KW_ONLY
     example: str
     """A value other than the default, as in course.toml. The manual shows it, and the tests set it."""
@@ -167,7 +167,7 @@ class Setting:
         kind = self._kind(calendar, allows_past=False)
         arg = (Arg if self.required else Option)(
             self.name,
-            self.question,
+            self.question(calendar) if callable(self.question) else self.question,
             kind.parse,
             label=self.label,
             hint=self.hint,
@@ -177,8 +177,7 @@ class Setting:
         )
         if not isinstance(self.kind, DateKind):
             return arg
-        question = self.question.with_values(zone=LazyTimeZone(calendar.course_zone))
-        return replace(arg, prompt=question, canonical=kind.typed, goes_on=continues_date)
+        return replace(arg, canonical=kind.typed, goes_on=continues_date)
 
 
 def means_none(words: str) -> bool:

@@ -67,7 +67,7 @@ from bot.core.command import (
 )
 from bot.core.dates import Calendar
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, _, ngettext, unless_zero
+from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content
@@ -189,7 +189,10 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         ASSIGNMENT_SETTINGS["due"],
         name="closes",
         label=N_("Closes"),
-        question=N_("When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h."),
+        question=lambda calendar: N_(
+            "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
+            zone=LazyTimeZone(calendar.course_zone),
+        ),
     ).arg(),
     *_SHARED_OPTIONS.args(
         attempts=_SHARED_OPTIONS["attempts"].arg(
