@@ -30,6 +30,7 @@ from bot.core.command import (
     NoCard,
     Option,
     OptionalFiles,
+    Part,
     Prepared,
     Present,
 )
@@ -141,11 +142,22 @@ def _when_arg(calendar: Calendar) -> Arg:
     def parse(words: str) -> str | datetime:
         return _WORDS.get(words.strip().lower()) or calendar.parse(words)
 
+    def canonical(value: str | datetime) -> str:
+        return value if isinstance(value, str) else calendar.canonical(value)
+
+    async def question(chat: Chat, values: PublishArgs) -> Part | None:
+        """A page gets the form instead."""
+        if values["when"] or chat.incoming.draws_blocks:
+            return None
+        return Part(prompt, keep=lambda words: canonical(parse(words)), whole=True)
+
     prompt = N_("When is it published? Type a date, now, or no for not yet.")
     return replace(
         date_arg(calendar, "when", prompt, label=N_("Publish on"), hint=N_("Until then, only staff see it.")),
         parse=parse,
-        canonical=lambda value: value if isinstance(value, str) else calendar.canonical(value),
+        canonical=canonical,
+        parts=question,
+        after_files=True,
         input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"),
         required=False,
         is_prominent=True,
@@ -201,14 +213,8 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
 )
 async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
     (number, group), when = await _find(chat, values["week"]), values["when"]
-    if when is None:
-        now = button(_("Publish now"), "publishweek", week_id(number), NOW).outside_page
-        asking = card(
-            _("When do students get “{week}”?", week=group.name), _("Reply with the date."), buttons=[now]
-        )
-        call = f"publishweek:{week_id(number)}"
-        # A page shows the form instead.
-        return asking if chat.incoming.draws_blocks else replace(asking, on_reply=call, next_message=call)
+    if when is None:  # a page adds the form
+        return card(group.name, group.note)
     if isinstance(when, datetime):
         receipt = await chat.lms.schedule_week(chat.request_id, number, when)
         note = _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(when))

@@ -45,7 +45,7 @@ from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
 from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.members import put_in_week
+from lms_cluster.classroom.week_members import put_in_week
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import (

@@ -39,7 +39,7 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms, timestamp
-from lms_cluster.classroom.weeks.members import change_item_id, member_id, put_in_week
+from lms_cluster.classroom.week_members import change_item_id, member_id, put_in_week
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, PublishScheduled, ScheduleMaterial

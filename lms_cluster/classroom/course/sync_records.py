@@ -16,7 +16,7 @@ from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.members import follow_folder
+from lms_cluster.classroom.week_members import follow_folder
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.limits import (

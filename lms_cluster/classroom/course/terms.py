@@ -29,7 +29,7 @@ from lms_cluster.classroom.submissions.submissions import awaits_grade
 from lms_cluster.classroom.threads.answers import delete_provisional_answers
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.members import carry_weeks_into_new_term
+from lms_cluster.classroom.week_members import carry_weeks_into_new_term
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX

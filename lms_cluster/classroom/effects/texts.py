@@ -21,7 +21,7 @@ from lms_cluster.classroom.questions.visibility import (
     shared_question,
 )
 from lms_cluster.classroom.times import utc
-from lms_cluster.classroom.weeks.members import unpublished_assignments, unpublished_materials, week_number
+from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_number
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
 from storage.state.models.course import Announcement

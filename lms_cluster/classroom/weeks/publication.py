@@ -12,7 +12,7 @@ from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.members import stored_week, unpublished_assignments, unpublished_materials
+from lms_cluster.classroom.week_members import stored_week, unpublished_assignments, unpublished_materials
 from lms_cluster.classroom.weeks.weeks import week_item
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms

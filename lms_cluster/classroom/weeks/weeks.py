@@ -12,7 +12,7 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, require_allowed
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.members import append_items, member_id, stored_week, week_number
+from lms_cluster.classroom.week_members import append_items, member_id, stored_week, week_number
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX

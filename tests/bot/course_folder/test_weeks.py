@@ -67,3 +67,11 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
         await grace.lms.delete_week(request_id(), week)
     await synced(grace, files, "new week02/Count/task.md")
     assert await outline(grace) == before
+
+
+async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: Clock) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await build(grace, clock)
+    await grace.run("week", basis="2", files=(grace.attach("Count solutions.txt", b"42"),))
+    assert "“Count solutions” is on hold" in (await grace.run("publishweek", week="2", when="now")).text.plain
+    assert await titles(ada) == ["M1 herons", "M2 owls [new]", "M3 bats"]

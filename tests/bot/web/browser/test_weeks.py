@@ -91,3 +91,12 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await ada.open_chat()
     await expect(ada.replies("Census")).to_have_count(1)
     await ada.screenshot("weeks-student")
+
+    await grace.button("Close").click()
+    await grace.view_button("Edit “herons”").click()
+    await week.get_by_label("Title").fill("Herons")
+    await week.get_by_role("combobox").select_option(label="Week 2: Bats")
+    await grace.view_button("Save").click()
+    await expect(view.get_by_role("group", name="Week 2: Bats").locator(".row-target")).to_have_text(
+        ["Herons"]
+    )
