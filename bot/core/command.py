@@ -178,6 +178,8 @@ class Arg:
     """Given as `name=value` only, before or after the rest of the line."""
     replaces_message: bool = False
     """The reply replaces the message whose button was pressed, as for the next page of a list."""
+    has_formulas: bool = False
+    """A formula such as `dy=2x` is expected, so it is taken neither for an option nor for a password."""
     hides_passwords: bool = False
     """A password within the text is masked before the command gets it, also in the chat."""
     secret: bool = False

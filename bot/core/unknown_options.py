@@ -18,6 +18,7 @@ from bot.core import parser
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command
 from bot.core.draft_versions import with_version
+from bot.core.formulas import is_formula
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import shorten
@@ -38,7 +39,7 @@ _OPTION = re.compile(
     (?:["“„][^"“”\n]*["“”](?!\S) | [^\s=]\S*(?:[ ](?:at[ ])?\d\d?(?::\d\d|[ ]?[ap]m)(?!\S))?)""",
     re.VERBOSE,
 )
-_ENDS_SENTENCE = tuple(".,;:!?")
+_PUNCTUATION = ".,;:!?"
 
 
 def find(
@@ -59,7 +60,7 @@ def find(
         if re.search(f'["“„]{re.escape(text)}["“”]', typed):
             continue
         options = list(_options(text))
-        outer = _at_the_ends(text, [each for each in options if not each[0].endswith(_ENDS_SENTENCE)])
+        outer = _at_the_ends(text, [each for each in options if each[0][-1] not in _PUNCTUATION])
         unknown = [each for each in outer if each["name"] not in names]
         for option in options:
             if option[0] not in typed or not isinstance(arg.parse(text), str):
@@ -68,6 +69,8 @@ def find(
                 continue  # it is an option again when its unknown neighbour is left out
             if _resembles_option(option["name"], command):
                 is_doubtful = for_class or option in outer
+            elif arg.has_formulas and is_formula(option[0].rstrip(_PUNCTUATION)):
+                is_doubtful = False
             else:
                 is_doubtful = any_name and (option in outer or "\n" not in text[: option.start()])
             if is_doubtful:

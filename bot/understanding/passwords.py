@@ -8,7 +8,6 @@ from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.understanding.foreign_questions import has_question_word
-from bot.understanding.formulas import is_formula
 from bot.understanding.sentence import Sentence
 from bot.understanding.vocabulary import Vocabulary
 from protos.limits import PASSWORD_CHARACTERS_MIN
@@ -77,6 +76,4 @@ def is_no_password(line: str) -> bool:
 
 
 def _may_be_password(line: str) -> bool:
-    if len(line) < PASSWORD_CHARACTERS_MIN:
-        return False
-    return not (_CODE.search(line) or is_formula(line) or is_no_password(line))
+    return len(line) >= PASSWORD_CHARACTERS_MIN and not (_CODE.search(line) or is_no_password(line))

@@ -13,6 +13,7 @@ from bot.chat import Chat
 from bot.commands.polls.sentences import requested_poll
 from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
+from bot.core.formulas import is_formula
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.stated_passwords import states_password
@@ -22,7 +23,6 @@ from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
-from bot.understanding.formulas import is_formula
 from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, about_person, guess, respelled
 from bot.understanding.ignored import orders_an_action
 from bot.understanding.intents import NONE, QUESTION, family, intents
@@ -310,7 +310,7 @@ class _Message:
         is_unlearned = is_foreign_sentence(text) and language_of(text) != GERMAN
         is_no_secret = (is_unlearned or ends_with_question_mark(text)) and is_no_password(text)
         is_no_secret |= is_unlearned and self._chat.signed_in and not self._chat.may_get_unseen_password
-        is_no_secret |= is_formula(text)
+        is_no_secret |= self._is_expected_formula(text)
         guessed = guess(self._model, sentence, self._allowed - {SECRET} if is_no_secret else self._allowed)
         return self._only_offered(guessed) if is_unlearned and self._has_tutor else guessed
 
@@ -340,8 +340,16 @@ class _Message:
             None if values is None else Reading(Sense.ANSWER, 1.0, words=values.words, unused=values.unused)
         )
 
+    def _is_expected_formula(self, text: str) -> bool:
+        """Whether the text is a formula between dollar signs, or in the dialog of a command with formulas."""
+        args = self._chat.registry.commands[self._dialog.command].args if self._dialog else ()
+        is_marked = text.startswith("$") and text.endswith("$")
+        return (is_marked or any(arg.has_formulas for arg in args)) and is_formula(text)
+
     async def _is_password(self, whole: Guess) -> bool:
         chat = self._chat
+        if self._is_expected_formula(whole.sentence.text):
+            return False
         if has_form_of_password(whole.sentence) or (whole.intent == SECRET and whole.probability >= 0.5):
             return True
         is_doubtful = chat.may_get_unseen_password and not whole.is_request

@@ -15,18 +15,27 @@ FORMULAS = (
 )
 PASSWORDS = (
     *("Tr0ub4dor&3", "pa$$w0rd", "$ecret123$", "Summer+2024", "aB3+x9/Qz1", "ab-12-cd-34", "hunter2^2=4"),
-    *("pw=12345678", "my password is x^2+y^2=1", "dGhpcw+/9A=="),
+    *("pw=12345678", "my password is x^2+y^2=1", "dGhpcw+/9A==", "Anna=1999", "$ummer+2024$"),
 )
+WELL_FORMED_PASSWORDS = ("Jo+19990412", "1234*5678", "k7^Qz+4b", "Anna+Tom=4ever", "Tim=1999+anna")
 
 
-@pytest.mark.parametrize("command", ["/cancel", "/poll Which is linear?", "/poll", "/newassignment Sums"])
-async def test_a_formula_stays_whatever_the_bot_has_asked(course: Course, command: str) -> None:
+@pytest.mark.parametrize("command", ["/poll Which is linear?", "/preparepoll Which is linear?", "/poll"])
+async def test_a_formula_stays_while_a_poll_is_written(course: Course, command: str) -> None:
     instructor = await course.sign_in("okonkwo")
     deleted = len(course.place.deleted)
     for formula in FORMULAS:
         await instructor.say(command)
         assert NOT_KEPT not in await instructor.say(formula), formula
     assert len(course.place.deleted) == deleted
+
+
+@pytest.mark.parametrize("command", ["/cancel", "/newassignment Sums"])
+async def test_elsewhere_only_dollar_signs_make_a_formula(course: Course, command: str) -> None:
+    instructor = await course.sign_in("okonkwo")
+    for line in (*WELL_FORMED_PASSWORDS, "$dx/dt=x^2$", r"$\frac{1}{2}$"):
+        await instructor.say(command)
+        assert (NOT_KEPT in await instructor.say(line)) == (line in WELL_FORMED_PASSWORDS), line
 
 
 async def test_a_password_with_signs_is_still_deleted(course: Course) -> None:
@@ -36,8 +45,17 @@ async def test_a_password_with_signs_is_still_deleted(course: Course) -> None:
         assert NOT_KEPT in await instructor.say(password), password
 
 
+async def test_a_plain_request_for_a_poll_can_consist_of_formulas(course: Course) -> None:
+    instructor = await course.sign_in("okonkwo")
+    for line in ("poll: dx/dt=x^2", "poll: Linear? dy=2x / dx/dt=x^2"):
+        await instructor.say("/cancel")
+        reply = await instructor.say(line)
+        assert NOT_KEPT not in reply
+        assert "option" not in reply
+
+
 async def test_the_own_password_is_deleted_although_it_is_a_formula(course: Course) -> None:
     amara = await course.sign_in("amara")
-    for line in ("/password", password_of("amara"), "x^2+y^2=z^2+1", "x^2+y^2=z^2+1"):
+    for line in ("/password", password_of("amara"), "$x^2+y^2=z^2+1$", "$x^2+y^2=z^2+1$"):
         await amara.say(line)
-    assert NOT_KEPT in await amara.say("x^2+y^2=z^2+1")
+    assert NOT_KEPT in await amara.say("$x^2+y^2=z^2+1$")

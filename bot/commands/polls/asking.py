@@ -16,7 +16,7 @@ from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, pr
 from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
 from bot.commands.polls.sentences import without_choices
 from bot.commands.routing import menu_button
-from bot.content.quiz_formats.display import excerpt, question_text
+from bot.content.quiz_formats.display import question_title
 from bot.core.blocks import Listing, Row
 from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
 from bot.core.errors import BadArgument
@@ -92,7 +92,7 @@ async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, option
         )
     rows = [
         Row(
-            f"{number}. {excerpt(question_text(each).plain)}",
+            f"{number}. {question_title(each)}",
             actions=[button(_("Ask question {number}", number=number), *call, f"number={number}")],
         )
         for number, each in enumerate(content.questions, start=1)

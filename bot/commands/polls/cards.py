@@ -8,7 +8,7 @@ from bot.chat import Chat
 from bot.client import LivePoll, PreparedPoll
 from bot.commands.routing import menu_button
 from bot.content.polls import poll_text, vote_count, with_choices
-from bot.content.quiz_formats.display import excerpt, question_text
+from bot.content.quiz_formats.display import question_title
 from bot.core.blocks import Badge, Row, Tone, facts
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
@@ -37,10 +37,6 @@ def page_address(chat: Chat) -> str:
     return browser_link(chat, "code").partition("#")[0]
 
 
-def title_of(poll: LivePoll | PreparedPoll) -> str:
-    return excerpt(question_text(poll.question).plain)
-
-
 def projector_button(*room: str) -> Button:
     return button(_("Projector view"), "polls", *room, "projector")
 
@@ -63,7 +59,7 @@ def poll_card(chat: Chat, poll: LivePoll, *, is_new: bool = False) -> Reply:
 
 
 def poll_row(chat: Chat, poll: LivePoll, *step: str) -> Row:
-    title = title_of(poll)
+    title = question_title(poll.question)
     return Row(
         title,
         [poll.section, vote_count(poll)],
@@ -89,4 +85,5 @@ def prepared_card(headline: str, poll: PreparedPoll) -> Reply:
 
 
 def prepared_row(poll: PreparedPoll, *options: str) -> Row:
-    return Row(title_of(poll), button=button(title_of(poll), "polls", *options, poll.id))
+    title = question_title(poll.question)
+    return Row(title, button=button(title, "polls", *options, poll.id))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -45,10 +46,9 @@ _ROWS = Rows(
     is_ordered=True,
     shown_min=QUIZ_CHOICES_MIN,
 )
-QUESTION = arguments.text_arg(
-    "question",
-    N_("What do you want to ask the class?"),
-    QUIZ_QUESTION_CHARACTERS_MAX,
+QUESTION = replace(
+    arguments.text_arg("question", N_("What do you want to ask the class?"), QUIZ_QUESTION_CHARACTERS_MAX),
+    has_formulas=True,
     label=N_("Question"),
     hint=N_("Put a formula between dollar signs, here and in the choices: $x^2$"),
 )

@@ -8,11 +8,12 @@ from typing import TypedDict
 from bot.chat import Chat
 from bot.client import Part
 from bot.commands.polls import router
-from bot.commands.polls.cards import prepared_card, title_of
+from bot.commands.polls.cards import prepared_card
 from bot.commands.polls.fields import CHOICES, PREPARED_ID, QUESTION
 from bot.commands.polls.sentences import split_sentence, typed_choices, without_choices
 from bot.commands.routing import menu_button
 from bot.content.polls import with_choices
+from bot.content.quiz_formats.display import question_title
 from bot.core.command import STAFF, Arg, BadValue, Choice, Present
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -47,7 +48,7 @@ async def prepare_poll(chat: Chat, values: PrepareArgs) -> Reply:
 
 async def _changeable_polls(chat: Chat, values: object) -> list[Choice]:
     found = await chat.lms.prepared_polls_part(Part(0, OFFERED_POLLS), ())
-    choices = [Choice(poll.id, title_of(poll)) for poll in found.items if poll.changeable]
+    choices = [Choice(poll.id, question_title(poll.question)) for poll in found.items if poll.changeable]
     if not choices:
         raise BadValue(_("You have no prepared poll. Write one with /preparepoll."))
     return choices

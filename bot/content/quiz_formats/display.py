@@ -15,6 +15,7 @@ from bot.core.blocks import Listing, Row
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button
 from bot.core.richtext import Style, Text, code, formatted_quote, join, lines, plain, with_formulas
+from documents.formulas.latex import formula_as_text
 from protos.limits import essay_characters_max
 
 EXCERPT_CHARACTERS_MAX = 100
@@ -73,6 +74,15 @@ def question_excerpt(question: QuizQuestion) -> Text:
     """The beginning of the question, or all of it if it has code."""
     text = question_text(question)
     return text if has_code(text) else with_formulas(excerpt(text.plain))
+
+
+def question_title(question: QuizQuestion) -> str:
+    """The beginning of the question for a title or a button, where no formula is typeset."""
+    pieces = (
+        formula_as_text(span.text.strip("$")) if span.style is Style.FORMULA else span.text
+        for span in question_text(question).spans
+    )
+    return excerpt("".join(pieces))
 
 
 def lettered_choices(question: QuizQuestion) -> list[Text]:

@@ -35,9 +35,14 @@ DOUBTFUL = {
     "/answer Q1 Yes. FAQ=no": ["FAQ=no"],
     "/grade S1 8 Good. release=yes": ["release=yes"],
     "/ask anonymous=yes instructor May I come later?": ["anonymous=yes"],
+    "/poll Clear? yes / no anonymous=yes time=30 at=9:00": ["anonymous=yes", "time=30", "at=9:00"],
+    "/announce Lab moves. in=2h": ["in=2h"],
 }
 ORDINARY = (
     "/submit A1 x=5",
+    "/poll Which is right? dy=2x / dy=x^2",
+    "/preparepoll If dx=0, is area=pi*r^2? yes / no",
+    "/changepoll F1 Is dy=2x?",
     "/submit A1 total=0 for i in range(9): total+=i late=3",
     "/ask tutor timeout=5 or timeout=10",
     "/ask instructor Why does anon=true fail in my code?",

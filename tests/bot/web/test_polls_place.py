@@ -31,3 +31,10 @@ async def test_the_chosen_section_gets_the_poll_and_the_projector(room) -> None:
     await grace.post(press=view["groups"][0]["rows"][0]["actions"][0]["data"])
     assert (await grace.act("projection", {"section": "Lab"}))["result"]["poll"]["isOpen"]
     assert (await grace.act("projection", {}))["result"]["poll"] is None
+
+
+async def test_a_title_shows_its_formulas_as_text_and_its_code_as_typed(room) -> None:
+    grace = await room.open("grace")
+    await grace.say(r"/preparepoll Is $\frac{1}{2} \le \pi$ in `$a$`? yes / no")
+    view = (await grace.act("polls", {}))["result"]
+    assert view["groups"][0]["rows"][0]["title"] == "Is 1/2 ≤ π in $a$?"

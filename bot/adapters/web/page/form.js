@@ -49,7 +49,8 @@ export function Form({ block, controls }) {
     else if (block.opens && (controls.closeTask || isNewest(controls.id))) open();
   }, []);
 
-  if (isOpen) return html`<${OpenForm} ...${{ block, controls, entered, takesFocus }} onClose=${close} />`;
+  if (isOpen)
+    return html`<${OpenForm} block=${block} controls=${controls} entered=${entered} takesFocus=${takesFocus} onClose=${close} />`;
   const hasInput =
     kept ||
     fields.some((each) => each.files.length > 0 || (each.kind !== "fixed" && each.value !== each.present));

@@ -9,6 +9,12 @@ from tests.bot.web.browser.tabs import PHONE, Tab
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+REACTS_TO_SECOND_CLICK = """async (button) => {
+    button.dispatchEvent(new MouseEvent("click", {detail: 2}));
+    await new Promise((resolve) => setTimeout(resolve));
+    return button.disabled || !button.isConnected;
+}"""
+
 
 async def window_of(tab: Tab, opener: Locator) -> Tab:
     async with tab.page.context.expect_page() as opening:
@@ -59,7 +65,11 @@ async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(si
     await expect(grace.view).to_contain_text("Past polls")
     for outdated in ("Open now", "is open", "Close the poll"):
         await expect(grace.page.locator("body")).not_to_contain_text(outdated)
-    await wall.button("Open the next prepared poll").click()
+    # The second click of a double click on Close can land on this button.
+    next_poll = wall.button("Open the next prepared poll")
+    await expect(next_poll).to_be_enabled()
+    assert not await next_poll.evaluate(REACTS_TO_SECOND_CLICK)
+    await next_poll.click()
     await expect(grace.view).to_contain_text("Open now · 0 votes")
     await grace.resize({"width": 1366, "height": 768})
     await grace.screenshot("polls-list")
@@ -77,6 +87,7 @@ async def test_the_projector_shows_nothing_of_the_page_after_leaving_a_reload_or
     await wall.page.goto(f"{grace.url}#projector", wait_until="commit")
     await wall.button("Leave the projector view").click()
     await shows_only("You can close this window")
+    await shows_only("You are still signed in")
     await wall.check_screen("poll-projector-left")
     await wall.page.reload()
     await shows_only("No poll is open")

@@ -31,6 +31,7 @@ function Projector() {
       <section class="card">
         <h1>${course || "Homeroom"}</h1>
         <p role="status" key=${text}>${text}</p>
+        ${user && html`<p>${_("You are still signed in. On a shared computer, open the course and sign out.")}</p>`}
         ${user && html`<button type="button" class="button" ref=${focus} onClick=${() => setLeft(false)}>${_("Show the poll again")}</button>`}
       </section>
     </main>`;
@@ -86,6 +87,14 @@ function Screen({ onLeave }) {
     void showOutcome(act("open_poll", { room, question, choices }, { isTransient: true }));
   }
 
+  /**
+   * The second click of a double click can land on the button that has replaced the first one.
+   * @param {() => Parameters<typeof showOutcome>[0]} action
+   */
+  function onFirstClick(action) {
+    return (/** @type {MouseEvent} */ { detail: clicks }) => clicks > 1 || showOutcome(action());
+  }
+
   const poll = shown?.poll;
   const problem = refusal || failure;
   return html`
@@ -108,13 +117,13 @@ function Screen({ onLeave }) {
           shown.steps.map(
             ({ step, label }) => html`
               <button type="button" key=${step} class="button ${step === "close" ? "primary" : ""}" disabled=${isBusy}
-                onClick=${(/** @type {MouseEvent} */ { detail: clicks }) => clicks > 1 || showOutcome(act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
+                onClick=${onFirstClick(() => act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
           )
         }
         ${
           shown?.nextPrepared &&
           html`<button type="button" class="button primary" disabled=${isBusy}
-            onClick=${() => showOutcome(act("open_poll", { room, prepared: shown.nextPrepared }, { isTransient: true }))}>${_("Open the next prepared poll")}</button>`
+            onClick=${onFirstClick(() => act("open_poll", { room, prepared: shown.nextPrepared }, { isTransient: true }))}>${_("Open the next prepared poll")}</button>`
         }
         ${shown && html`<button type="button" class="button" aria-expanded=${isWriting} onClick=${() => setWriting(!isWriting)}>${_("New poll")}</button>`}
         <button type="button" class="button quiet" onClick=${onLeave}>${_("Leave the projector view")}</button>

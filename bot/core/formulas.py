@@ -1,4 +1,7 @@
-"""Tells a formula from a password by its syntax. Both mix letters, digits and signs."""
+"""Tells a formula from a password or an option by its syntax.
+
+Some passwords are well-formed too, such as "Jo+1999". So use this only where a formula is expected.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ def is_formula(line: str) -> bool:
         return False
     # "Summer+2024" is well-formed too, so whole words need more evidence.
     is_equation = "=" in signs and len(signs) > 1
-    if _NAME.search(text) and not (is_equation or line[0] == line[-1] == "$"):
+    if _NAME.search(text) and not is_equation:
         return False
     shape = "".join(_OPERAND.sub("x", text).split())
     for group in _GROUPS * _GROUP_DEPTH_MAX:
