@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import io
 from datetime import timedelta
 
 import pytest
+from reportlab.pdfgen.canvas import Canvas
 
 from bot.client import AssignmentRules
 from bot.commands.materials.outline import read_outline
@@ -75,3 +77,13 @@ async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: 
     await grace.run("week", basis="2", files=(grace.attach("Count solutions.txt", b"42"),))
     assert "“Count solutions” is on hold" in (await grace.run("publishweek", week="2", when="now")).text.plain
     assert await titles(ada) == ["M1 herons", "M2 owls [new]", "M3 bats"]
+
+
+async def test_a_loose_pdf_goes_to_the_week_in_its_name(chat: Chats) -> None:
+    grace, canvas = await chat("grace"), Canvas(io.BytesIO())
+    canvas.drawString(72, 720, "Count the herons.")
+    files = (grace.attach("week3.pdf", canvas.getpdfdata()),)
+    shown = await grace.preview("sync")({"export": None, "file": files})
+    assert (
+        "Added 1 file to “Week 3”" in (await grace.run("sync", file=files, basis=shown.prepared)).text.plain
+    )

@@ -44,6 +44,7 @@ FILLED = {
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
     "/preparepoll": {"question": TEXT, "choices": "a) 1 / 2\nb) x=1"},
     "/changepoll F1": {"poll": "F1", "question": "Which? a / b", "choices": "a) - 1\nb) - 2"},
+    "/publishweek W1": {"week": "W1", "when": DUE},
     "/regradewindow": {"days": "7"},
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
@@ -97,7 +98,7 @@ WITHOUT_FORM = {
     "importgrades post regrade rephrase resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
     "They are one line or one tap, in a lecture.": "attendance poll vote",
-    "They have a page or a panel.": "feedback grade gradenext quiz",
+    "They have a page or a panel.": "feedback grade gradenext quiz week",
 }
 """The commands that have many arguments and need no form, by the reason."""
 
@@ -189,7 +190,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         if line in {"/latedays", "/regradewindow", "/weights", "/letters", "/finalgrade ada"}:
             assert column(reply, "value") == words
             reply = await page.press("Confirm")
-        if line.startswith("/finalgrade"):
+        if line.startswith(("/finalgrade", "/publishweek")):
             reply = await page.say(line)
         if line.startswith(("/preparepoll", "/changepoll")):
             reply = await page.say("/changepoll F1")
