@@ -89,6 +89,7 @@ LISTED: Mapping[str, str] = {
     "REPLACES_TOTAL_RULES": "Rules of the course total until now: {count}.",
     "REPLACES_FINAL_GRADE": "This replaces the final grade of {student}: {text}",
     "REPLACES_LETTERS": "This replaces the letter grades: {letters}.",
+    "GETS_LATE_PENALTY": "The course has a default late penalty for new assignments.",
     "REPLACES_LATE_PENALTY": "This replaces the default late penalty.",
     "REPLACES_LATE_DAYS": "Free late days until now: {count}.",
     "REPLACES_REGRADE_DAYS": "Days for regrade requests until now: {count}.",

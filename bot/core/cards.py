@@ -50,6 +50,8 @@ class Refusal:
     preview: Preview | None
     """What it would do; None if the request itself is outdated."""
     why: AnyText = ""
+    prepared: str | None = None
+    """The input that the card had prepared for the write."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,14 +83,17 @@ class Cards:
 
     async def draw(self, command: Command, dialog: Dialog, refusal: Refusal | None = None) -> Drawn:
         drawn = await self._dry_run(command, dialog)
-        preview = Preview.sum_of(drawn.previews)
+        preview = explained = Preview.sum_of(drawn.previews)
         if (
             refusal
             and refusal.preview
             and not (drawn.card and drawn.previews and preview.digest != dialog.effects)
         ):
-            # The card lacks what the write itself has shown, and would be refused again.
-            preview = refusal.preview
+            explained = refusal.preview
+            is_same_request = refusal.prepared in {None, drawn.dialog.words.get(PREPARED)}
+            if is_same_request or dialog.origin or not (drawn.card and drawn.previews):
+                # The card lacks what the write itself has shown, and would be refused again.
+                preview = refusal.preview
         elif drawn.card and not drawn.previews and drawn.dialog.words == dialog.words:
             return replace(drawn, dialog=replace(drawn.dialog, effects=dialog.effects or 0))
         if drawn.card is None and not (
@@ -100,7 +105,7 @@ class Cards:
             card = replace(card, brief=None)
         # A button without a digest has shown nothing that could have changed.
         if refusal and (dialog.effects or (drawn.card and dialog.effects is not None)):
-            why = self._difference(dialog.effects or 0, preview, refusal.why)
+            why = self._difference(dialog.effects or 0, explained, refusal.why)
             card = replace(card, text=lines(why, card.text), refused=True, brief=None)
         shown = replace(drawn.dialog, effects=remember(preview), asks_about_effects=drawn.card is None)
         is_typed = drawn.card is None and dialog.effects is None

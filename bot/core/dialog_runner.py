@@ -631,7 +631,8 @@ class DialogRunner:
                 reply = await command.run(self._conversation, values)
         except EffectsChanged as changed:
             await self.advance(
-                steps.after_refusal(self._with_press(dialog)), refusal=Refusal(changed.preview)
+                steps.after_refusal(self._with_press(dialog)),
+                refusal=Refusal(changed.preview, prepared=dialog.words.get(PREPARED)),
             )
             return
         except LmsError as failure:

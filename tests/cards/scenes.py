@@ -29,6 +29,7 @@ RENAMED = 'boss: /rename ada "Ada King" | [Confirm]'
 NEW_FILE = "alan: newer.md /upload replaces=M1 notify=no"
 OTHER_ANSWER = "alan: /answer Q3 Ask Linus, who has failed twice."
 LATE_DAYS = "alan: /latedays 9 | [Confirm]"
+LATE_PENALTY = "alan: /latedays late=9%/day | [Confirm]"
 MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]"
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
@@ -98,8 +99,9 @@ SCENES = {
     ),
     "regradewindow": Scene("grace: /regradewindow 7", "alan: /regradewindow 9 | [Confirm]", "9"),
     "latedays": Scene("grace: /latedays 5", LATE_DAYS, "9"),
-    "latedays, penalty": Scene(
-        "grace: /latedays late=5%/hour", "alan: /latedays late=9%/day | [Confirm]", "9%"
+    "latedays, penalty": Scene("grace: /latedays late=5%/hour", LATE_PENALTY, "default late penalty"),
+    "newassignment, default": Scene(
+        "grace: /newassignment Logs 10 +7d Why?", LATE_PENALTY, "default late penalty"
     ),
     "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]"),
     "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]"),

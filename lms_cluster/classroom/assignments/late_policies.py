@@ -54,10 +54,12 @@ def with_first_policy(data: lms.NewAssignment, version: int) -> lms.NewAssignmen
     """Returns a new assignment with its own policy, or else with a copy of the course's default."""
     if version < LATE_STEPS_VERSION:
         return data
+    return _with_policy(data, course_rules(0).late if takes_default(data) else data.late)
+
+
+def takes_default(data: lms.NewAssignment) -> bool:
     closes_when_due = data.HasField("cutoff") and data.cutoff == data.due
-    if data.HasField("late") or data.on_paper or closes_when_due:
-        return _with_policy(data, data.late)
-    return _with_policy(data, course_rules(0).late)
+    return not (data.HasField("late") or data.on_paper or closes_when_due)
 
 
 def with_changed_policy(data: lms.NewAssignment, before: lms.LatePolicy, version: int) -> lms.NewAssignment:

@@ -10,6 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.amendments.assignment_changes import late_with_due, newest_attempts
 from lms_cluster.classroom.amendments.extensions import extended_members
 from lms_cluster.classroom.assignments.assignments import existing_assignment, existing_student
+from lms_cluster.classroom.assignments.late_policies import takes_default
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_ms_for
@@ -22,6 +23,7 @@ from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.quiz_content.quiz_order import answered_in_other_units
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.section_members import SectionNames
+from lms_cluster.classroom.standing.stored_rules import course_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
 from lms_cluster.classroom.times import instant_ms, utc
@@ -31,7 +33,14 @@ from protos.command_pb2 import SetAutograder
 from storage.state.models.assignments import Assignment, AssignmentVersion
 from storage.state.sets import tuples
 
-without_effects("create_assignment", "start_trial")
+without_effects("start_trial")
+
+
+@effects_of("create_assignment")
+def _creating(data: lms.NewAssignment, context: ApplyContext) -> Iterator[Effect]:
+    rules = course_rules(0)
+    if rules.HasField("late") and takes_default(data):
+        yield Effect("GETS_LATE_PENALTY", rules.late)
 
 
 def last_change(assignment: Assignment) -> Iterator[Effect]:
