@@ -5,9 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of, post_request, receipt
-from bot.client.derived import LatePolicy
-from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import AssignmentEffects, Behind, CourseRules, LateDayBudget, LateDays, LetterScale
+from bot.client.types import Receipt, from_message, message_with
+from bot.client.values import AssignmentEffects, Behind, CourseRules, LateDays
 from protos import lms_pb2
 
 
@@ -23,23 +22,10 @@ class SyllabusCalls(Calls):
         return found[0]
 
     async def set_course_rules(
-        self,
-        request_id: str,
-        *,
-        late_days: LateDayBudget | None = None,
-        letters: LetterScale | None = None,
-        regrade_days: int | None = None,
-        late: LatePolicy | None = None,
-        dry_run: bool = False,
+        self, request_id: str, *, dry_run: bool = False, **parts: object
     ) -> Receipt[ChangedRules]:
-        """A part that is None stays as it is, and an empty one is removed."""
-        new = lms_pb2.NewCourseRules(
-            late_days=None if late_days is None else to_message(lms_pb2.LateDayBudget, late_days),
-            letters=None if letters is None else to_message(lms_pb2.LetterScale, letters),
-            regrade_days=regrade_days,
-            late=None if late is None else to_message(lms_pb2.LatePolicy, late),
-            dry_run=dry_run,
-        )
+        """`parts` are fields of CourseRules. An empty one is removed, and a missing one stays as it is."""
+        new = message_with(lms_pb2.NewCourseRules, dry_run=dry_run, **parts)
         response = await self._post(post_request(request_id, new))
         effects = from_message(AssignmentEffects, response.effects)
         return receipt(response, ChangedRules(item_of(CourseRules, response.item), effects))

@@ -111,6 +111,14 @@ def to_message(kind: type[M], value: Any, **given: object) -> M:
     return cast(M, message(**_message_fields(value, kind.DESCRIPTOR) | given))
 
 
+def message_with(kind: type[M], **values: object) -> M:
+    """A message that has only these fields. Their values can be dataclasses."""
+    message: Any = kind
+    descriptors = kind.DESCRIPTOR.fields_by_name
+    converted = {name: _message_value(value, descriptors[name]) for name, value in values.items()}
+    return cast(M, message(**converted))
+
+
 def file_from(message: lms_pb2.File) -> File:
     """Removes characters that reverse the direction of text: with them a program can look like a document."""
     name = "".join("_" if changes_direction(character) else character for character in message.name)

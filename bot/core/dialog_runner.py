@@ -588,14 +588,14 @@ class DialogRunner:
         return dialog.with_shown(waited=dialog.shown.waited + int(self._waiting_since - since))
 
     def _with_offers(self, reply: Reply) -> Reply:
-        return replace(reply, buttons=(*reply.buttons, *((button,) for button in self.offers)))
+        labels = {button.label for row in reply.buttons for button in row}
+        rows = ((offer,) for offer in self.offers if offer.label not in labels)
+        return replace(reply, buttons=(*reply.buttons, *rows))
 
     def _stream_with_offers(self, reply: StreamedReply) -> StreamedReply:
         async def pieces() -> AsyncIterator[Text]:
             async for piece in reply.pieces:
                 yield piece
-            labels = {each.label for row in reply.final.buttons for each in row}
-            self.offers = [each for each in self.offers if each.label not in labels]
             offering.final = self._with_offers(reply.final)
 
         offering = StreamedReply(pieces())

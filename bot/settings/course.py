@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.client import (
     CourseRules,
@@ -54,7 +54,7 @@ CONTACT = SettingGroup(
         Setting(
             "text",
             "text",
-            kinds.text(SUPPORT_CONTACT_CHARACTERS_MAX),
+            replace(kinds.text(SUPPORT_CONTACT_CHARACTERS_MAX), shown=None),  # whole, with the phone number
             N_("Contact for students in distress"),
             N_("Whom can students in distress contact? A hyphen (-) removes the contact."),
             example="Student counselling, 0123 456789",

@@ -46,11 +46,7 @@ from bot.core.messages import MB, FileUnavailable
 from bot.core.richtext import Content, Text, lines
 from bot.core.score_changes import describe_score_changes
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
-from bot.settings.quizzes import (
-    NO_QUIZ,
-    QUIZ_SETTINGS,
-    describe_settings,
-)
+from bot.settings.quizzes import NO_QUIZ, QUIZ_SETTINGS, describe_settings
 from protos.limits import (
     QUIZ_CHOICES_MAX,
     QUIZ_ESSAYS_MAX,

@@ -181,7 +181,7 @@ async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
         *shown.name_search(words),
         Listing([*map(_student_row, shown.items)]),
         *([] if found else [nobody_matches(words) if words else _("Nobody has spent any yet.")]),
-        buttons=buttons,
+        buttons=[*buttons, *change_buttons(chat, LATE_WORK)],
     )
 
 

@@ -45,9 +45,7 @@ from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.course import COURSE_GROUPS
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
-from bot.settings.quizzes import (
-    QUIZ_SETTINGS,
-)
+from bot.settings.quizzes import QUIZ_SETTINGS
 from documents.formats import Format, format_of
 
 READS_MAX = 3

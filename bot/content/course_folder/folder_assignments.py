@@ -49,10 +49,7 @@ from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.kinds import FileDates
-from bot.settings.quizzes import (
-    NO_QUIZ,
-    QUIZ_SETTINGS,
-)
+from bot.settings.quizzes import NO_QUIZ, QUIZ_SETTINGS
 from bot.settings.table import SettingTable
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
@@ -208,10 +205,8 @@ class AssignmentReader:
         task = self._task(ASSIGNMENT_SETTINGS, source, table, [source] if source and not is_text else [])
         if task is None:
             return None
-        rubric, points = (
-            task.content.rules.rubric,
-            table.get("points", ASSIGNMENT_SETTINGS["points"].from_file),
-        )
+        rubric = task.content.rules.rubric
+        points = table.get("points", ASSIGNMENT_SETTINGS["points"].from_file)
         total = sum(each.points for each in rubric)
         if rubric and points not in {None, total}:
             table.wrong(

@@ -319,6 +319,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     changed = [name for name in differences.from_folder if name not in unset]
     if "due" in changed and "opens" not in changed and old.rules.opens and old.rules.opens >= new.content.due:
         changed.append("opens")
+    if "on_paper" in changed and "late" not in changed and old.rules.late:
+        changed.append("late")  # the file does not name a penalty that came from the default
     before = _of_course(*item.value)
     after = before.with_settings_of(_of_folder(new), changed)
     embedded = await _embedded(plan, entry, after.content)

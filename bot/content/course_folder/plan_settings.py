@@ -38,7 +38,7 @@ def _differences(plan: Plan, part: FolderPart, stored: object) -> Differences:
 
 
 async def _plan_part(plan: Plan, part: FolderPart) -> None:
-    first, *others = part.settings
+    first, *others = SettingTable(*part.settings).without_parts()
     source, field, key, name = part.group.source, part_of(first), first.key, str(first.short_label)
     stored = await source.read(plan.lms)
     new = getattr(part.record, field)
@@ -61,5 +61,5 @@ async def _plan_part(plan: Plan, part: FolderPart) -> None:
         *SettingTable(*others).changes(stored, part.record, plan.calendar),
         *overwritten([name] if differences.from_both else []),
     ]
-    section = Section.CHANGE if first.of(stored) else Section.PUBLISH
+    section = Section.CHANGE if first.of(stored) or first.default else Section.PUBLISH
     await plan.add(Step(section, name, details, key, run=run, decides_points=True), preview)

@@ -28,9 +28,7 @@ from bot.content.quiz_formats.pictures import Pictures, address_of, description_
 from bot.content.tables.csv_files import Problem
 from bot.core.command import BadValue
 from bot.core.i18n import _
-from bot.settings.quizzes import (
-    ATTEMPT_SETTINGS,
-)
+from bot.settings.quizzes import ATTEMPT_SETTINGS
 from protos.limits import QUIZ_PICTURES_MAX
 
 END_GROUP, FIXED_ORDER, AS_WRITTEN = "[end group]", "[fixed order]", "[as written]"

@@ -54,3 +54,11 @@ async def test_a_default_from_the_chat_outlasts_that_of_an_unchanged_file(chat: 
     await grace.run("latedays", late="5%/hour")
     await synced(grace, folder(STEPS, First="", Second=""))
     assert await stored(grace) == [STEPS, "5%/hour"]
+
+
+async def test_an_entry_that_becomes_an_exam_on_paper_loses_the_default(chat: Chats) -> None:
+    grace, files = await chat("grace"), folder(STEPS, Exam="")
+    await synced(grace, files)
+    listed = await synced(grace, {"course.toml": files["course.toml"] + "paper = true\n"})
+    (exam,) = await grace.lms.assignments()
+    assert (exam.rules.on_paper, exam.rules.late) == (True, None), listed

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from bot.settings.course import COURSE_GROUPS
-from tests.bot.web.client import Json, Page, Refused, buttons_of
+from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import set_assignment
 from tests.bot.web.test_forms import column, form_of
 from tests.bot.web.test_places import place
@@ -124,3 +126,16 @@ async def test_a_past_term_shows_its_own_rules_and_changes_none(room) -> None:
     await save(grace, "/latedays max=2")
     await grace.say("/term current")
     assert (await rows_of(grace))["Late days"]["details"] == ["5 days"]
+
+
+async def test_the_word_settings_means_those_in_the_bar_and_offers_the_others_once(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    for page, words, headline, offered in (
+        (grace, "settings", "Course settings", ["Your notifications and language"]),
+        (grace, "my settings", "Settings of this chat", ["Course settings"]),
+        (ada, "settings", "Settings of this chat", []),
+    ):
+        reply = await page.say(words)
+        labels = [button["label"] for button in buttons_of(reply)]
+        assert text_of(reply).startswith(headline), words
+        assert [label for label in labels if re.search("[Ss]ettings|notifications", label)] == offered, words
