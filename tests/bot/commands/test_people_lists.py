@@ -35,10 +35,10 @@ async def grace(chat: Chats, clock: Clock) -> Chat:
     grace = await chat("grace")
     for title in ("Clocks", "Logs"):
         await grace.run("newassignment", title=title, points=10, due=clock() + timedelta(days=1))
-    await grace.run("latedays", days=1)
+    await grace.run("latedays", days="1")
     for username in NAMES:
         await (await chat(username)).lms.submit("the-first-work", "A1", "Ticks.", ())
-        await grace.run("latedays", days=1, student=username)
+        await grace.run("latedays", days="1", student=username)
     clock.pass_by(timedelta(days=5))
     return grace
 
