@@ -7623,7 +7623,7 @@ class NewAssignment(_message.Message):
     def cutoff(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def late(self) -> Global___LatePolicy:
-        """Empty: no penalty. Absent: the same in a change, but a new assignment that accepts late work gets CourseRules.late."""
+        """Empty or absent: no penalty. But if it is absent, a new assignment that accepts late work gets CourseRules.late."""
 
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricLine]: ...

@@ -206,6 +206,8 @@ def _after(minutes: int) -> str:
 def _for_every(interval: timedelta) -> str:
     minutes = interval // timedelta(minutes=1)
     match minutes:
+        case 1:
+            return _("for every minute started")
         case 60:
             return _("for every hour started")
         case 1440:

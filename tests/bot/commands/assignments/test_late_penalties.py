@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.arguments.late_penalties import ROWS, parse, typed
+from bot.arguments.late_penalties import ROWS, describe, parse, typed
 from bot.client import LatePolicy
 from bot.core.command import BadValue
 from tests.bot.commands.assignments.test_assignment_rules import DAY, HOUR, Chats, assign
@@ -45,6 +45,11 @@ def test_a_penalty_is_the_same_after_its_text_and_its_rows(words: str, written: 
 def test_an_unclear_penalty_is_not_guessed(words: str, reason: str) -> None:
     with pytest.raises(BadValue, match=reason):
         parse(words)
+
+
+@pytest.mark.parametrize("unit", ["minute", "hour", "day", "week"])
+def test_a_rate_for_one_unit_is_described_without_a_number(unit: str) -> None:
+    assert describe(parse(f"1%/{unit}")) == f"1% of the points for every {unit} started"
 
 
 async def test_a_student_reads_the_steps_and_what_they_cost_now(chat: Chats, clock: Clock) -> None:
