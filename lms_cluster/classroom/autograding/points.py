@@ -19,8 +19,9 @@ from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import Exact, Missed, exact_changes, nearest, rounded
-from lms_cluster.classroom.standing.markings import Marking, markings
+from lms_cluster.classroom.standing.markings import Marking, markings, starts
 from lms_cluster.classroom.standing.penalties import Penalties
+from lms_cluster.classroom.standing.sheets import WHOLE, Sheet
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
@@ -29,12 +30,14 @@ from lms_cluster.classroom.standing.stored_grades import (
     write_versions,
 )
 from lms_cluster.classroom.submissions.claims import PIECE
+from protos.command_pb2 import SheetEntry, StoredSheets
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.submissions import Submission
+from storage.state.models.working_copies import WorkingCopy
 from storage.state.sets import among, delete_rows, grouped, tuples, update_rows, values
 
 
@@ -196,6 +199,8 @@ def _write_drafts(
     penalties = Penalties([assignment.number], {student for student, _, _ in work.values()})
     marked = markings((each.submission, each.version) for each in grades.values() if each.by_tests)
     deductions = _waived_deductions(marked.values(), criterion)
+    start_of = starts(dict.fromkeys(grades, assignment.number)) if assignment.rounds_once else {}
+    scaled = _scaled_adjustments(grades) if assignment.rounds_once else {}
     drafts, for_person = [], _left_to_a_person(assignment, work.keys() - grades.keys())
     for number, (student, submitted_ms, from_tests) in work.items():
         grade = grades.get(number)
@@ -207,8 +212,9 @@ def _write_drafts(
         points = max(0, rounded(from_tests) - waived)
         missed = _missed(from_tests, autograder, assignment, part)
         if grade and place is not None:
-            if assignment.rounds_once and (marking := marked.get((number, grade.version))):
-                lines = _rounded_again(lines, marking, missed)
+            if assignment.rounds_once:
+                old = marked.get((number, grade.version)) or Marking(grade, [], start_of[number])
+                lines = _rounded_again(lines, old, missed, scaled.get(number, ()))
             lines[place] = points
         earned = sum(lines.values()) if lines else points
         penalty = penalties.of(assignment, student, submitted_ms, earned)
@@ -222,12 +228,29 @@ def _write_drafts(
     write_versions(drafts)
 
 
-def _rounded_again(lines: dict[int, int], marking: Marking, missed: Missed) -> dict[int, int]:
-    """In scaled work, a new result can change how the scores that follow from the marks are rounded."""
-    if lines != dict(enumerate(marking.tally().scores.values())):
+def _scaled_adjustments(submissions: Collection[int]) -> dict[int, Sequence[SheetEntry]]:
+    rows = WorkingCopy.select(WorkingCopy.submission, WorkingCopy.content)
+    rows = rows.where(among(WorkingCopy.submission, submissions))
+    return {number: StoredSheets.FromString(content).scaled for number, content in tuples(rows)}
+
+
+def _rounded_again(
+    lines: dict[int, int], old: Marking, missed: Missed, scaled: Sequence[SheetEntry]
+) -> dict[int, int]:
+    """In scaled work, a new result can change how the other scores are rounded."""
+    if len(lines) != len(old.start.parts):
         return lines
-    retested = marking._replace(start=marking.start._replace(missed=missed))
-    return dict(enumerate(retested.tally().scores.values())) or lines
+    scores = {name: lines[place] for place, name in enumerate(old.start.parts)}
+    sheet, start = Sheet({(WHOLE, mark.id): mark for mark in old.marks}), old.start._replace(missed=missed)
+    if old.marks:
+        sheet.restore(old.start, scores, old.grade.earned, scaled)
+    elif scores[missed.criterion] != start.parts[missed.criterion] - missed.amount:
+        # A grade without marks does not store its exact result, so its rounding cannot be repeated.
+        sheet.fit_closely(start, scores, scaled)
+    else:
+        return lines
+    sheet.set_adjustment(missed.criterion, 0)
+    return dict(enumerate(sheet.points(start).parts.values()))
 
 
 def _waived_deductions(marked: Iterable[Marking], criterion: str) -> dict[int, int]:

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet
 from lms_cluster.classroom.grading.working_copies import load_copies
 from lms_cluster.classroom.points import Scores
 from lms_cluster.classroom.standing.grade_versions import (
@@ -25,6 +24,7 @@ from lms_cluster.classroom.standing.mark_points import (
 from lms_cluster.classroom.standing.markings import Marking, markings
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.recalculation import with_penalty
+from lms_cluster.classroom.standing.sheets import WHOLE, Sheet
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     StoredGrade,

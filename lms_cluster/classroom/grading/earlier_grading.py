@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.grading.open_piece import OpenPiece
-from lms_cluster.classroom.grading.sheets import Sheet, appended, with_places
 from lms_cluster.classroom.grading.working_copies import load_copies
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
+from lms_cluster.classroom.standing.sheets import Sheet, appended, with_places
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades, stored_marks
 from protos import lms_pb2 as lms
 from storage.state.models.submissions import Submission, SubmissionFile

@@ -6,11 +6,11 @@ from collections.abc import Collection
 
 from peewee import Case
 
-from lms_cluster.classroom.grading.sheets import split_feedback
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies
 from lms_cluster.classroom.quiz_content.essays import essay_name
 from lms_cluster.classroom.standing.mark_points import amounts
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
+from lms_cluster.classroom.standing.sheets import split_feedback
 from lms_cluster.classroom.standing.stored_grades import newest_grades, stored_marks
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms

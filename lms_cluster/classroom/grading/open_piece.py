@@ -7,7 +7,6 @@ from collections.abc import Mapping, Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.points import can_count, criterion_points
 from lms_cluster.classroom.effect import Effect
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, joined_feedback, rebased, split_feedback
 from lms_cluster.classroom.grading.starting_points import start_of
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
 from lms_cluster.classroom.people.accounts import class_list
@@ -15,6 +14,7 @@ from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.standing.markings import marks_of
+from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, joined_feedback, rebased, split_feedback
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     newest_grades,

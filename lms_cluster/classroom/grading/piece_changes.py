@@ -8,11 +8,18 @@ from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.earlier_grading import take_over
 from lms_cluster.classroom.grading.mark_places import checked_place
 from lms_cluster.classroom.grading.open_piece import OpenPiece
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, appended, part_for, split_feedback, with_places
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import amounts, nearest
+from lms_cluster.classroom.standing.sheets import (
+    WHOLE,
+    Sheet,
+    appended,
+    part_for,
+    split_feedback,
+    with_places,
+)
 from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms

@@ -10,9 +10,9 @@ from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.grades import find_grades, grade_with_marks
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_changes import check_size, checked_comment, put_mark
-from lms_cluster.classroom.grading.sheets import Sheet
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
+from lms_cluster.classroom.standing.sheets import Sheet
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms

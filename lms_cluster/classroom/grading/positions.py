@@ -6,8 +6,8 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_queue import Queue
-from lms_cluster.classroom.grading.sheets import WHOLE
 from lms_cluster.classroom.rules_versions import UNREAD_PARTS_VERSION
+from lms_cluster.classroom.standing.sheets import WHOLE
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading_queue import GraderPosition

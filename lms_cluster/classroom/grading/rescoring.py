@@ -11,7 +11,6 @@ from lms_cluster.classroom.autograding.points import missed_in_runs
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.comments import essay_maximums
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, adjustment_entry, adjustment_in, part_for
 from lms_cluster.classroom.grading.working_copies import current_sheets, load_copies, store_copies
 from lms_cluster.classroom.rules_versions import EXACT_ADJUSTMENTS_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
@@ -29,6 +28,7 @@ from lms_cluster.classroom.standing.markings import Marking, markings, maximums,
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.recalculation import with_penalty
+from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, adjustment_entry, adjustment_in, part_for
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     counting_grades,

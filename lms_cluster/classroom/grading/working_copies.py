@@ -9,8 +9,8 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.grading.comments import comment_messages
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, joined_feedback, part_for
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
+from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, joined_feedback, part_for
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SheetEntry, StoredSheets
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect

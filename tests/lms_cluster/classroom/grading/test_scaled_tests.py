@@ -83,3 +83,48 @@ def test_a_released_grade_gets_the_points_of_the_tests(
     new = {"assignment_id": "A1", "assignment": task({"tests": 5, "style": 6}), "rescoring": method}
     course.accepted("grace", change_assignment=new, version=rules)
     assert hundredths_of(seen(course, "ann")) == total
+
+
+def scaled_with_typed_style(course: Course, *, has_comment: bool) -> Lab:
+    """Both criteria have 3⅓ points, which are shown as 3.33 and 3.34."""
+    lab = lab_with_result(course, {"tests": 6, "style": 6}, 20)
+    if has_comment:
+        mark(course, "S1", comment("Odd.", -300, "style"))
+    type_points(course, "style", 500)
+    scale_to(course, task({"tests": 4, "style": 4}))
+    return lab
+
+
+@pytest.mark.parametrize("has_comment", [False, True])
+def test_a_new_result_is_added_to_the_exact_typed_points(course: Course, has_comment: bool) -> None:
+    lab = scaled_with_typed_style(course, has_comment=has_comment)
+    for passed in (24, 14, 22, 0, 20):
+        lab.rerun()
+        lab.finish("S1", passing(passed, TESTS))
+        grade, piece = seen(course), edit(course, "alan")
+        assert hundredths_of(grade) == piece.earned == round(100 * Fraction(passed + 20, 6))
+        assert sum(map(hundredths_of, grade.rubric)) == piece.earned
+        assert not piece.unsaved
+
+
+@pytest.mark.parametrize(
+    ("has_comment", "style", "passed"), [(False, 300, 14), (False, 333, 20), (True, 333, 14)]
+)
+def test_a_new_result_keeps_points_that_were_typed_after_scaling(
+    course: Course, has_comment: bool, style: int, passed: int
+) -> None:
+    lab = scaled_with_typed_style(course, has_comment=has_comment)
+    type_points(course, "style", style)
+    lab.rerun()
+    lab.finish("S1", passing(passed, TESTS))
+    assert [*map(hundredths_of, seen(course).rubric)] == [100 * passed // 6, style]
+
+
+def test_a_criterion_keeps_its_points_when_the_tests_move_to_another(course: Course) -> None:
+    lab = lab_with_result(course, {"tests": 6, "style": 6}, 12)
+    mark(course, "S1", comment("Odd.", -100, "style"))
+    scale_to(course, task({"tests": 4, "style": 4}))
+    lab.set_tests(criterion="style")
+    lab.rerun()
+    lab.finish("S1", passing(18, TESTS))
+    assert hundredths_of(seen(course).rubric[0]) == 200

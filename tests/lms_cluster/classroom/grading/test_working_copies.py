@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from lms_cluster.classroom.grading import piece_changes
-from lms_cluster.classroom.grading.sheets import joined_feedback, split_feedback
+from lms_cluster.classroom.standing.sheets import joined_feedback, split_feedback
 from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX
 from tests.lms_cluster.classroom.grading.graders import (

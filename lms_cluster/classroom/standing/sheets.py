@@ -167,6 +167,18 @@ class Sheet:
         self, start: Start, parts: Mapping[str, int], scaled: Collection[SheetEntry]
     ) -> None:
         """A part keeps its exact points if they are shown as the wanted ones."""
+        typed = self.fit_closely(start, parts, scaled)
+        while typed:  # One part's new points can change how the others are rounded.
+            shown = self.points(start).parts
+            if not (wrong := [name for name in typed if shown[name] != parts[name]]):
+                return
+            self.set_adjustment(wrong[0], typed.pop(wrong[0]))
+
+    def fit_closely(
+        self, start: Start, parts: Mapping[str, int], scaled: Collection[SheetEntry]
+    ) -> dict[str, Exact]:
+        """A part keeps its exact points if they are less than a hundredth from the wanted ones. Returns the
+        adjustments that would give exactly the wanted points."""
         marked, (_, exact) = tally(self._comments(), start), exact_tally(self._comments(), start)
         typed: dict[str, Exact] = {}
         for name in (name for name in exact if name in parts):
@@ -174,11 +186,7 @@ class Sheet:
             typed[name] = parts[name] - marked.parts[name] or _storable(needed)
             close = (amount for amount in _candidates(scaled, name) if -1 < amount - needed < 1)
             self.set_adjustment(name, next(close, typed[name]))
-        while typed:  # One part's new points can change how the others are rounded.
-            shown = self.points(start).parts
-            if not (wrong := [name for name in typed if shown[name] != parts[name]]):
-                return
-            self.set_adjustment(wrong[0], typed.pop(wrong[0]))
+        return typed
 
     def _fit_scaled_whole(self, start: Start, earned: int, scaled: Collection[SheetEntry]) -> None:
         self.set_adjustment(WHOLE, 0)
