@@ -184,3 +184,7 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     assert "In progress" not in text_of(await (await site.other("linus")).say("/assignments"))
     await ada.overview.get_by_role("button", name="Raft").tap()
     await expect(ada.task.get_by_label("voters")).to_be_checked()
+    await ada.press("Hand in", "Hand in the quiz?")
+    await ada.button("Hand in now").tap()
+    await expect(ada.task).to_contain_text("1 / 1")
+    await is_at(ada, "")
