@@ -16,8 +16,8 @@ _TERM = re.compile(r"\d*(?:[^\W\d]\d|[^\W\d]{0,3}|[A-Z]?[a-z]+)")
 """Such as 12, x1, 4ac or speed. Digits and capitals do not alternate with letters, as in a password."""
 _NAME = re.compile(rf"[^\W\d_²³]{{{SYMBOL_LETTERS_MAX + 1},}}")
 _OPERATOR = r"(?:[<>!=]=|\*\*|->|[-+*/^=<>_.,;±·×÷−≤≥≠≈→])"
-_FACTOR = r"[-−±√∫∑∂∇]?(?:x['′]*+)++[!%°]?"
-_EXPRESSION = re.compile(rf"{_FACTOR}(?:{_OPERATOR}{_FACTOR})*+\.?")
+_FACTOR = r"[-−±√∫∑∂∇]?(?>(?:x['′]*+)+)[!%°]?"
+_EXPRESSION = re.compile(rf"{_FACTOR}(?>(?:{_OPERATOR}{_FACTOR})*)\.?")
 """Each operand is written as x."""
 _GROUPS = tuple(
     re.compile(f"{re.escape(opening)}{_EXPRESSION.pattern}{re.escape(closing)}")

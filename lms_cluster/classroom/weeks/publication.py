@@ -16,6 +16,7 @@ from lms_cluster.classroom.week_members import stored_week, unpublished_assignme
 from lms_cluster.classroom.weeks.weeks import week_item
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import first_ms
 from storage.state.events import Audience
 from storage.state.models.people import User
 from storage.state.models.weeks import Week, WeekItem
@@ -92,9 +93,9 @@ def _require_right(week: Week, user: Principal) -> None:
 
 
 def _require_time_to_work(week: Week, time_ms: int) -> None:
-    """Raises LmsError DUE_BEFORE_PUBLICATION."""
+    """Raises LmsError DUE_BEFORE_PUBLICATION, also during the minute in which work is due."""
     for assignment in unpublished_assignments(week.number):
-        if assignment.due_ms <= time_ms and not assignment.on_paper:
+        if first_ms(assignment.due_ms) <= time_ms and not assignment.on_paper:
             raise lms_error("DUE_BEFORE_PUBLICATION", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 

@@ -14,7 +14,14 @@ from protos import lms_pb2
 
 MESSAGES = lms_pb2.DESCRIPTOR.message_types_by_name
 SENT = [
-    *("Comment", "EmbeddedFile", "File", "FileDecision", "GradeGroup", "LateDayBudget", "LatePolicy"),
+    *(
+        "Comment",
+        "EmbeddedFile",
+        "File",
+        "FileDecision",
+        "GradeGroup",
+        "LateDayBudget",
+    ),
     *("Lateness", "LetterScale", "NewAnnouncement", "NewMaterial", "Origin", "QuizQuestion", "RosterRow"),
 ]
 
@@ -46,6 +53,15 @@ def test_a_value_that_is_sent_back_loses_no_field(name: str) -> None:
     kind = getattr(lms_pb2, name)
     message = filled(kind(), Random(name))
     assert to_message(kind, from_message(VALUES[name], message)) == message
+
+
+@pytest.mark.parametrize("unused", [["steps"], ["percent", "interval_seconds"]], ids=["rate", "steps"])
+def test_a_late_policy_that_is_sent_back_loses_no_field(unused: list[str]) -> None:
+    """It has either a rate or steps."""
+    message = filled(lms_pb2.LatePolicy(), Random("LatePolicy"))
+    for name in unused:
+        message.ClearField(name)
+    assert to_message(lms_pb2.LatePolicy, from_message(VALUES["LatePolicy"], message)) == message
 
 
 def test_the_rules_of_an_assignment_are_read_as_they_were_sent() -> None:

@@ -40,7 +40,11 @@ async def test_a_request_counts_as_sent_before_the_loop_was_blocked(room, monkey
     now[0] += 20
     received, receive = [], adapter.receive
     monkeypatch.setattr(adapter, "arrivals", dating)
-    monkeypatch.setattr(adapter, "receive", lambda incoming: received.append(incoming) or receive(incoming))
+    monkeypatch.setattr(
+        adapter,
+        "receive",
+        lambda incoming, **options: received.append(incoming) or receive(incoming, **options),
+    )
     await page.say("/help")
     assert 0 < received[0].sent_at <= time.time() - 20
 
@@ -50,7 +54,11 @@ async def test_after_a_hang_a_message_counts_only_if_its_page_repeats_it(room, m
     adapter, page, age = room.served.adapter, await room.open(), [3600.0]
     received, receive = [], adapter.receive
     monkeypatch.setattr(adapter.arrivals, "age_seconds", lambda: age[0])
-    monkeypatch.setattr(adapter, "receive", lambda incoming: received.append(incoming) or receive(incoming))
+    monkeypatch.setattr(
+        adapter,
+        "receive",
+        lambda incoming, **options: received.append(incoming) or receive(incoming, **options),
+    )
     for _copy in range(2):
         with pytest.raises(Refused, match="503"):
             await page.post(id="a" * 16, text="/help")
@@ -70,8 +78,8 @@ async def test_a_chat_is_busy_until_the_outcome_of_its_message_is_noted(room, mo
             await asyncio.sleep(0)
         return len(noted)
 
-    def watch(incoming):
-        task = receive(incoming)
+    def watch(incoming, **options):
+        task = receive(incoming, **options)
         task.add_done_callback(noted.append)
         watchers.append(asyncio.create_task(noted_when_free(incoming.chat)))
         return task

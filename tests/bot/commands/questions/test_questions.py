@@ -390,4 +390,4 @@ async def test_an_answer_that_was_corrected_is_no_draft_any_more(
 async def test_the_tutor_is_turned_off_in_every_language(chat: Chats) -> None:
     grace = await chat("grace")
     policy = grace.command("tutor").args[-1]
-    assert policy.parse("aus") == policy.parse("off") == TutorPolicy.OFF
+    assert policy.parse("aus") == policy.parse("off") == TutorPolicy.OFF.value
