@@ -92,6 +92,11 @@ class Assignment(AssignmentFields):
         return self.duty == "missing"
 
     @property
+    def has_opened(self) -> bool:
+        """False while it is unpublished, or waits for its opening date."""
+        return not (self.opens_later or self.rules.awaited_week_id)
+
+    @property
     def can_hand_in(self) -> bool:
         return self.access is Access.OPEN
 

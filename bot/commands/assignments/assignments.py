@@ -238,7 +238,7 @@ async def assignment_card(
     previews = []
     if chat.role is Role.INSTRUCTOR:
         removed = await removed_from_assignment(chat, assignment)
-        if removed or assignment.opens_later:
+        if removed or not assignment.has_opened:
             previews.append(preview_button("assignments", assignment.id))
         details += removed
         details.append(await _extensions(chat, assignment))
@@ -375,31 +375,38 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 others,
             ]
         case Role.INSTRUCTOR:
-            submissions = [menu_button("submissions", f"assignment={assignment.id}")]
-            if assignment.submissions and not assignment.questions:
-                submissions.append(button(_("Download submissions"), "download", assignment.id))
-            if assignment.autograded:
-                submissions.append(menu_button("tests", assignment.id))
-            if assignment.withdrawn or assignment.past_term:
-                return [*submissions, others]
-            if assignment.questions:
-                first = button(_("Results"), "quiz", assignment.id)
-            else:
-                first = menu_button("pending", assignment.id)
-            add_tests = button(_("Add tests"), "tests", assignment.id, "set")
-            takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
-            is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
-            return [
-                *submissions,
-                first.primary,
-                *([button(_("Who is writing"), "quiz", assignment.id, "step=writers")] if is_timed else []),
-                button(_("Grant an extension"), "extend", assignment.id),
-                *_change_buttons(assignment),
-                *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
-                *([] if assignment.autograded or assignment.questions else [add_tests.in_page]),
-            ]
+            return _steps_of_staff(chat, assignment)
         case _:
             return [others]
+
+
+def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
+    submissions = [menu_button("submissions", f"assignment={assignment.id}")]
+    if assignment.submissions and not assignment.questions:
+        submissions.append(button(_("Download submissions"), "download", assignment.id))
+    if assignment.autograded:
+        submissions.append(menu_button("tests", assignment.id))
+    if assignment.withdrawn or assignment.past_term:
+        return [*submissions, menu_button("assignments")]
+    if assignment.questions:
+        first = button(_("Results"), "quiz", assignment.id)
+    else:
+        first = menu_button("pending", assignment.id)
+    add_tests = button(_("Add tests"), "tests", assignment.id, "set")
+    if assignment.rules.awaited_week_id:
+        tests = menu_button("tests", assignment.id) if assignment.autograded else add_tests.in_page
+        return [*_change_buttons(assignment), *([] if assignment.questions else [tests])]
+    takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
+    is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
+    return [
+        *submissions,
+        first.primary,
+        *([button(_("Who is writing"), "quiz", assignment.id, "step=writers")] if is_timed else []),
+        button(_("Grant an extension"), "extend", assignment.id),
+        *_change_buttons(assignment),
+        *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
+        *([] if assignment.autograded or assignment.questions else [add_tests.in_page]),
+    ]
 
 
 def _change_buttons(assignment: Assignment) -> list[Button]:

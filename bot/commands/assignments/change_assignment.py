@@ -254,7 +254,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Repl
     return card(
         _("Withdraw {assignment}?", assignment=assignment.label),
         _("Students no longer see it in their list and cannot hand in work."),
-        *([_("The students are notified.")] if assignment.opens_later is None else []),
+        *([_("The students are notified.")] if assignment.has_opened else []),
         _("It cannot be published again."),
         *_kept(assignment),
     )

@@ -10,7 +10,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.assignments.student_view import preview_button
 from bot.commands.routing import menu_button
-from bot.core.command import MAY_EXTEND, MAY_RELEASE
+from bot.core.command import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
@@ -24,6 +24,9 @@ class Step(NamedTuple):
 async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
     if assignment.withdrawn or assignment.past_term:
         return None
+    if week := assignment.rules.awaited_week_id:
+        opening = Step(_("Unpublished"), button(_("Open the week"), "week", week))
+        return opening if chat.roles & MAY_PUBLISH else None
     if assignment.opens_later:
         return Step(_("It has not opened yet"), preview_button("assignments", assignment.id))
     if not stats.students:

@@ -189,7 +189,10 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
     weights = (await _send_weights(chat, change)).item
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
-    return Card(card(question, *describe_weights(weights), *changes, _("The students are notified.")), change)
+    notice = _("The students are notified.")
+    if any(task.rules.awaited_week_id for task in await chat.lms.assignments(counts=False)):
+        notice = _("The students are notified, unless the change concerns only unpublished work.")
+    return Card(card(question, *describe_weights(weights), *changes, notice), change)
 
 
 async def _change(chat: Chat, values: WeightsArgs) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
@@ -18,7 +18,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
-from protos.limits import WEEKS_MAX
+from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +46,8 @@ class OutlineGroup:
     """Says when students get the unpublished items."""
     adding: Sequence[Button] = ()
     publishing: Sequence[Button] = ()
+    is_guessed: bool = False
+    """Some items are in this week only because their titles or topics name it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,11 +116,28 @@ async def read_outline(chat: Chat) -> Outline:
             others.append(OutlineGroup(None, name, items))
         else:
             week = weeks.get(group.week) or Week(number=group.week, position=group.week)
-            ranked[week.position, week.number] = _week(chat, week, week.title or name, items)
+            is_guessed = any(item.placement.week is None for item in group.items)
+            shown = _week(chat, week, week.title or name, items)
+            ranked[week.position, week.number] = replace(shown, is_guessed=is_guessed)
     if ranked and (loose := [item_of(each, "") for each in tasks if week_of(each) is None]):
         others.append(OutlineGroup(None, _("Assignments without a week"), loose))
     ordered = [ranked[rank] for rank in sorted(ranked)]
     return Outline(ordered, others, _free_number(ordered))
+
+
+async def store_guessed_weeks(chat: Chat, groups: Iterable[OutlineGroup]) -> None:
+    """Students get the title and the position of a week only with items that the nodes know to be in it."""
+    for group in groups:
+        if group.is_guessed and group.week is not None:
+            item_ids = [item.id for item in group.items[-WEEK_ITEMS_MAX:]]
+            await chat.lms.change_week(
+                f"{chat.request_id}-{week_id(group.week)}", group.week, item_ids=item_ids
+            )
+
+
+async def set_week_title(chat: Chat, week: int, title: str) -> None:
+    await store_guessed_weeks(chat, [(await read_outline(chat)).week(week)])
+    await chat.lms.change_week(chat.request_id, week, title=title)
 
 
 def _with_scheduled(
@@ -164,9 +183,7 @@ def _task(task: Assignment, row: Row) -> OutlineItem:
     row = replace(row, details=[_("Quiz") if task.questions else _("Assignment"), *row.details])
     removal = button(_("Withdraw it"), "withdrawassignment", task.id).dangerous
     is_unpublished = bool(task.rules.awaited_week_id)
-    return OutlineItem(
-        task.id, task.title, row, [removal], is_unpublished, not (is_unpublished or task.opens_later)
-    )
+    return OutlineItem(task.id, task.title, row, [removal], is_unpublished, task.has_opened)
 
 
 def _adding(week: int) -> list[Button]:

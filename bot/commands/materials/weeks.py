@@ -13,7 +13,7 @@ from bot.client import Event, Week
 from bot.client.weeks import week_id
 from bot.commands.materials import router
 from bot.commands.materials.materials import UPLOADS_MAX
-from bot.commands.materials.outline import Outline, OutlineGroup, read_outline, why_stopped
+from bot.commands.materials.outline import Outline, OutlineGroup, read_outline, set_week_title, why_stopped
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
 from bot.commands.materials.week_files import add_files, files_button, preview_files
 from bot.commands.routing import Notice, menu_button
@@ -96,7 +96,7 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["title"]:
-        await chat.lms.change_week(chat.request_id, int(values[PREPARED]), title=values["title"])
+        await set_week_title(chat, int(values[PREPARED]), values["title"])
     if values["files"]:
         return await add_files(chat, int(values[PREPARED]), values["files"])
     outline = await read_outline(chat)

@@ -81,7 +81,7 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
     required = (
         each
         for each in sorted(assignments, key=lambda each: each.due)
-        if not (each.withdrawn or each.opens_later or each.extra_credit or each.rules.on_paper)
+        if each.has_opened and not (each.withdrawn or each.extra_credit or each.rules.on_paper)
         if each.maximum and -SOON <= elapsed(each.due, now) <= LATELY
     )
     by_state: dict[bool, list[Assignment]] = {True: [], False: []}

@@ -44,7 +44,12 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         )
         return await for_staff(chat, request, view, assignment) if chat.role is Role.INSTRUCTOR else view
     found, own = await chat.lms.assignments(), await own_work(chat)
-    rows: dict[str, list[Row]] = {_("To do"): [], _("Current assignments"): [], _("Opens later"): []}
+    rows: dict[str, list[Row]] = {
+        _("To do"): [],
+        _("Current assignments"): [],
+        _("Opens later"): [],
+        _("Unpublished"): [],
+    }
     for each in sorted(found, key=lambda each: (bool(each.withdrawn), by_urgency(each))):
         if not request.words or fit(request.words, each.title):
             row, heading = assignment_row(chat, each, own), _heading(chat, each, own)
@@ -78,6 +83,8 @@ def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
         return _("Done")
     if chat.role is Role.STUDENT and assignment.can_hand_in:
         return _("To do")
+    if assignment.rules.awaited_week_id:
+        return _("Unpublished")
     if assignment.opens_later:
         return _("Opens later")
     return _("Earlier assignments") if assignment.past_due else _("Current assignments")

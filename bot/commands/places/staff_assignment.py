@@ -27,7 +27,7 @@ async def _with_report(chat: Chat, view: PlaceView, assignment: Assignment) -> P
     if step := await next_step(chat, assignment, stats):
         first.append(Listing([Row(step.reason, actions=[step.button.primary])]))
         buttons = [step.button.primary, *(other for other in buttons if other.data != step.button.data)]
-    if stats.students and not assignment.opens_later:
+    if stats.students and assignment.has_opened:
         first.append(key_figures(assignment, stats))
     return replace(
         view,

@@ -265,7 +265,7 @@ class ThreadForm:
 
 @router.query("thread_form", MEMBERS)
 async def thread_form(chat: Chat, request: Nothing) -> ThreadForm:
-    assignments = (each for each in await chat.lms.assignments(counts=False) if not each.opens_later)
+    assignments = (each for each in await chat.lms.assignments(counts=False) if each.has_opened)
     subjects = [Choice(each.id, each.title) for each in assignments if not each.withdrawn]
     subjects += [Choice(each.id, each.title) for each in await chat.lms.materials() if not each.withdrawn]
     return ThreadForm(subjects, (await chat.lms.forum()).mode, chat.role is Role.INSTRUCTOR)

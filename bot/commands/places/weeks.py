@@ -9,12 +9,13 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import NewMaterial
 from bot.client.coursework import assignment_change
-from bot.commands.materials.outline import read_outline
+from bot.commands.materials.outline import read_outline, set_week_title, store_guessed_weeks
 from bot.commands.places import router
 from bot.core.actions import Nothing
-from bot.core.command import MAY_PUBLISH
+from bot.core.command import MAY_PUBLISH, BadValue
 from bot.core.context import using
 from bot.core.effects import CONSENT
+from bot.core.i18n import _
 from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
 
 WeekNumber = Annotated[int, range(WEEKS_MAX + 1)]
@@ -55,7 +56,7 @@ class ItemTitle:
 async def name_week(chat: Chat, request: WeekTitle) -> OneWeek:
     title = _title(request.title)
     week = (await read_outline(chat)).number_for(title) if request.week is None else request.week
-    await chat.lms.change_week(chat.request_id, week, title=title)
+    await set_week_title(chat, week, title)
     return OneWeek(week)
 
 
@@ -67,6 +68,7 @@ async def delete_week(chat: Chat, request: OneWeek) -> Nothing:
 
 @router.action("order_weeks", MAY_PUBLISH)
 async def order_weeks(chat: Chat, request: WeekOrder) -> Nothing:
+    await store_guessed_weeks(chat, (await read_outline(chat)).weeks)
     await chat.lms.order_weeks(chat.request_id, request.weeks)
     return Nothing()
 
@@ -82,7 +84,10 @@ async def rename_item(chat: Chat, request: ItemTitle) -> Nothing:
     """Saves the item as it is now with the new title, so there is no effect to confirm. A repetition finds
     that title, and writes nothing."""
     rename = {"M": _rename_material, "P": _rename_scheduled, "A": _rename_assignment}[request.item[0]]
+    weeks = (await read_outline(chat)).weeks
+    own_week = [week for week in weeks if any(item.id == request.item for item in week.items)]
     with using(CONSENT, None):
+        await store_guessed_weeks(chat, own_week)
         await rename(chat, request.item, _title(request.title))
     return Nothing()
 
@@ -97,6 +102,8 @@ async def _rename_material(chat: Chat, item_id: str, title: str) -> None:
 
 async def _rename_scheduled(chat: Chat, item_id: str, title: str) -> None:
     old = await chat.lms.scheduled_item(item_id)
+    if old.stopped:  # Its time has passed, so saving it could publish it.
+        raise BadValue(_("It is on hold. Open it and give it a new date before you rename it."))
     if old.material and old.at and old.material.title != title:
         await chat.lms.upload_again(item_id, old.material.file)
         new = replace(old.material, title=title)

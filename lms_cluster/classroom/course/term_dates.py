@@ -58,6 +58,8 @@ def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInf
     due = moved(utc(row.due_ms), by, zone)
     opened = utc(row.created_ms).replace(minute=0, second=0) if row.opens_ms is None else utc(row.opens_ms)
     opens = max(starts, moved(opened, by, zone))
+    if row.awaited_week_id and row.opens_ms is None:
+        opens = starts  # The publication of its week decides.
     dates = lms.CopiedAssignment(assignment_id=ids.ASSIGNMENT.id(row.number))
     dates.due.FromDatetime(due)
     dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))

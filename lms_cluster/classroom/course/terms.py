@@ -35,7 +35,7 @@ from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models import all_columns
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import CourseTerm, TermStudent
 from storage.state.models.grading import GradeVersion, Regrade
 from storage.state.models.materials import Material
@@ -184,16 +184,19 @@ def find_terms(search: Search) -> list[lms.Item]:
         if not search.principal.left_term:
             is_own |= CourseTerm.ended_ms.is_null()
         query = query.where(is_own)
-    return [_item(row) for row in search.page(query, CourseTerm.number)]
+    return [_item(row, only_published=search.own) for row in search.page(query, CourseTerm.number)]
 
 
-def _item(row: CourseTerm) -> lms.Item:
+def _item(row: CourseTerm, *, only_published: bool = False) -> lms.Item:
     past_term = 0 if row.ended_ms is None else row.number
+    assignments = assignments_in_term(past_term)
+    if only_published:
+        assignments = assignments.where(IS_PUBLISHED)
     term = lms.Term(
         name=row.name,
         starts=timestamp(row.starts_ms) if row.starts_ms else None,
         ended_at=None if row.ended_ms is None else timestamp(row.ended_ms),
         students=class_list(past_term).count(),
-        assignments=assignments_in_term(past_term).count(),
+        assignments=assignments.count(),
     )
     return lms.Item(id=ids.TERM.id(row.number), term=term)

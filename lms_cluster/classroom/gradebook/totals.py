@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
 from lms_cluster.classroom.gradebook.letters import letter_for
-from lms_cluster.classroom.gradebook.weights import checked_rules
+from lms_cluster.classroom.gradebook.weights import checked_rules, published_part
 from lms_cluster.classroom.standing.stored_rules import course_rules, extra_credit_in, stored_weights
 from protos import lms_pb2 as lms
 
@@ -17,11 +17,12 @@ class Totals:
 
     def __init__(self, past_term: int, proposal: lms.TotalProposal | None = None) -> None:
         """Raises LmsError INVALID_FIELD for proposed weights that could not be saved."""
-        stored = stored_weights(past_term)
-        self.groups, self.rules = list(stored.groups), list(stored.rules.rules)
+        weights = stored_weights(past_term)
         self.scale = course_rules(past_term).letters
         if proposal and proposal.HasField("weights"):
-            self.groups, self.rules = list(proposal.weights.groups), list(checked_rules(proposal.weights))
+            rules = lms.TotalRules(rules=checked_rules(proposal.weights))
+            weights = lms.NewGradeWeights(groups=proposal.weights.groups, rules=rules)
+        self.groups, self.rules = published_part(weights, past_term)
         if proposal and proposal.HasField("letters"):
             self.scale = proposal.letters
         self.extra_credit = extra_credit_in(self.groups, self.rules)

@@ -22,6 +22,7 @@ from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared import fixed_unicode
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import GradeWeights
@@ -29,6 +30,9 @@ from storage.state.sets import values
 
 WEIGHTS_ID = "weights"
 """The id of the only item."""
+_unpublished = CompiledSelect(
+    Assignment.select(Assignment.number).where(Assignment.past_term == PARAMETER, ~IS_PUBLISHED)
+)
 
 
 @command(
@@ -42,11 +46,28 @@ WEIGHTS_ID = "weights"
     new_fields={"GradeGroup.weight_hundredths": 9, "GradeGroup.extra_credit": 9, "NewGradeWeights.rules": 13},
 )
 def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
+    before = stored_weights(0)
     row = _create(data.groups, checked_rules(data), context)
     context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
-    kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
-    context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
+    if not _has_unpublished(0) or published_part(before, 0) != published_part(stored_weights(0), 0):
+        kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
+        context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
     return context.accepted(_item(row, shown_name(context.author)))
+
+
+def published_part(
+    weights: lms.NewGradeWeights, past_term: int
+) -> tuple[list[lms.GradeGroup], list[lms.TotalRule]]:
+    """The groups and rules without unpublished assignments."""
+    if not (weights.groups and _has_unpublished(past_term)):
+        return list(weights.groups), list(weights.rules.rules)
+    published = {id_: id_ for id_ in _assignment_ids(past_term, only_published=True)}
+    groups = [_with_assignments(group, published) for group in weights.groups]
+    return groups, with_assignments(weights.rules.rules, published)
+
+
+def _has_unpublished(past_term: int) -> bool:
+    return _unpublished.first(past_term) is not None
 
 
 def copy_weights(copies: Mapping[str, str], past_term: int, context: ApplyContext) -> None:

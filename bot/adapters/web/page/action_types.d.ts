@@ -692,6 +692,7 @@ export interface OutlineGroup {
   note: string;
   adding: Button[];
   publishing: Button[];
+  isGuessed: boolean;
 }
 
 export interface OutlineItem {

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 
 from lms_cluster.api.calendars import calendar_of
+from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2 as lms
@@ -157,3 +159,39 @@ def test_a_new_term_keeps_the_week_but_not_its_time(course: Course, was_publishe
     placements = [course.one("nina", lms.KIND_MATERIAL, "M1").material.placement]
     placements += [each.assignment.placement for each in course.get("nina", lms.KIND_ASSIGNMENT).items]
     assert [(each.week_title, each.position) for each in placements] == [("Airships", n) for n in (1, 2, 3)]
+
+
+def test_weights_and_rules_for_an_unpublished_assignment_change_nothing_for_students(course: Course) -> None:
+    def define(extra_ids: list[str], weight: int = 5) -> list[object]:
+        groups = [
+            {"name": "Labs", "weight": 100, "assignment_ids": ["A1"]},
+            {"name": "Extra", "weight": weight, "extra_credit": True, "assignment_ids": extra_ids},
+        ]
+        curve = {"kind": lms.RULE_KIND_CURVE, "amount": 100, "work": {"assignment_ids": extra_ids}}
+        course.accepted("grace", set_grade_weights={"groups": groups, "rules": {"rules": [curve]}})
+        return [course.one("ann", lms.KIND_PROGRESS, "ann"), events(course, "ann")]
+
+    for id_ in ("A1", "A2"):
+        course.accepted("grace", create_assignment=TASK)
+        course.grade(course.submission("ann", id_), points=1)
+        course.release(id_)
+    before = define(["A2"])
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W1"})
+    assert define(["A2", "A3"]) == before
+    define(["A2", "A3"], weight=6)
+    assert events(course, "ann").count(lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED) == 2
+
+
+def test_in_a_new_term_an_unpublished_assignment_is_not_counted_and_opens_with_its_week(
+    course: Course,
+) -> None:
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W1"})
+    term = lms.NewTerm(name="Spring", starts=at(course.now_ms), move_weeks=20)
+    with course.classroom.reading():
+        move_dates(term, ZoneInfo("UTC"))
+    course.accepted("grace", start_term=term)
+    course.add("nina", lms.ROLE_STUDENT)
+    counts = [course.one(name, lms.KIND_TERM, "2").term.assignments for name in ("grace", "nina")]
+    course.accepted("grace", publish_week=NOW)
+    access = course.one("nina", lms.KIND_ASSIGNMENT, "A2").assignment.access
+    assert (counts, access) == ([1, 0], lms.ACCESS_OPEN)

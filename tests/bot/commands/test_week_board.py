@@ -1,0 +1,64 @@
+"""What staff do with weeks and unpublished items in the page."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from bot.client import NewMaterial
+from bot.commands.materials.overview import groups_of
+from bot.commands.places import coursework, threads, weeks
+from bot.commands.places.views import PlaceRequest
+from bot.core.actions import Nothing
+from bot.core.command import BadValue
+from tests.bot.commands.conftest import Clock
+from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.course_folder.syncing import request_id
+from tests.bot.course_folder.test_weeks import build
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize(
+    ("action", "change", "expected"),
+    [
+        (weeks.name_week, weeks.WeekTitle(1, "Birds"), ["Birds", "Week 2"]),
+        (weeks.order_weeks, weeks.WeekOrder((2, 1)), ["Week 2", "Week 1"]),
+        (weeks.rename_item, weeks.ItemTitle("M2", "Bats"), ["Week 1", "Week 2"]),
+    ],
+)
+async def test_students_see_the_changes_of_weeks_that_only_titles_have_named(
+    chat: Chats, clock: Clock, action, change, expected
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    for title in ("Week 1 notes", "Week 2 notes"):
+        file = await grace.lms.upload("notes.txt", "text/plain", title.encode())
+        await grace.lms.add_material(request_id(), NewMaterial(title=title, file=file))
+    await grace.run("week")
+    for _attempt in range(2):
+        await action(grace, change)
+    groups = sorted(groups_of(await ada.lms.materials(), clock()), key=lambda group: group.rank)
+    assert [group.name for group in groups] == expected
+
+
+async def test_a_new_title_does_not_end_the_hold_of_a_solution(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await grace.lms.add_assignment(request_id(), "Count", "All.", 5, clock() + timedelta(days=9))
+    file = await grace.lms.upload("scan.txt", "text/plain", b"42")
+    await grace.lms.add_to_week(request_id(), 1, NewMaterial(title="Count solutions", file=file))
+    await grace.lms.publish_week(request_id(), 1)
+    await grace.run("week")
+    with pytest.raises(BadValue, match="on hold"):
+        await weeks.rename_item(grace, weeks.ItemTitle("P1", "For later"))
+
+
+async def test_an_unpublished_assignment_is_not_shown_as_open_work(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await build(grace, clock)
+    page = await coursework.assignments(grace, PlaceRequest(item="A1"))
+    labels = [button.label for button in page.buttons]
+    assert labels[0] == "Open the week"
+    assert not {"Grant an extension", "Hand in for a student"}.intersection(labels)
+    assert "notified" not in (await grace.card("withdrawassignment", assignment="A1")).text.plain
+    assert [subject.label for subject in (await threads.thread_form(grace, Nothing())).subjects] == ["herons"]
