@@ -274,7 +274,10 @@ async def test_several_files_are_offered_only_to_commands_that_keep_them(room):
     grace = await room.open("grace")
     for blocks in (False, True):
         files = [await grace.upload(f"{name}.md", name.encode()) for name in ("atoms", "bonds")]
-        assert ("Publish a week" in str(buttons_of(await grace.say(files=files, blocks=blocks)))) != blocks
+        offered = [each["label"] for each in buttons_of(await grace.say(files=files, blocks=blocks))]
+        assert ("New quiz" in offered) != blocks, offered
+    kept = text_of(await grace.press("Publish a week"))
+    assert "atoms" in kept and "bonds" in kept
 
 
 @pytest.mark.slow
