@@ -66,7 +66,7 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
     ("user", "message"),
     [
         ("okonkwo", "show the submissions from <last week>"),
-        ("okonkwo", "show the questions from <last week>"),
+        ("okonkwo", "show the questions from <last week>|Questions"),
         ("okonkwo", "who changed what <this week>"),
         ("okonkwo", "who changed what <recently>"),
         ("okonkwo", "release the hw1 grades <next week>"),
