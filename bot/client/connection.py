@@ -40,7 +40,7 @@ from bot.client.types import (
 from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, using
 from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.errors import LmsError
-from bot.core.i18n import _
+from bot.core.i18n import N_, _
 from bot.core.messages import Role
 from bot.core.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.score_changes import ScoreChanges, collect
@@ -122,6 +122,9 @@ _WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "qui
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
 TOO_MANY_QUESTIONS is the exception."""
+_SEVERAL_STUDENTS = N_("there are {count} students named {name}: type the full name or the user name")
+_FIELD_MESSAGES = {**FIELD_ERRORS, "SEVERAL_STUDENTS": _SEVERAL_STUDENTS.message}
+"""The nodes must keep the wording of a released refusal, because the history hash covers it."""
 _NOT_KNOWN = "A node does not know this request. Upgrade all nodes to the release of this bot."
 
 
@@ -151,7 +154,7 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
         translation(ERRORS.get(info.reason, (0, ""))[1], status.message, info.metadata),
         {
             violation.field: translation(
-                FIELD_ERRORS.get(violation.reason, ""), violation.description, info.metadata, f"-{place}"
+                _FIELD_MESSAGES.get(violation.reason, ""), violation.description, info.metadata, f"-{place}"
             )
             for place, violation in enumerate(bad_request.field_violations)
         },

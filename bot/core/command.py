@@ -234,6 +234,8 @@ class Arg:
     """Checks the value against the other arguments as soon as it is given. Raises BadValue."""
     names_item: bool = False
     """It is optional, and chooses the item whose present values the form shows."""
+    is_fixed_by_button: bool = False
+    """If a button has given the value, the form shows it and does not ask again."""
     is_name: bool = False
     """The value is a name that the bot cannot look up, so it cannot tell where that begins."""
     people: People | None = None

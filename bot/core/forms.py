@@ -296,7 +296,9 @@ class Forms:
         if self._conversation.incoming.from_form and arg.required and not error:
             is_missing = not (dialog.files if arg.files else value)
             error = _("This is required.") if is_missing else ""
-        kind = Kind.FIXED if present and arg.required else arg.kind
+        is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error
+        is_fixed = (present and arg.required) or (arg.is_fixed_by_button and is_pressed)
+        kind = Kind.FIXED if is_fixed else arg.kind
         choices = await self._choices(command, arg, values) if kind in {Kind.CHOICE, Kind.FIXED} else []
         if unclear and not choices:
             choices = [Choice(*each) for each in unclear.labels.items()]

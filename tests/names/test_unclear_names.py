@@ -203,7 +203,7 @@ async def test_a_partner_with_a_capital_is_a_name(course: Course) -> None:
     grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
     await grace.say("/setteams A1 up to 3")
     await grace.press("Confirm")
-    assert "2 students named Stone" in await ben.say("/team A1 Stone")
+    assert "2 students named Stone: type the full name" in await ben.say("/team A1 Stone")
     assert "Invited Ben Stone to" in await ben.say("Ben Stone")
     assert "Pat Miller" in await ben.say("/team A1 stone")
 

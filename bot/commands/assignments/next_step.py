@@ -5,11 +5,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from bot.chat import Chat
-from bot.client import Assignment, Part, Statistics
+from bot.client import Assignment, Statistics
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.assignments.staff_tasks import drafts_of, regrade_tasks
 from bot.commands.assignments.student_view import preview_button
-from bot.commands.routing import menu_button
 from bot.core.command import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
@@ -97,10 +96,8 @@ async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
             "{count} submission was sent earlier", "{count} submissions were sent earlier", held
         )
         return Step(reason, sent_earlier.list_button())
-    regrades = await chat.lms.regrades_part(Part(0, 1), pending=True, assignment_id=assignment.id)
-    if regrades.total:
-        reason = ngettext("{count} regrade request", "{count} regrade requests", regrades.total)
-        return Step(reason, menu_button("regrades"))
+    if regrades := await regrade_tasks(chat, assignment.id):
+        return Step(regrades[0].line, regrades[0].button)
     return None
 
 

@@ -49,7 +49,7 @@ async def staff_tasks(
     with only_sections(await chosen_sections(chat, None) if sections is None else sections):
         ungraded = await _count(lms.submissions_part(one_per_team, pending=True))
         held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))
-        regrades = await _count(lms.regrades_part(_FIRST, pending=True))
+        regrades = await regrade_tasks(chat)
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
     forum = forum or await lms.forum()
@@ -68,11 +68,7 @@ async def staff_tasks(
             ngettext("{count} thread to review", "{count} threads to review", forum.needs_review),
             button(_("To review"), "questions", "show=review"),
         ),
-        Task(
-            regrades,
-            ngettext("{count} regrade request", "{count} regrade requests", regrades),
-            menu_button("regrades"),
-        ),
+        *regrades,
         *await join_tasks(chat),
         Task(
             held,
@@ -89,6 +85,12 @@ def message_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
     if assignment.withdrawn or assignment.past_term or not (chat.roles & MAY_ANNOUNCE or SECTIONS.get()):
         return []
     return [button(_("Message these students"), "announce", f"outstanding={assignment.id}")]
+
+
+async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:
+    count = await _count(chat.lms.regrades_part(_FIRST, pending=True, assignment_id=assignment_id))
+    line = ngettext("{count} regrade request", "{count} regrade requests", count)
+    return [Task(count, line, menu_button("regrades"))] if count else []
 
 
 async def join_tasks(chat: Chat) -> list[Task]:

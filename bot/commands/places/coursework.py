@@ -14,6 +14,7 @@ from bot.commands.materials.outline import read_outline
 from bot.commands.materials.overview import material_groups, material_row
 from bot.commands.places import router
 from bot.commands.places.staff_assignment import for_staff
+from bot.commands.places.student_assignment import for_student
 from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, name_term
 from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
@@ -21,7 +22,7 @@ from bot.core.blocks import Badge, Listing, Row
 from bot.core.command import MAY_ASSIGN, MAY_PUBLISH, SIGNED_IN
 from bot.core.context import PAST_TERM
 from bot.core.i18n import _
-from bot.core.messages import Button, Role
+from bot.core.messages import Role
 from bot.core.richtext import lines
 from bot.replies import button
 from protos.shared.name_search import fit
@@ -33,15 +34,15 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         assignment = await find_assignment(chat, request.item)
         card = await assignment_card(chat, assignment, None, with_content=False)
         view = await _with_threads(chat, card_view(card, menu_button("assignments")), assignment.id)
-        has_work = chat.role is Role.STUDENT and assignment.submissions
-        own_attempts = [menu_button("submissions", assignment.id)] if has_work else []
         copy = [button(_("Make a copy"), "copyassignment", assignment.id)] if chat.roles & MAY_ASSIGN else []
         view = replace(
             view,
             badge=urgent_badge(chat, assignment),
-            buttons=[*view.buttons, *own_attempts, *_more_time(chat, assignment), *copy],
+            buttons=[*view.buttons, *copy],
             notes_look=chat.role is Role.STUDENT,
         )
+        if chat.role is Role.STUDENT:
+            return await for_student(chat, view, assignment)
         return await for_staff(chat, request, view, assignment) if chat.role is Role.INSTRUCTOR else view
     found, own = await chat.lms.assignments(), await own_work(chat)
     rows: dict[str, list[Row]] = {
@@ -64,11 +65,6 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         search=_("Search by title") if found else "",
         groups=[Listing(each, heading) for heading, each in rows.items() if each],
     )
-
-
-def _more_time(chat: Chat, assignment: Assignment) -> list[Button]:
-    is_over = assignment.submissions or assignment.withdrawn or PAST_TERM.get()
-    return [menu_button("moretime", assignment.id)] if chat.role is Role.STUDENT and not is_over else []
 
 
 async def _with_threads(chat: Chat, view: PlaceView, subject_id: str) -> PlaceView:

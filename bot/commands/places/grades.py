@@ -30,6 +30,9 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         grade = await require_grade(chat, found, request.item)
         view = card_view(await grade_card(chat, grade), button(_("Grades"), "grades"))
+        to_work = button(_("Your work"), "submissions", grade.id)
+        if not grade.recorded and all(other.data != to_work.data for other in view.buttons):
+            view = replace(view, buttons=[to_work, *view.buttons])
         return replace(view, notes_look=True)
     own = next(iter(await chat.lms.progress()), None)
     missing = missing_work(own) if own else []

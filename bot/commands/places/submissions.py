@@ -9,6 +9,7 @@ from bot.chat import Chat
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
+from bot.commands.assignments.staff_tasks import regrade_tasks, task_list
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.grading.grading import grading_state, waiting_by_assignment
 from bot.commands.places import router
@@ -22,10 +23,12 @@ from bot.commands.places.views import (
     in_sections,
     name_term,
 )
+from bot.commands.questions.personal import comment_button
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import own_with_title, submission_card, submission_list
 from bot.content.files.office_pages import convert_ahead
 from bot.core.command import STAFF, STUDENTS
+from bot.core.context import PAST_TERM
 from bot.core.converted_files import AHEAD_MAX
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
@@ -39,7 +42,10 @@ async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
         work = await chat.lms.submission(request.item)
         card = await submission_card(chat, work, with_content=False)
         files = [PlaceFile(work.id, each.sha256, each.name, each.size) for each in work.files]
-        return replace(card_view(card, menu_button("submissions", work.assignment_id)), files=files)
+        view = replace(card_view(card, menu_button("submissions", work.assignment_id)), files=files)
+        if chat.role is not Role.STUDENT or work.recorded or PAST_TERM.get():
+            return view
+        return replace(view, buttons=[*view.buttons, comment_button(work)])
     if chat.role is not Role.INSTRUCTOR:
         return await _own(chat, request)
     if request.item and not request.item.startswith("A"):
@@ -121,12 +127,14 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.part:
         return view
     notes, buttons = await grading_state(chat, request.item, found.total)
+    if regrades := await regrade_tasks(chat, request.item):
+        notes = [task_list(regrades), *notes]
     is_done = not (found.total or request.words)
     count = ngettext("{count} submission to grade", "{count} submissions to grade", found.total)
     return replace(
         view,
         title=_("To grade"),
-        details=details(_("Nothing to grade.") if is_done else count, *notes),
+        details=details(_("Nothing to grade.") if is_done and not regrades else count, *notes),
         buttons=buttons,
         search="" if is_done else _("Search by name"),
     )

@@ -145,6 +145,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
         known=arguments.only_choice(_assignment_choices),
         check=_require_assignment,
         label=N_("Assignment"),
+        is_fixed_by_button=True,
         other_ways=_as_personal_message,
     ),
     lambda calendar: Arg(

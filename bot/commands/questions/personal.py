@@ -1,19 +1,21 @@
-"""/personal: a personal matter for the instructors, under the student's name."""
+"""/personal: a personal matter or a comment on handed-in work, under the student's name."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Query, Receipt, Recipient, ThreadAudience
+from bot.client import Query, Receipt, Recipient, Submission, ThreadAudience
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
-from bot.core.command import STUDENTS, Arg
+from bot.core import phrases
+from bot.core.command import STUDENTS, Arg, ButtonOption
 from bot.core.i18n import N_, _
-from bot.core.messages import FileRef, Reply
+from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import quote
 from bot.replies import (
     button,
@@ -35,17 +37,39 @@ TEXT = Arg(
 class PersonalArgs(TypedDict):
     text: str
     files: tuple[FileRef, ...]
+    submission: str | None
+
+
+def comment_button(work: Submission) -> Button:
+    return button(_("Comment on my work"), "personal", f"submission={work.id}")
+
+
+async def _text_and_subject(chat: Chat, values: PersonalArgs) -> tuple[str, str]:
+    """A comment names the work in its text, which every list and notification shows."""
+    if not values["submission"]:
+        return values["text"], ""
+    work = await chat.lms.submission(values["submission"])
+    assignment = await chat.lms.assignment(work.assignment_id)
+    title = _("{work} (attempt {attempt})", work=assignment.title, attempt=work.attempt)
+    return f"{title}: {values['text']}", assignment.id
+
+
+def _recipient(words: Mapping[str, str], _item: str) -> str:
+    if work_id := words.get("submission"):
+        return _("Private comment on {work}", work=phrases.item_label(work_id))
+    return _("To the instructors, under your name")
 
 
 async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     # Without the name, a personal matter still stays out of the FAQ.
     anonymous = {"to": Recipient.INSTRUCTOR.value, "anon": "anon", "question": values["text"]}
+    text, subject_id = await _text_and_subject(chat, values)
     return card(
         _("Send this to the instructors under your name?"),
-        quote(values["text"]),
+        quote(text),
         *file_lines(values["files"]),
         readers(asks_for_time=False),
-        buttons=[chat.instead(_("Remove my name"), "ask", anonymous)],
+        buttons=[] if subject_id else [chat.instead(_("Remove my name"), "ask", anonymous)],
     )
 
 
@@ -56,21 +80,23 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     STUDENTS,
     replace(TEXT, choices=without_text),
     FILES,
+    ButtonOption("submission", arguments.item_id("S")),
     confirm=preview_personal,
     confirm_label=N_("Send"),
     takes_any_text=True,
     label=N_("Write to an instructor"),
-    recipient=lambda words, item: _("To the instructors, under your name"),
+    recipient=_recipient,
 )
 async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
+    text, subject_id = await _text_and_subject(chat, values)
     files = await upload_files(chat, values["files"])
     receipt = await chat.lms.start_thread(
-        chat.request_id, values["text"], ThreadAudience.INSTRUCTORS, files=files
+        chat.request_id, text, ThreadAudience.INSTRUCTORS, subject_id=subject_id, files=files
     )
     sent = saved_card(
         receipt,
         _("Sent to the instructors under your name"),
-        quote(values["text"]),
+        quote(text),
         *file_lines(files),
         _("You will be notified when it is answered."),
         buttons=[

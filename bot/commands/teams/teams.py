@@ -132,7 +132,7 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
         headline,
         *details,
         *shown.name_search(words, *of),
-        Listing([_team_row(chat, team, of_assignment=bool(wanted)) for team in shown.items]),
+        Listing([team_row(chat, team, of_assignment=bool(wanted)) for team in shown.items]),
         *without,
         buttons=[*([menu_button("setteams", *of)] if instructor else []), menu_button("assignments")],
     )
@@ -162,6 +162,11 @@ class TeamArgs(TypedDict):
     partners: str
 
 
+async def _nothing_to_edit(chat: Chat, values: TeamArgs) -> Present | None:
+    """The form only asks for partners, and keeps their names if one is refused. Joining has no form."""
+    return None
+
+
 @router.command(
     "team",
     N_("hand in an assignment together with others"),
@@ -172,6 +177,8 @@ class TeamArgs(TypedDict):
         N_("Which assignment?"),
         parse=arguments.never_text(arguments.item_id("A", "T")),
         choices=_assignment_choices,
+        label=N_("Assignment"),
+        is_fixed_by_button=True,
     ),
     Arg(
         "partners",
@@ -179,7 +186,10 @@ class TeamArgs(TypedDict):
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
         is_name=True,
+        label=N_("Partners"),
     ),
+    present=_nothing_to_edit,
+    submit_label=N_("Send"),
     lists=("assignments",),
     label=N_("Form a team"),
 )
@@ -455,7 +465,7 @@ def _teams_from_file(sheet: Sheet, students: StudentRows) -> list[list[str]]:
     return list(teams.values())
 
 
-def _team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
+def team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
     """In the list `of_assignment`, the row does not repeat that."""
     invited = [member for member in team.members if member.invited]
     actions = [] if chat.role is Role.INSTRUCTOR else team_buttons(team)

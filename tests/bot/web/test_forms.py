@@ -87,15 +87,16 @@ FILLED = {
     "/forum": {"mode": "held"},
     "/contact": {"text": TEXT},
     "/moretime": {"assignment": "A1", "due": LATER, "text": TEXT},
+    "/team": {"assignment": "A1", "partners": "Linus, No Body"},
     "/adduser": {"username": "ada", "role": "assistant", "display_name": 'Ada "role=student" King'},
     "/deductions A1 comment=C1": {"assignment": "A1", "points": "+1.5", "text": TEXT},
 }
-"""None keeps the present value. The user name is taken, so that its form comes back."""
+"""None keeps the present value. The user name is taken and a partner unknown, so their forms come back."""
 WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
     "materials outstanding pending progress questions regrades stats submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
-    "importgrades post regrade rephrase resolve reveal submit thread",
+    "importgrades personal post regrade rephrase resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
     "They are one line or one tap, in a lecture.": "attendance poll vote",
     "They have a page or a panel.": "feedback grade gradenext quiz week",
@@ -175,13 +176,16 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
     await grace.say("/poll Clear? yes / no")
     await ada.say("/vote a")
     for line, words in FILLED.items():
-        page = {"/adduser": root, "/moretime": ada}.get(line, grace)
+        page = {"/adduser": root, "/moretime": ada, "/team": ada}.get(line, grace)
         kept = {}
         if line.startswith("/deductions"):
             await ada.say("/submit A1 Four.")
             await ada.press("Hand in")
             await grace.say("/gradenext A1 submission=S1 comment=Why? points=-1")
             kept = {"comment": "C1"}
+        if line == "/team":
+            await grace.say("/setteams A1 up to 3")
+            await grace.press("Confirm")
         empty = await page.say(line)
         assert kept.items() <= dict(form_of(empty)["kept"]).items()
         typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
@@ -196,9 +200,8 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
             reply = await page.say("/changepoll F1")
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
-        assert column(reply, "error").keys() <= ({"files"} if "/tests" in line else {"username", "file"}), (
-            line
-        )
+        refused = {"/tests A1 set": {"files"}, "/team": {"partners"}}.get(line, {"username", "file"})
+        assert column(reply, "error").keys() <= refused, line
         assert empty["id"] not in page.messages
         await page.say("/cancel")
 

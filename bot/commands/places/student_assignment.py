@@ -1,0 +1,48 @@
+"""What the page of an assignment adds for a student: their work, their team and their requests."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.client import Assignment
+from bot.commands.places.views import PlaceView, details
+from bot.commands.questions.personal import comment_button
+from bot.commands.questions.personal_threads import thread_button
+from bot.commands.routing import menu_button
+from bot.commands.teams.teams import team_row
+from bot.core.blocks import Badge, Listing, Row
+from bot.core.i18n import _
+
+
+async def for_student(chat: Chat, view: PlaceView, assignment: Assignment) -> PlaceView:
+    buttons = list(view.buttons)
+    if assignment.submissions:
+        buttons.append(menu_button("submissions", assignment.id))
+    if assignment.withdrawn or assignment.past_term:
+        return replace(view, buttons=buttons)
+    attempts = await chat.lms.submissions(assignment.id) if assignment.submissions else []
+    if handed_in := [work for work in attempts if not work.recorded]:
+        buttons.append(comment_button(handed_in[-1]))
+    buttons.append(menu_button("moretime", assignment.id))
+    listings = [await _teams(chat, assignment), await _time_requests(chat, assignment)]
+    shown = (listing for listing in listings if listing.rows)
+    return replace(view, details=details(view.details.content, *shown), buttons=buttons)
+
+
+async def _teams(chat: Chat, assignment: Assignment) -> Listing:
+    """The student's team with its open invitations, and the teams that have invited them."""
+    teams = [team for team in await chat.lms.teams(assignment.id) if len(team.members) > 1]
+    return Listing([team_row(chat, team, of_assignment=True) for team in teams], _("Teams"))
+
+
+async def _time_requests(chat: Chat, assignment: Assignment) -> Listing:
+    rows = []
+    for query in await chat.lms.queries(pending=True):
+        request = query.time_request
+        if request and request.waits and request.assignment_id == assignment.id:
+            asked = _(
+                "You have asked for time until {when}", when=chat.calendar.deadline(request.requested_due)
+            )
+            rows.append(Row(asked, badge=Badge(_("Waiting")), button=thread_button(query)))
+    return Listing(rows)
