@@ -138,12 +138,13 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
     web = _start_web(cluster)
     if own_course.creator_teaches():
         print(f"\n“{cluster.config.title}” is open, and you are its administrator and instructor.")
-        print("Sign in at the address below to publish your first week and invite the class.")
+        print("Sign in at the address below, and choose “Publish a week” and “Invite the class”.")
     else:
         print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
+        print("Sign in at the address below, and choose “Add a user” or “Invite the class”.")
         print("To publish materials and grade yourself, type /teach.")
-    print("In the chat, /invite gives one link for the class; if you have a roster, /importusers first.")
-    print(f"/sync publishes a week or a whole term from a folder, as does {COMMAND} sync FOLDER.")
+    print("If you have a roster, import it under “Users” before you invite the class.")
+    print(f"“Sync a folder” under “Materials” publishes a whole term, as does {COMMAND} sync FOLDER.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")
     _print_ways_in(web)

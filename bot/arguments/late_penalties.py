@@ -143,7 +143,14 @@ _UNITS = (("minute", N_("Minutes")), ("hour", N_("Hours")), ("day", N_("Days")),
 _TIMED = ("every", "after")
 ROWS = Rows(
     (
-        Column(N_("When"), Kind.CHOICE, arguments.one_of(*_WHEN), tuple(_WHEN.items()), preset="every"),
+        Column(
+            N_("When"),
+            Kind.CHOICE,
+            arguments.one_of(*_WHEN),
+            tuple(_WHEN.items()),
+            preset="every",
+            later_preset="after",
+        ),
         Column(N_("Number"), Kind.NUMBER, arguments.whole_number(1, 999_999), preset="1", only_for=_TIMED),
         Column(N_("Unit"), Kind.CHOICE, arguments.one_of(*_MINUTES), _UNITS, preset="day", only_for=_TIMED),
         Column(N_("Percent off"), Kind.NUMBER, _percent_cell),

@@ -29,6 +29,7 @@ class GridColumn:
     leaves_sum: bool
     only_for: Sequence[str]
     names_from: str
+    later_preset: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +102,7 @@ def _drawn(column: Column) -> GridColumn:
         column.leaves_sum,
         column.only_for,
         column.names_from,
+        column.later_preset,
     )
 
 

@@ -53,6 +53,8 @@ class Column:
     """The choices are "students" or "everybody", and the page asks for them."""
     preset: str = ""
     """A row is empty if its columns without a preset are."""
+    later_preset: str = ""
+    """Replaces the preset in a row that is added below another one."""
     required: bool = True
     is_unique: bool = False
     is_summed: bool = False
@@ -97,7 +99,7 @@ class Input:
     choices: tuple[tuple[str, AnyText], ...] = ()
     """The words with their labels, if they are the same in every course."""
     time: str = ""
-    """A form fills in this time, such as "08:00", when the user picks a day."""
+    """A form fills in this time, such as "08:00", when the user gives only a day."""
     rows: Rows | None = None
     """They take the place of the field, which remains for the pages of 0.6.0."""
 

@@ -205,9 +205,14 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
         buttons = [
             now,
             button(_("Change the time"), "publishweek", id_),
-            button(_("Not yet"), "publishweek", id_, "no"),
+            button(_("Remove the time"), "publishweek", id_, "no"),
         ]
-        return replace(group, badge=Badge(_("Scheduled"), Tone.NEW), note=note, publishing=buttons)
+        badge = Badge(_("Scheduled"), Tone.NEW)
+        items = [
+            replace(item, row=replace(item.row, badge=badge)) if item.is_unpublished else item
+            for item in items
+        ]
+        return replace(group, items=items, badge=badge, note=note, publishing=buttons)
     if not count:
         return replace(group, badge=Badge(_("Published"), Tone.GOOD) if is_visible else None)
     note = ngettext("Students do not see {count} item yet.", "Students do not see {count} items yet.", count)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from bot.arguments.titles import title_of
@@ -24,19 +26,50 @@ from bot.core.blocks import Listing, Row
 from bot.core.command import Card, NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
+from bot.core.richtext import Text, bold, lines
 from bot.replies import button, card, saved_card, upload_files
 
 
+@dataclass(frozen=True, slots=True)
+class Addition:
+    """The prepared input of a command that adds files. It names them by their positions."""
+
+    week: int
+    added: Sequence[int] = ()
+    held: Sequence[int] = ()
+    """These need a yes, for which the others do not wait."""
+
+    @property
+    def prepared(self) -> str:
+        return json.dumps([self.week, list(self.added), list(self.held)])
+
+    @classmethod
+    def read(cls, prepared: str) -> Addition:
+        return cls(*json.loads(prepared))
+
+
 async def preview_files(chat: Chat, word: str | None, files: Sequence[FileRef]) -> Card | NoCard:
-    """Prepares the number of the week. Asks now about hidden text, since the publication does not."""
+    """Prepares an Addition. Asks now about hidden text, since the publication does not."""
     outline = await read_outline(chat)
     week = outline.number_of(word) if word else _week_for(files, outline)
-    doubts = await doubts_between_materials(chat, files)
-    for file in files:
-        doubts += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
-    if not doubts:
-        return NoCard(str(week))
-    return Card(card(_("Add this to “{week}”?", week=outline.week(week).name), *doubts).dangerous, str(week))
+    positions = range(len(files))
+    doubts = await _doubts(chat, files, positions)
+    if harmless := [position for position in positions if position not in doubts]:
+        return NoCard(Addition(week, harmless, held=list(doubts)).prepared)
+    question = card(_("Add this to “{week}”?", week=outline.week(week).name), *doubts.values())
+    return Card(question.dangerous, Addition(week, positions).prepared)
+
+
+async def _doubts(chat: Chat, files: Sequence[FileRef], positions: Sequence[int]) -> dict[int, Text]:
+    """The reasons why files at these positions need a yes."""
+    between, doubts = await doubts_between_materials(chat, files), {}
+    for position in positions:
+        file = files[position]
+        reasons = [line for line in between if line.startswith(f"{file.name}: ")]
+        reasons += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
+        if reasons:
+            doubts[position] = lines(*reasons)
+    return doubts
 
 
 def _week_for(files: Sequence[FileRef], outline: Outline) -> int:
@@ -54,8 +87,10 @@ def files_button(week: int) -> Button:
     return button(_("Add files"), "week", "add=yes", week_id(week))
 
 
-async def add_files(chat: Chat, week: int, sent_files: Sequence[FileRef]) -> Reply:
+async def add_files(chat: Chat, addition: Addition, all_files: Sequence[FileRef]) -> Reply:
     """All files are stored first, so that a refused one adds none."""
+    week, sent_files = addition.week, [all_files[position] for position in addition.added]
+    doubts = await _doubts(chat, all_files, addition.held) if addition.held else {}
     rows = []
     with long_work():
         files = [file for sent in sent_files for file in await upload_files(chat, [sent])]
@@ -70,6 +105,11 @@ async def add_files(chat: Chat, week: int, sent_files: Sequence[FileRef]) -> Rep
     headline = ngettext(
         "Added {count} file to “{week}”", "Added {count} files to “{week}”", len(rows), week=shown.name
     )
+    if addition.held:
+        anyway = chat.again(_("Add anyway"), Addition(week, addition.held).prepared).dangerous
+        left_out = lines(bold(_("Not added")), *doubts.values())
+        opening = button(_("Open the week"), "week", week_id(week)).outside_page
+        return saved_card(receipt, headline, Listing(rows), left_out, buttons=[anyway, opening])
     return saved_card(
         receipt,
         headline,

@@ -15,7 +15,7 @@ from bot.commands.materials import router
 from bot.commands.materials.materials import UPLOADS_MAX
 from bot.commands.materials.outline import Outline, OutlineGroup, read_outline, set_week_title, why_stopped
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
-from bot.commands.materials.week_files import add_files, files_button, preview_files
+from bot.commands.materials.week_files import Addition, add_files, files_button, preview_files
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, row_buttons
@@ -66,9 +66,8 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
         return await preview_files(chat, values["week"], values["files"])
     if values["title"]:
         outline = await read_outline(chat)
-        return NoCard(
-            str(outline.number_of(values["week"]) if values["week"] else outline.number_for(values["title"]))
-        )
+        number = outline.number_of(values["week"]) if values["week"] else outline.number_for(values["title"])
+        return NoCard(Addition(number).prepared)
     return None
 
 
@@ -96,12 +95,12 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["title"]:
-        await set_week_title(chat, int(values[PREPARED]), values["title"])
+        await set_week_title(chat, Addition.read(values[PREPARED]).week, values["title"])
     if values["files"]:
-        return await add_files(chat, int(values[PREPARED]), values["files"])
+        return await add_files(chat, Addition.read(values[PREPARED]), values["files"])
     outline = await read_outline(chat)
     if values["title"]:
-        return replace(_week_card(outline, int(values[PREPARED]), None), saved=True)
+        return replace(_week_card(outline, Addition.read(values[PREPARED]).week, None), saved=True)
     if values["week"]:
         return _week_card(outline, outline.number_of(values["week"]), values["page"]).at("materials")
     return _list(outline, values["page"]).at("materials")

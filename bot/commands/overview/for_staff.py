@@ -17,7 +17,7 @@ from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Role
+from bot.core.messages import Button, Role
 from bot.core.overview import Place, Screen
 from bot.core.richtext import plain
 from bot.replies import button
@@ -54,7 +54,8 @@ async def _teaching(chat: Chat) -> Screen:
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
         outstanding = [await _outstanding(chat, each) for each in _nearest(chat, incomplete)]
-    first_steps = [] if assignments or Role.ASSISTANT in chat.roles else [_first_steps()]
+    has_published = any(not each.rules.awaited_week_id for each in assignments)
+    first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps()]
     reply = overview_reply(
         *describe_sections(sections),
         task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
@@ -109,13 +110,15 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
 
 def _course(chat: Chat) -> Listing:
     """The lists that a phone's bar lacks. An assistant loses the buttons that need a permission."""
-    people = menu_button("users") if Role.ADMINISTRATOR in chat.roles else button(_("Students"), "progress")
-    rows = (
+    users = [(menu_button("users"),)] if Role.ADMINISTRATOR in chat.roles else []
+    rows: Sequence[Sequence[Button]] = (
         (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
+        (menu_button("submissions"),),
         (menu_button("materials"), menu_button("upload"), button(_("Publish a week"), "week")),
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
         (menu_button("polls"), menu_button("preparepoll"), menu_button("attendance")),
-        (people, menu_button("invite"), menu_button("teams")),
+        (button(_("Students"), "progress"), menu_button("invite"), menu_button("teams")),
+        *users,
         (menu_button("course"),),
     )
     return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))

@@ -14,7 +14,7 @@ from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import refuse_student, set_rules
 from bot.core import phrases
-from bot.core.blocks import Badge, Facts, Listing, Row, Table, Tone, facts
+from bot.core.blocks import Badge, Facts, Listing, Row, Table, Tone, facts, rearranged
 from bot.core.command import (
     STAFF,
     STUDENTS,
@@ -72,15 +72,22 @@ async def preview(chat: Chat, values: LateDaysArgs) -> Reply | None:
     before, changed = await LATE_WORK.current(chat), (await set_rules(chat, LATE_WORK, values)).item
     budget = changed.rules.late_days
     others = _BESIDES_BUDGET.changes(before, changed.rules, chat.calendar)
+    rows = [Row(change) for change in others]
     if changed.rules.late != before.late:
-        others.append(_("This is for new assignments. Existing ones keep their late penalty."))
+        scope = _("This is for new assignments. Existing ones keep their late penalty.")
+        rows = [Row(change, [scope]) for change in others]
+        others.append(scope)
     notified = [_("The students are notified.")] if changed.effects.notified else []
     if not _changes_budget(values):
         return card(_("Change the rules for late work?"), *others, *notified)
     if not budget.days:
         return card(_("Remove the free late days?"), *others, *notified).dangerous
-    question = _("Give every student free late days?")
-    return card(question, *budget_lines(budget), *await _without_penalty(chat), *others, *notified)
+    question = _("Change the rules for late work?") if others else _("Give every student free late days?")
+    days, *explanation = budget_lines(budget)
+    unaffected = await _without_penalty(chat)
+    listing = Listing([Row(days, [" ".join(explanation)]), *rows])
+    changes = rearranged(days, *explanation, *unaffected, *others, in_page=[listing, *unaffected])
+    return card(question, changes, *notified)
 
 
 async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:

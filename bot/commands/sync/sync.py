@@ -17,7 +17,7 @@ from bot.chat import Chat
 from bot.client import LmsError
 from bot.client.long_work import long_work
 from bot.commands.materials.materials import UPLOADS_MAX
-from bot.commands.materials.week_files import add_files, preview_files
+from bot.commands.materials.week_files import Addition, add_files, preview_files
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
@@ -167,7 +167,7 @@ async def sync(chat: Chat, values: SyncArgs) -> Reply:
         with long_work():
             return await _export(chat)
     if _are_loose(values["file"]):
-        return await add_files(chat, int(values[PREPARED]), values["file"])
+        return await add_files(chat, Addition.read(values[PREPARED]), values["file"])
     plan = await _plan(chat, await _folder(chat, values), values, _progress(chat))
     confirmed = values[PREPARED].partition(" ")[0]
     missing, unsynced = plan.withdrawals_in(Section.WITHDRAW), plan.withdrawals_in(Section.UNSYNCED)

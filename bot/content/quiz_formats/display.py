@@ -131,15 +131,15 @@ def to_answer(question: QuizQuestion, quiz: Sequence[QuizQuestion]) -> Text:
 
 
 def marked_choices(question: QuizQuestion) -> list[Text]:
-    """ "✓ a majority" or "– the client" for each choice. Of a matching question, first the right pairs."""
+    """ "✓ a majority" or "○ the client" for each choice. Of a matching question, first the right pairs."""
     if question.items:
         pairs = pairs_of(question)
         return [
-            in_a_row("✓", _pair(item, each)) if item else in_a_row("–", formatted(each))
+            in_a_row("✓", _pair(item, each)) if item else in_a_row("○", formatted(each))
             for item, each in pairs
         ]
     return [
-        in_a_row("✓" if place in question.right else "–", formatted(choice))
+        in_a_row("✓" if place in question.right else "○", formatted(choice))
         for place, choice in enumerate(question.choices)
     ]
 

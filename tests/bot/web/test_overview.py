@@ -172,6 +172,27 @@ async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -
     assert offered.isdisjoint({"newassignment", "upload", "release:A1"})
 
 
+@pytest.mark.slow
+async def test_the_overview_has_the_places_that_the_bar_of_a_phone_lacks(room) -> None:
+    root = await room.open("root")
+    await root.say("/teach")
+    await root.press("Confirm")
+    screen = await overview(root)
+    places = {each["data"] for each in screen["widePlaces"]}
+    assert {"progress", "users"} <= places <= {each["data"] for each in buttons_of(screen)}
+
+
+@pytest.mark.slow
+async def test_the_first_steps_stay_while_the_work_is_unpublished(room) -> None:
+    grace = await room.open("grace")
+    files = [await grace.upload(name, b"Birds") for name in ("owls.txt", "hw1_solutions.txt")]
+    await grace.say("/week 1", files=files)
+    assert "do not see 2 items" in text_of(await grace.press("Add anyway"))
+    await grace.say("/newassignment week=1 Essay 10 +2d Write about it.")
+    assert "Added “Essay”" in text_of(await grace.press("Confirm"))
+    assert "First steps" in text_of(await overview(grace))
+
+
 async def test_no_address_ends_an_open_dialog(room) -> None:
     """Anybody can write a link."""
     listed = (Path(drawing.__file__).parent / "page/addresses.js").read_text().partition("const IN_CHAT")[2]

@@ -26,6 +26,7 @@ import { Upload } from "./uploads.js";
  * @typedef {{target: HTMLInputElement}} Typed
  */
 
+const END_OF_DAY = "23:59";
 const RADIOS_MAX = 4;
 const SUGGESTION_MILLISECONDS = 150;
 /** A time names its zone in the hour that is repeated when summer time ends. */
@@ -36,8 +37,9 @@ export function FormField(props) {
   const { field, block, id, error, onChange } = props;
   const { kind, required, choices } = field;
   if (kind === "fixed") return html`<p class="form-subject" dir="auto">${choices[0]?.label}</p>`;
+  const time = field.time || END_OF_DAY;
   const zone =
-    kind === "date" ? _("Time zone: {name}. Without a time, it is 23:59.", { name: block.zone }) : "";
+    kind === "date" ? _("Time zone: {name}. Without a time, it is {time}.", { name: block.zone, time }) : "";
   const hint = [field.hint, zone].filter(Boolean).join(" ");
   const aria = {
     "aria-invalid": Boolean(error),
@@ -160,22 +162,30 @@ function Switch({ field, value, onChange, aria }) {
 function DateAndTime(props) {
   const { field, value, onChange } = props;
   const [, day = "", time = ""] = DATE.exec(value) ?? [];
+  // An emptied time counts as the field's own, but stays empty, because the user may be typing another.
+  const [isEmptied, setEmptied] = useState(false);
+  const shownTime = isEmptied && time === field.time ? "" : time;
   const hasTime = field.kind === "date";
-  const inCourse = hasTime ? courseTimeOfTyped(day, time || "23:59", props.block.zone) : "";
+  const inCourse = hasTime ? courseTimeOfTyped(day, time || END_OF_DAY, props.block.zone) : "";
   /** @type {(day: string, time: string) => void} */
-  const change = (day, time) => onChange(time && hasTime ? `${day} ${time}` : day);
+  const change = (day, time) => {
+    const meant = time || (day && field.time);
+    onChange(meant && hasTime ? `${day} ${meant}` : day);
+  };
   /** @param {Typed} event */
-  const pickDay = ({ target }) => {
-    const proposed = target.value && !day ? field.time : "";
-    change(target.value, target.value || target.validity.badInput ? time || proposed : "");
+  const pickDay = ({ target }) => change(target.value, target.value || target.validity.badInput ? time : "");
+  /** @param {Typed} event */
+  const pickTime = ({ target }) => {
+    setEmptied(!target.value);
+    change(day, target.value);
   };
   return html`
     <div class="date" data-name=${field.name}>
       <input ...${attributes(props)} type="date" max="9999-12-31" value=${day} onInput=${pickDay} />
       ${
         hasTime &&
-        html`<input class="input" type="time" value=${time} aria-label=${_("{field}: time", { field: field.label })}
-          ...${props.aria} onInput=${(/** @type {Typed} */ { target }) => change(day, target.value)} />`
+        html`<input class="input" type="time" value=${shownTime} aria-label=${_("{field}: time", { field: field.label })}
+          ...${props.aria} onInput=${pickTime} />`
       }
     </div>
     ${day && html`<p class="field-hint" key=${day + inCourse}>${dayInWords(day)}${inCourse}</p>`}`;

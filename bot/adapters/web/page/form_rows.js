@@ -46,7 +46,8 @@ export function unfinishedRows(form) {
 export function RowsField({ field, id, rows: entered, error, onChange, rowsOf }) {
   const { grid } = field;
   const { columns, add, hint } = grid;
-  const empty = { cells: columns.map(({ preset }) => preset), errors: [], error: "" };
+  const presets = columns.map(({ preset, laterPreset }) => (entered.length > 0 && laterPreset) || preset);
+  const empty = { cells: presets, errors: [], error: "" };
   const rows = add || entered.length > 0 ? entered : [empty];
   const several = columns.findIndex(({ kind, namesFrom }) => kind === "several" && !namesFrom);
   const { choices, problem } = useChoices(columns[several]);

@@ -41,7 +41,7 @@ const ICONS = {
   questions: "inbox",
   submissions: "file",
   status: "servers",
-  users: "people",
+  users: "key",
 };
 
 export const overview = new Store({ screen: /** @type {Screen | null} */ (null), failure: "" });

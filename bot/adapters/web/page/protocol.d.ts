@@ -74,6 +74,7 @@ export interface GridColumn {
   leavesSum: boolean;
   onlyFor?: string[];
   namesFrom?: string;
+  laterPreset?: string;
 }
 
 export interface GridRow {

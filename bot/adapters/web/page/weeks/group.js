@@ -64,6 +64,7 @@ export function Group({ group, weeks, onMove, onMoveItem }) {
 function Item({ item, group, weeks, onMove }) {
   const { title, details, when, badge, button } = item.row;
   const [isEditing, setEditing] = useState(false);
+  const repeatsWeek = group.items.every(({ row }) => row.badge?.words === group.badge?.words);
   const below = [when && whenText(when), ...details].filter(Boolean);
   /** @type {(from: number, to: number) => void} */
   const move = (from, to) => onMove(group, from, to);
@@ -72,7 +73,7 @@ function Item({ item, group, weeks, onMove }) {
       <div class="row-text" key=${JSON.stringify(item.row)}>
         <div class="row-title">
           ${button ? html`<${ReplyButton} class="row-target" button=${{ ...button, label: title }} controls=${CONTROLS} />` : title}
-          ${badge?.words !== group.badge?.words && badgeOf(badge)}
+          ${!repeatsWeek && badgeOf(badge)}
         </div>
         <div class="row-details">${below.map((each) => html`<bdi>${each}</bdi>`)}</div>
       </div>
