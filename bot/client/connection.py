@@ -122,7 +122,9 @@ _WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "qui
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
 TOO_MANY_QUESTIONS is the exception."""
-_SEVERAL_STUDENTS = N_("there are {count} students named {name}: type the full name or the user name")
+_SEVERAL_STUDENTS = N_(
+    "there are {count} students named {name}: type the full name or the user name", name=""
+)
 _FIELD_MESSAGES = {**FIELD_ERRORS, "SEVERAL_STUDENTS": _SEVERAL_STUDENTS.message}
 """The nodes must keep the wording of a released refusal, because the history hash covers it."""
 _NOT_KNOWN = "A node does not know this request. Upgrade all nodes to the release of this bot."
