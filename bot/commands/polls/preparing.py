@@ -88,7 +88,7 @@ async def change_poll(chat: Chat, values: ChangeArgs) -> Reply:
     text, choices = values["question"] or "", values["choices"] or ()
     if not (text or choices or chat.incoming.form_present):
         stored = await chat.lms.prepared_poll(values["poll"])
-        if chat.has_history:  # the form opens in the place of this card
+        if chat.incoming.draws_blocks:  # the form opens in the place of this card
             return card(_("Prepared poll"), with_choices(stored.question))
         raise BadArgument("question", _("Send the new question. New choices can follow its question mark."))
     if not (choices or chat.incoming.from_form):

@@ -186,7 +186,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         if line == "/team":
             await grace.say("/setteams A1 up to 3")
             await grace.press("Confirm")
-        empty = await page.say(line)
+        empty = await page.say(line, blocks=line.startswith("/changepoll"))
         assert kept.items() <= dict(form_of(empty)["kept"]).items()
         typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
         assert words.keys() <= typed <= words.keys() | declared_settings(form_of(empty)["command"]), line
@@ -197,7 +197,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         if line.startswith(("/finalgrade", "/publishweek")):
             reply = await page.say(line)
         if line.startswith(("/preparepoll", "/changepoll")):
-            reply = await page.say("/changepoll F1")
+            reply = await page.say("/changepoll F1", blocks=True)
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
         refused = {"/tests A1 set": {"files"}, "/team": {"partners"}}.get(line, {"username", "file"})

@@ -548,10 +548,10 @@ async def test_a_worker_loads_neither_the_server_nor_numpy(monkeypatch) -> None:
 
 
 async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -> None:
-    """They have one translation. The bot's "Close" is "Abschließen", which is wrong for a document."""
+    """They have one translation. The bot's "none" is "nichts", which is wrong for a week."""
     source = "".join(path.read_text("utf-8") for path in PAGE.parents[2].rglob("*.py"))
     shared = {text for text in page_texts() if " " not in text and f'_("{text}")' in source}
-    actions = {"Cancel", "Change", "Clear", "Confirm", "Continue", "Help", "Open", "Send"}
+    actions = {"Cancel", "Change", "Clear", "Close", "Confirm", "Continue", "Help", "Open", "Send"}
     states = {"Changed", "Failed", "New", "Passed", "Published", "Skipped"}
     labels = {
         "Comments",
@@ -568,7 +568,7 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
         "Time",
     }
     desk = {"Adjustment", "Answers", "Comment", "Criterion", "Feedback", "Skip", "Stop", "excused"}
-    actions |= {"Delete", "Done", "Edit", "Import", "Preview", "Rotate", "Save"}
+    actions |= {"Delete", "Done", "Edit", "Import", "Preview", "Remove", "Reply", "Rotate", "Save"}
     states |= {"Private", "Released", "draft", "late", "missing"}
     labels |= {
         "Assignments",
@@ -582,6 +582,7 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
     }
     labels |= {"Attempt", "Attempts", "Closes", "Grader", "Group", "Name", "Names", "Opens", "State"}
     labels |= {"Student", "Summary", "Title", "Total", "Unit"}
+    labels |= {"Choices", "Correction", "Number", "Question", "Votes", "Week"}
     assert shared == actions | states | labels | desk
 
 

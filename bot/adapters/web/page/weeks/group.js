@@ -102,7 +102,7 @@ function ItemForm({ item, week, weeks, onClose }) {
     html`<label>
       <span>${_("Week")}</span>
       <select value=${chosen} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setChosen(event.target.value)}>
-        ${week === null && html`<option value="">${_("none")}</option>`}
+        ${week === null && html`<option value="">${_("No week")}</option>`}
         ${weeks.map((each) => html`<option value=${String(each.week)}>${each.name}</option>`)}
       </select>
     </label>`;
