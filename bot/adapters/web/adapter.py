@@ -34,6 +34,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog import source_messages, tag
 from bot.core.engine import Engine
 from bot.core.i18n import _
+from bot.core.last_message import RecentValues
 from bot.core.messages import (
     Capabilities,
     FileRef,
@@ -138,6 +139,8 @@ class WebAdapter:
         self._running: dict[str, asyncio.Task[Any]] = {}
         self._syncing: set[str] = set()
         """The chats whose message is handled, and waits for the disk."""
+        self._draft_tasks = RecentValues[Json | None](self.clock)
+        """By chat, the task of a draft's card that is being replaced, as after a change on another device."""
 
     def attach(self, engine: Engine) -> None:
         self.engine = self.records.engine = engine
@@ -376,6 +379,8 @@ class WebAdapter:
             turn.result = drawing.result(reply)
             return ()
         message = await self._message(chat, reply)
+        if turn is None and tasks.shows_draft(message):
+            message = replace(message, task=self._draft_tasks.pop(chat, None))
         if reply.is_summary and not message.task:
             recent = self.timelines.before(chat)[0][-RECENT_MESSAGES:]
             if any(each.spans == message.spans for each in recent):
@@ -427,6 +432,8 @@ class WebAdapter:
 
     async def delete(self, chat: str, message: str) -> None:
         if found := self._find(chat, message):
+            if _turn.get() is None and tasks.shows_draft(found):
+                self._draft_tasks[chat] = found.task
             self.timelines.delete(chat, found.id)
 
     def mark(self, chat: str, messages: Sequence[str], mark: Mark) -> None:

@@ -11,7 +11,7 @@ from bot.core.command import Command
 from bot.core.inputs import Kind
 from bot.core.messages import Incoming, Reply
 from bot.core.registry import Registry
-from bot.state.history import Json
+from bot.state.history import Json, Message
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +41,10 @@ def step_of(registry: Registry, state: ChatState, incoming: Incoming, task: str,
     if cancels or name not in registry.commands:
         name = state.dialog.command if state.dialog else ""
     return Step(task, number, registry.commands.get(name), cancels)
+
+
+def shows_draft(message: Message) -> bool:
+    return any(block["kind"] == "Sheet" for block in message.blocks)
 
 
 def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.bot.web.client import Json, Page, Refused
+from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.room import Room, announce, set_assignment
 
 pytestmark = pytest.mark.slow
@@ -34,6 +34,18 @@ async def test_each_question_names_its_task_its_title_and_its_fields(room: Room)
         assert (prompt["message"], prompt["text"], prompt["files"]) == (question["id"], text, takes_files)
         assert (await begin(page, prompt["cancel"]))["task"]["isCancelled"]
         assert page.chat["prompt"] is None
+
+
+async def test_a_draft_that_another_device_has_changed_stays_in_its_task(room: Room) -> None:
+    await set_assignment(await room.open("grace"))
+    laptop, adapter = await room.open("ada"), room.served.adapter
+    (chat,) = (chat for chat in adapter.store.chats() if adapter.store.username(chat) == "ada")
+    await laptop.say("/submit A1 From the laptop.", task=TASK, blocks=True)
+    phone = await room.open("ada")
+    await begin(phone, "submit:A1")
+    assert "From the laptop." in text_of(await phone.say("From the phone.", blocks=True))
+    await adapter.attempts.refresh(chat)
+    assert (await laptop.shows("From the phone."))["task"]["id"] == TASK
 
 
 async def test_a_task_survives_a_restart_and_gets_no_other_message(room: Room) -> None:

@@ -41,11 +41,11 @@ export function Form({ block, controls }) {
   function close() {
     discardFilled((each) => each.tag === tag);
     if (stage === "asking") controls.press(block.cancel);
-    else if (block.opens && controls.closeTask) controls.closeTask();
+    else if ((block.opens || stage === "ended") && controls.closeTask) controls.closeTask();
     else requestAnimationFrame(() => opener.current?.focus());
   }
   useLayoutEffect(() => {
-    if (isReply && stage === "ended") open();
+    if (stage === "ended" && (isReply || (kept && controls.closeTask))) open();
     else if (block.opens && (controls.closeTask || isNewest(controls.id))) open();
   }, []);
 

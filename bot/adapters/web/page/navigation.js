@@ -2,10 +2,11 @@
 
 import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
+import { parked } from "./draft.js";
 import { editedForms, isSignOut, origin, outbox, press, pressInTask } from "./outbox.js";
 import { opensProjector } from "./poll/window.js";
 import { Store } from "./store.js";
-import { askingTask, messagesOf, taskOf } from "./tasks/steps.js";
+import { askingTask, editedTasks, messagesOf, taskOf } from "./tasks/steps.js";
 
 /** @import { PlaceLink } from "./protocol.js" */
 
@@ -35,8 +36,10 @@ export const navigation = new Store({
 
 /** The browser is leaving the entry of the panel or of a task. */
 let isReturning = false;
-/** The task that this tab's last request has begun. */
+/** The task that this tab's last request has begun with a press, so without input. */
 let untouchedTask = "";
+/** @type {Map<string, string>} the last task of each button, which returns to its form while that has edits */
+const begunBy = new Map();
 
 /**
  * @param {string} address
@@ -113,6 +116,8 @@ export function choose(data, pressedOn) {
   if (opensProjector(data)) return;
   const link = chat.state.user && linkOf(data);
   if (link) return openPlace(link);
+  const edited = !pressedOn && editedTasks().find(({ id }) => id === begunBy.get(data));
+  if (edited) return setTask(edited.id);
   if (!pressedOn && navigation.state.address === CHAT) setTask("");
   press(data, pressedOn);
 }
@@ -173,6 +178,7 @@ function taskFor(item) {
   if (chat.state.secret && !item.press) return askingTask()?.id === task ? task : "";
   if (item.signsIn || item.press === "start") return "";
   cancelUntouched();
+  if (item.press) begunBy.set(item.press, item.id);
   setTask(item.id);
   return item.id;
 }
@@ -182,7 +188,8 @@ function cancelUntouched() {
   const asking = askingTask();
   const cancel = chat.state.prompt?.cancel;
   if (!asking || !cancel || editedForms.size > 0 || outbox.state.items.length > 0) return;
-  if (untouchedTask === asking.id) pressInTask(cancel, asking.id);
+  const isWritten = parked.state.drafts.some(({ to }) => to.key === chat.state.recipient?.key);
+  if (untouchedTask === asking.id && !isWritten) pressInTask(cancel, asking.id);
 }
 
 /** Shows the chat for what the user writes, and the place to which a reply leads. */
@@ -192,9 +199,10 @@ function followRequests() {
   outbox.subscribe((before) => {
     const item = outbox.state.items.at(-1);
     if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
-    untouchedTask = item.task === item.id ? item.id : "";
+    untouchedTask = item.task === item.id && item.press ? item.id : "";
     const isResumedAtDesk = navigation.state.address === DESK && item.posted;
-    if (!item.task && !isResumedAtDesk) go(CHAT);
+    const isOfClosedTab = item.status === "refused" && item.task !== shownTask();
+    if ((!item.task || isOfClosedTab) && !isResumedAtDesk) go(CHAT);
     asked = item;
   });
   navigation.subscribe((before) => {

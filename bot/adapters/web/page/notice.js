@@ -1,4 +1,4 @@
-// One line above the message box, for a message that arrives while the conversation is closed.
+// Shows a message that arrives while the conversation is closed: as one line, or whole if it must be read.
 
 import { chat, plainText } from "./chat.js";
 import { IconButton } from "./icons.js";
@@ -6,6 +6,7 @@ import { otherMeanings } from "./message.js";
 import { CHAT, go, navigation, setTask, shownTask } from "./navigation.js";
 import { outbox, press } from "./outbox.js";
 import { Store, useStore } from "./store.js";
+import { mustBeRead } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
 
@@ -32,11 +33,15 @@ export function followNotices() {
   }
 
   chat.subscribe((before) => {
-    const { news, user } = chat.state;
+    const { messages, news, user } = chat.state;
     if (user !== before.user) return dismiss();
     if (!user || news === before.news || navigation.state.address === CHAT) return;
-    const missed = news.findLast(isMissed);
-    if (missed) notice.set({ id: missed.id });
+    // A refusal must not stand beside the receipt of the next attempt.
+    const earlier = messages.filter(({ id }) => id === notice.state.id);
+    const isSettled = earlier[0]?.kind === "refusal" && news.some(({ kind }) => kind === "saved");
+    const missed = [...(isSettled ? [] : earlier), ...news.filter(isMissed)];
+    const shown = missed.findLast(mustBeRead) ?? missed.at(-1);
+    notice.set({ id: shown?.id ?? 0 });
   });
   navigation.subscribe((before) => {
     const { address } = navigation.state;
@@ -52,12 +57,11 @@ export function Notice() {
   const message = useStore(chat).messages.find((each) => each.id === id);
   if (!message) return null;
   const open = () => (message.task ? setTask(message.task.id) : go(CHAT));
-  const text = plainText(message.spans)
-    .trim()
-    .split(/\n+/, message.place ? 1 : 2)
-    .join(" · ");
+  const isWhole = mustBeRead(message);
+  const lines = plainText(message.spans).trim().split(/\n+/);
+  const text = isWhole ? lines.join("\n") : lines.slice(0, message.place ? 1 : 2).join(" · ");
   return html`
-    <div class="arrived ${message.kind}">
+    <div class="arrived ${message.kind} ${isWhole ? "is-whole" : ""}">
       <button key=${text} type="button" class="arrived-text" dir="auto" onClick=${open}>${text || _("Chat")}</button>
       ${
         message.place &&

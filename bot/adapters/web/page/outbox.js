@@ -5,6 +5,7 @@ import { RequestError, randomId } from "./api.js";
 import { chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, inField, isEmpty, park, parked } from "./draft.js";
 import { advance, Kind } from "./queue.js";
+import { askingTask } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { uploads } from "./uploads.js";
 import { beginView, endView, hasLeftRecipient, noteRequest } from "./view.js";
@@ -50,6 +51,9 @@ uploads.subscribe(advance);
 /** `navigation` knows where a request begins, and sets this function. It imports this module. */
 export const origin = { taskFor: (/** @type {Item} */ _item) => "" };
 
+/** While a task on the screen asks for files, it gets those that the message box sends without a text. */
+export const taskField = { takeFiles: /** @type {((files: Content["files"]) => void) | null} */ (null) };
+
 /** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
 export const editedCards = new Set();
 
@@ -79,6 +83,10 @@ export function sendDraft() {
   const limit = chat.state.limits.textCharacters;
   const count = [...text].length;
   if (isEmpty(draft.state)) return;
+  if (taskField.takeFiles && !text.trim() && !replyTo) {
+    taskField.takeFiles(files);
+    return draft.set(EMPTY);
+  }
   if (count > limit) {
     const problem = _("The message has {count} characters; the limit is {limit}. Send it as a file.", {
       count,
@@ -235,7 +243,7 @@ export function takeBack(item) {
   if (isQueued(item)) dropPressesAfter(item);
   outbox.remove(item);
   takenBack = item;
-  const to = item.task && (item.to ?? chat.state.recipient);
+  const to = item.task && (item.to ?? (askingTask()?.id === item.task && chat.state.recipient));
   if (to) return park({ ...EMPTY, text: item.text, files: item.files, to: { ...to, isOfTask: true } });
   draft.set({
     text: [item.text, text].filter(Boolean).join("\n"),
@@ -297,7 +305,10 @@ function refuse(item, { status, message: reason }) {
   // A form still has its files. Those from the sheet of a draft go into the message box.
   if (item.hidden || item.values || isEmpty(item)) outbox.remove(item);
   else if (isEmpty(draft.state)) takeBack(item);
-  else return update(item, { status: "refused", reason, posted: false });
+  else {
+    update(item, { status: "refused", reason, posted: false });
+    if (!item.task) return; // the conversation shows the reason, but a task may be closed
+  }
   draft.set({ problem: _("Not sent: {reason}", { reason }) });
 }
 

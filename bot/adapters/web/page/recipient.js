@@ -3,12 +3,13 @@
 import { actions } from "./actions.js";
 import { chat } from "./chat.js";
 import { draft, EMPTY, inField, isEmpty, park, parked, unpark } from "./draft.js";
+import { filled } from "./filled.js";
 import { input } from "./focus.js";
 import { IconButton, icon } from "./icons.js";
 import { CHAT, choose, DESK, go, navigation, OVERVIEW, setTask, shownTask } from "./navigation.js";
 import { mayHoldCredentials, outbox, press } from "./outbox.js";
 import { useStore } from "./store.js";
-import { askingTask } from "./tasks/steps.js";
+import { askingTask, editedTasks, messagesOf } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
 import { currentRecipient, left } from "./view.js";
@@ -55,7 +56,8 @@ function returnTo(to) {
   const entry = parked.state.drafts.find((each) => each.to.key === to.key);
   const isOpen = to.key === chat.state.recipient?.key;
   const asking = askingTask();
-  if (asking && (isOpen || to.key === asking.id)) return setTask(asking.id);
+  if (asking && isOpen) return setTask(asking.id);
+  if (messagesOf(to.key).length > 0) return setTask(to.key);
   if (entry) unpark(entry);
   parkDraft(addressee() ?? { key: "", name: _("Message"), press: "" });
   if (isOpen) left.set({ showing: "" });
@@ -100,6 +102,7 @@ export function Recipient() {
   const { offersReturn } = useStore(left);
   const { drafts } = useStore(parked);
   const { replyTo } = useStore(draft);
+  useStore(filled);
   const { address } = useStore(navigation);
   const recipient = currentRecipient();
   const asking = askingTask();
@@ -114,6 +117,13 @@ export function Recipient() {
   if (isLeft && !ways.some(({ to }) => to.key === open?.key)) {
     const to = open ?? { key: asking.id, name: asking.title, press: "" };
     ways.push({ to, label: _("Continue: {recipient}", { recipient: to.name }) });
+  }
+  for (const { id, title } of editedTasks()) {
+    if (id === shownTask() || id === asking?.id) continue;
+    ways.push({
+      to: { key: id, name: title, press: "" },
+      label: _("Draft: {recipient}", { recipient: title }),
+    });
   }
 
   function close() {

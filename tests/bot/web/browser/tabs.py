@@ -130,10 +130,11 @@ class Tab:
         return self.page.locator(".bar a", has_text=label)
 
     async def shows(self, words: str) -> Locator:
-        """Returns the last reply with the words, once it is there. Opens the conversation if that has it."""
+        """Returns the last reply with the words, once it is there. Opens the conversation if that has it,
+        except for a refusal, which the user must see unasked."""
         reply = self.replies(words).last
         await expect(reply).to_be_attached()
-        if await reply.and_(self.page.locator(".behind #history .message")).count():
+        if await reply.and_(self.page.locator(".behind #history .message:not(.refusal)")).count():
             await self.open_chat()
         return await self._shows_unasked(words)
 

@@ -10,18 +10,29 @@ from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.test_sessions import next_tab, until_stored_files
 from tests.bot.web.client import text_of
 from tests.bot.web.room import announce, handed_in, set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 REASON = "My proof is on page 2."
+DISTRESS = "i feel hopeless and alone and i want to die"
 
 
 async def stays_at(tab: Tab, address: str) -> None:
     await expect(tab.page).to_have_url(tab.url + address)
     await expect(tab.history).to_be_hidden()
     await expect(tab.box).to_be_in_viewport()
+
+
+async def expire_dialog(site: Site, ada: Tab) -> None:
+    """The page learns it with the next message."""
+    store = site.served.adapter.store
+    (chat,) = (chat for chat in store.chats() if store.username(chat) == "ada")
+    await expect(ada.page.locator(".working")).to_have_count(0)
+    state = store.load(chat)
+    store.save(chat, replace(state, dialog=replace(state.dialog, expires_at=time.time())))
 
 
 async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversation(site: Site) -> None:
@@ -39,11 +50,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
 
     # The field outlasts its dialog, and the work is not handed in without its text.
     await field.fill("My essay.")
-    store = site.served.adapter.store
-    (chat,) = (chat for chat in store.chats() if store.username(chat) == "ada")
-    await expect(page.locator(".working")).to_have_count(0)
-    state = store.load(chat)
-    store.save(chat, replace(state, dialog=replace(state.dialog, expires_at=time.time())))
+    await expire_dialog(site, ada)
     await announce(grace, "No lecture today.")
     await expect(ada.notice).to_contain_text("No lecture today.")
     await ada.button("Hand in").tap()  # Playwright dismisses the question
@@ -145,3 +152,76 @@ async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     await staff.screenshot("task-chat")
     await staff.button("Close the chat").click()
     await stays_at(staff, "#assignments")
+
+
+async def test_work_is_not_lost_in_a_slow_or_interrupted_hand_in(site: Site) -> None:
+    grace = await site.other("grace")
+    await set_assignment(grace)
+    ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
+    await ada.press("Hand in", "Send your work")
+    await expire_dialog(site, ada)
+    await announce(grace, "No lecture today.")
+    await expect(ada.notice).to_contain_text("No lecture today.")
+    await expect(ada.task.get_by_role("textbox")).to_be_visible()
+
+    await ada.attach("proof.txt", b"QED")
+    await ada.page.locator(".composer .send").tap()
+    await expect(ada.task.get_by_role("group", name="Your draft")).to_contain_text("proof.txt")
+    await expect(ada.button("Hand in")).to_be_in_viewport(ratio=1)
+    await ada.screenshot("task-hand-in")
+    await ada.button("Remove proof.txt").tap()
+    await expect(ada.task).to_contain_text("Send your work")
+    await ada.answer("The first part.", "The first part.")
+    await ada.answer(DISTRESS, "Write to an instructor")
+    await expect(ada.replies("Write to an instructor")).to_be_in_viewport(ratio=0.5)
+
+    ada.failures_allowed = "ERR_"
+    await site.stop()
+    file = {"name": "lemma.txt", "mimeType": "text/plain", "buffer": b"Trivial."}
+    await ada.task.locator("input[type=file]").set_input_files(file)
+    await until_stored_files(ada, 1)
+    await ada.page.close()
+    await site.start()
+    await ada.page.context.clock.set_system_time(time.time() + 3600)
+    later = await next_tab(ada)
+    await expect(later.own("Its tab was closed.")).to_be_visible()
+    await expect(later.own("The first part.")).to_be_visible()
+
+
+async def test_the_reply_to_distress_in_a_closed_task_is_shown_whole_and_stays(site: Site) -> None:
+    grace = await site.other("grace")
+    await set_assignment(grace)
+    ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
+    await ada.press("Hand in", "Send your work")
+    await ada.task.get_by_role("textbox").fill(DISTRESS)
+    ada.failures_allowed = "ERR_"
+    await ada.page.context.set_offline(True)
+    await ada.button("Add").tap()
+    await ada.button("Close").tap()
+    await ada.page.context.set_offline(False)
+    offer = await ada.history.locator(".bot", has_text="Write to an").locator(".text").last.text_content()
+    await announce(grace, "No lecture today.")
+    await expect(ada.history).to_contain_text("No lecture today.")
+    await expect(ada.notice).to_contain_text(offer.splitlines()[-1])
+    assert await ada.notice.locator(".arrived-text").evaluate(
+        "(line) => line.scrollWidth <= line.clientWidth"
+    )
+    await ada.screenshot("task-distress")
+
+
+async def test_the_edits_of_a_form_are_offered_after_another_task(site: Site) -> None:
+    grace = await site.open("grace", fragment="#assignments")
+    title = grace.task.get_by_label("Title")
+    await grace.view_button("New assignment").click()
+    await title.fill("Clocks")
+    await grace.place("Polls").click()
+    await grace.press("Prepare a poll", "Question")
+    await grace.button("Draft: New assignment").click()
+    await expect(title).to_have_value("Clocks")
+    await grace.place("Assignments").click()
+    await expect(grace.task).to_be_hidden()
+    await grace.view_button("New assignment").click()
+    await expect(title).to_have_value("Clocks")
+    await grace.button("Cancel").click()
+    await expect(grace.task).to_be_hidden()
+    await expect(grace.button("Draft: New assignment")).to_be_hidden()

@@ -5,7 +5,7 @@ import { EMPTY, inField, isEmpty, parked, withinLimits } from "../draft.js";
 import { UploadingFile } from "../files.js";
 import { isTouch } from "../focus.js";
 import { icon } from "../icons.js";
-import { sendAnswer } from "../outbox.js";
+import { sendAnswer, taskField } from "../outbox.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
@@ -31,10 +31,16 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
     inField.set({ key: to.key });
     return () => inField.set({ key: "" });
   }, []);
+  useLayoutEffect(() => {
+    if (prompt.files) taskField.takeFiles = (added) => add(added, true);
+    return () => {
+      taskField.takeFiles = null;
+    };
+  });
 
   /** @param {Partial<Content>} changes */
   function change(changes) {
-    const next = { ...written(), ...changes, to };
+    const next = { ...written(), ...changes, to, view };
     const others = parked.state.drafts.filter((each) => each.to.key !== to.key);
     setBlank(isEmpty(next) ? next.text : "");
     setProblem("");
@@ -54,13 +60,19 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
     else if (sendAnswer({ ...written(), view }, to, task)) change(EMPTY);
   }
 
+  /** @type {(added: Upload[], sendsNow: boolean) => void} */
+  function add(added, sendsNow) {
+    change({ files: [...files, ...added] });
+    if (sendsNow && added.length > 0) send();
+  }
+
   /** @param {{target: HTMLInputElement}} event */
   function addFiles({ target }) {
     const chosen = withinLimits([...(target.files ?? [])], files.length);
     target.value = "";
-    change({ files: [...files, ...chosen.fitting.map((file) => new Upload(file))] });
+    const uploads = chosen.fitting.map((file) => new Upload(file));
+    add(uploads, !chosen.problem && (hasSheet || !prompt.text));
     if (chosen.problem) setProblem(chosen.problem);
-    else if (chosen.fitting.length > 0 && (hasSheet || !prompt.text)) send();
   }
 
   /** @param {Upload} file */

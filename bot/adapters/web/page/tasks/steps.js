@@ -21,6 +21,22 @@ export function messagesOf(task) {
 }
 
 /**
+ * Whether it is a refusal, or a reply to distress or to a password.
+ * @param {Message} message
+ */
+export function mustBeRead({ own, kind, transient }) {
+  return !own && (kind === "refusal" || transient);
+}
+
+/** The tasks whose form has edits that were never sent. */
+export function editedTasks() {
+  const tags = filled.state.forms.filter((form) => hasInput(form) && !form.isSent).map(({ tag }) => tag);
+  return chat.state.messages
+    .filter((message) => formsIn([message]).some(({ tag }) => tags.includes(tag)))
+    .flatMap(({ task }) => task ?? []);
+}
+
+/**
  * The task's last request with its replies, after the earlier messages that still wait for input.
  * @param {string} task
  */
@@ -39,7 +55,7 @@ export function currentStep(task) {
 }
 
 /**
- * Of a task, the conversation keeps the receipts, the files, unsent edits and the outcome.
+ * Of a task, the conversation keeps what the user has entered, receipts, refusals, files and the outcome.
  * @param {string} shownTask which has its messages to itself
  */
 export function conversation(shownTask) {
@@ -47,12 +63,13 @@ export function conversation(shownTask) {
   const tasks = new Set(messages.flatMap(({ task }) => task?.id ?? []));
   const outcomes = new Set([...tasks].flatMap(currentStep));
   return messages.filter((message) => {
-    const { id, task, kind, files } = message;
+    const { id, own, task, kind, files } = message;
     if (!task) return true;
     if (task.id === shownTask || task.isCancelled) return false;
+    if (own || mustBeRead(message)) return true;
     if (kind === "saved" || files.length > 0 || id === prompt?.message) return true;
     const [form] = formsIn([message]);
     if (!form) return outcomes.has(message);
-    return kind === "refusal" || filled.state.forms.some((each) => each.tag === form.tag && hasInput(each));
+    return filled.state.forms.some((each) => each.tag === form.tag && hasInput(each));
   });
 }

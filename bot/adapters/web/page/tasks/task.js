@@ -16,7 +16,7 @@ import { _ } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef } from "../ui.js";
 import { beginView } from "../view.js";
 import { Answer } from "./answer.js";
-import { askingTask, currentStep, messagesOf } from "./steps.js";
+import { askingTask, currentStep, messagesOf, mustBeRead } from "./steps.js";
 
 /** @import { Message } from "../protocol.js" */
 
@@ -30,7 +30,7 @@ export function Task({ id }) {
   const replies = step.filter(({ own }) => !own);
   const last = replies.at(-1);
   const asks = askingTask()?.id === id;
-  const question = useQuestion(asks, `${last?.id} ${last?.task?.step}`);
+  const question = useQuestion(asks, last);
   const asking = replies.find((reply) => reply.id === question?.prompt.message) ?? last;
   const field =
     question &&
@@ -39,7 +39,7 @@ export function Task({ id }) {
     html`<${Answer} key=${question.recipient.key} task=${id} question=${question} hasSheet=${hasBlock(asking, "Sheet")} />`;
   const title = question?.recipient.name ?? messagesOf(id).findLast(({ task }) => task?.title)?.task?.title;
 
-  useFocus(frame, `${last?.id} ${last?.kind} ${Boolean(field)}`);
+  useFocus(frame, `${last?.id} ${last?.kind} ${Boolean(field)}`, replies.find(mustBeRead));
   useChanges(chat, (before) => {
     const now = currentStep(id);
     const hasMoved = now.length === 0 && before.messages.some(({ task, own }) => task?.id === id && !own);
@@ -54,8 +54,9 @@ export function Task({ id }) {
   }
 
   // The user may want to copy an answer that was not accepted.
-  const shown = replies.some(({ kind, transient }) => kind === "refusal" || transient) ? step : replies;
+  const shown = replies.some(mustBeRead) ? step : replies;
   const unsent = sending.filter((item) => item.to || item.reason);
+  const isSending = sending.some(({ status }) => status === "sending");
   const isWaiting = sending.some(({ status }) => status === "waiting");
   return html`
     <section id="task" ref=${frame} role="dialog" tabindex="-1" aria-labelledby="task-title" onKeyDown=${onKeyDown}>
@@ -71,18 +72,20 @@ export function Task({ id }) {
         })}
         ${asks && secret && html`<${Composer} />`}
         ${unsent.map((item) => html`<${UnsentMessage} key=${item.id} item=${item} />`)}
-        ${sending.length > 0 && !failure && !isWaiting && html`<${Writing} spans=${writing} />`}
+        ${isSending && !failure && !isWaiting && html`<${Writing} spans=${writing} />`}
         ${isWaiting && unsent.length === 0 && html`<p class="quiet-text" role="status">${_("Waiting for the connection")}</p>`}
       </div>
     </section>`;
 }
 
 /**
- * The question that the task's field answers. It outlasts an expired dialog, because the user may be typing.
+ * The question that the task's field answers. It outlasts an expired dialog, because the user may be typing
+ * or preparing a file.
  * @param {boolean} asks whether the task has the open prompt
- * @param {string} step changes with the step
+ * @param {Message | undefined} last the task's last reply
  */
-function useQuestion(asks, step) {
+function useQuestion(asks, last) {
+  const step = `${last?.id} ${last?.task?.step}`;
   const { prompt, recipient } = chat.state;
   const kept = useRef({ step, question: /** @type {import("./answer.js").Question | null} */ (null) });
   if (prompt || step !== kept.current.step) {
@@ -91,7 +94,8 @@ function useQuestion(asks, step) {
   }
   const { question } = kept.current;
   const isWritten = parked.state.drafts.some(({ to }) => to.key === question?.recipient.key);
-  return prompt || isWritten ? question : null;
+  const isUnanswered = last?.id === question?.prompt.message && last?.kind !== "saved";
+  return prompt || isWritten || (isUnanswered && question?.recipient.press) ? question : null;
 }
 
 /** @type {(message: Message, kind: string) => boolean} */
@@ -125,8 +129,9 @@ function close(task) {
  * Moves the focus into each new step, unless the user has gone elsewhere, and back to the button at the end.
  * @param {{current: HTMLElement | null}} frame
  * @param {string} step changes with the step
+ * @param {Message | undefined} warning is scrolled into view, because it can follow a long form or text
  */
-function useFocus(frame, step) {
+function useFocus(frame, step, warning) {
   const opener = useMemo(() => document.activeElement, []);
   useLayoutEffect(() => {
     frame.current?.focus();
@@ -135,9 +140,10 @@ function useFocus(frame, step) {
   useLayoutEffect(() => {
     const task = /** @type {HTMLElement} */ (frame.current);
     task.querySelector(".task-step")?.scrollTo(0, 0);
+    if (warning) task.querySelector(`[data-id="${warning.id}"]`)?.scrollIntoView({ block: "nearest" });
     if (document.activeElement !== document.body && document.activeElement !== task) return;
     const field = isTouch() ? null : task.querySelector(".is-asked");
-    (field instanceof HTMLElement ? field : task).focus();
+    (field instanceof HTMLElement ? field : task).focus({ preventScroll: Boolean(warning) });
   }, [step]);
 }
 
