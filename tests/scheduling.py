@@ -35,6 +35,9 @@ the processes from which nodes are forked, an S3 server, or a filled classroom."
 FIRST = (
     *chain(*GROUPS),
     "tests/chaos/test_chaos.py",
+    "tests/bot/web/browser/test_desk",
+    "tests/bot/web/test_viewer.py",
+    "tests/simulation/test_files.py",
     "tests/secrecy/",
     "tests/transcripts/test_over_solo.py",
     "tests/understanding/test_whole_requests.py",
