@@ -66,6 +66,7 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
     ("user", "message"),
     [
         ("okonkwo", "show the submissions from <last week>"),
+        pytest.param("okonkwo", "show the questions from <last week>", marks=MISREAD),
         ("okonkwo", "show the questions from <last week>|Questions"),
         ("okonkwo", "who changed what <this week>"),
         ("okonkwo", "who changed what <recently>"),
@@ -202,6 +203,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     ("message", "command"),
     [
         pytest.param("hw1 summary", "stats", marks=MISREAD),
+        pytest.param("could I add one more week to the course", "week", marks=MISREAD),
         ("all my assignments", "assignments"),
         ("new quzi", "newquiz"),
         ("show me Amara's grades", "progress"),
