@@ -10,6 +10,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bot.client import AssignmentRules
 from bot.commands.materials.outline import read_outline
+from bot.commands.materials.week_files import Addition
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats, titles
@@ -31,8 +32,10 @@ async def outline(chat: Chat) -> list[object]:
 
 async def build(grace: Chat, clock: Clock) -> None:
     lms = grace.lms
-    for week, name in (("1", "herons.txt"), ("2", "owls [new].txt"), ("2", "bats.txt")):
-        await grace.run("week", basis=week, files=(grace.attach(name, name.encode()),))
+    for week, name in ((1, "herons.txt"), (2, "owls [new].txt"), (2, "bats.txt")):
+        await grace.run(
+            "week", basis=Addition(week, [0]).prepared, files=(grace.attach(name, name.encode()),)
+        )
     due = clock() + timedelta(days=9)
     await lms.add_assignment(request_id(), "Count", "All.", 5, due, AssignmentRules(awaited_week_id="W2"))
     await lms.change_week(request_id(), 2, title="Night", item_ids=["P2", "A1", "P3"])
@@ -74,7 +77,9 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
 async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await build(grace, clock)
-    await grace.run("week", basis="2", files=(grace.attach("Count solutions.txt", b"42"),))
+    await grace.run(
+        "week", basis=Addition(2, [0]).prepared, files=(grace.attach("Count solutions.txt", b"42"),)
+    )
     assert "“Count solutions” is on hold" in (await grace.run("publishweek", week="2", when="now")).text.plain
     assert await titles(ada) == ["M1 herons", "M2 owls [new]", "M3 bats"]
 
