@@ -5966,7 +5966,9 @@ class Scheduled(_message.Message):
     It waits until somebody who may publish it gives it a new time.
     """
     awaited_id: _builtins.str
-    """It is named like a solution, and at its time somebody could still hand in this assignment for points."""
+    """It is named like a solution, and at its time somebody could still hand in this assignment for points.
+    With `awaits_week`, it is not stopped yet, but would be if its week were published now.
+    """
     text: _builtins.str
     """The text of a material, if one item is requested by its id."""
     awaits_week: _builtins.bool
@@ -15934,6 +15936,7 @@ class NewWeekPublication(_message.Message):
     NOW_FIELD_NUMBER: _builtins.int
     AT_FIELD_NUMBER: _builtins.int
     SOLUTION_IDS_FIELD_NUMBER: _builtins.int
+    SOLVED_IDS_FIELD_NUMBER: _builtins.int
     week_id: _builtins.str
     now: _builtins.bool
     @_builtins.property
@@ -15942,6 +15945,10 @@ class NewWeekPublication(_message.Message):
     def solution_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The accepting node sets this: the scheduled materials that may solve open work. They are put on hold instead."""
 
+    @_builtins.property
+    def solved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The accepting node also sets this: the assignment for each of them."""
+
     def __init__(
         self,
         *,
@@ -15949,10 +15956,11 @@ class NewWeekPublication(_message.Message):
         now: _builtins.bool = ...,
         at: _timestamp_pb2.Timestamp | None = ...,
         solution_ids: _abc.Iterable[_builtins.str] | None = ...,
+        solved_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "now", b"now", "solution_ids", b"solution_ids", "week_id", b"week_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "now", b"now", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids", "week_id", b"week_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -27,7 +27,7 @@ _IDS = (
     *("id", "announcement_id", "assignment_id", "assignment_ids", "item_id", "material_id", "query_id"),
     *("regrade_id", "request_id", "scheduled_id", "submission_id", "team_id", "node_id", "node_ids"),
     *("refused_request_id", "comment_id", "mark_id", "merge_into", "study_ids", "thread_id", "subject_id"),
-    *("week_id", "week_ids", "awaited_week_id", "item_ids", "solution_ids"),
+    *("week_id", "week_ids", "awaited_week_id", "item_ids", "solution_ids", "solved_ids"),
     *("opened_id", "dismissed_ids", "same_query_ids", "rejections", "add", "remove", "forget", "promote"),
 )
 _NAMES = (
@@ -162,7 +162,7 @@ COUNTS: Mapping[str, int] = {
     "tests": limits.REPORT_TESTS_MAX,
     "tokens": limits.JOIN_CHECKS_MAX,
     "week_ids": limits.WEEKS_MAX + 1,
-    **dict.fromkeys(("item_ids", "solution_ids"), limits.WEEK_ITEMS_MAX),
+    **dict.fromkeys(("item_ids", "solution_ids", "solved_ids"), limits.WEEK_ITEMS_MAX),
     "LatePolicy.steps": FEW,
     "NewQuiz.questions": limits.QUIZ_POOL_MAX,
     "ReadChunksRequest.sha256": limits.CHUNKS_READ_MAX,

@@ -31,7 +31,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.weeks.publication import early_solutions
+from lms_cluster.classroom.weeks.publication import with_solutions
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.purge import STRAGGLER_SECONDS
@@ -133,8 +133,8 @@ class Writes:
         await self._require_session(token_sha256, deadline)
         if kind == "week_publication":
             await self.reader.barrier(deadline)
-            find = partial(early_solutions, request.week_publication.week_id, self.reader.now_ms())
-            request.week_publication.solution_ids[:] = await self.reader.read(find)
+            find = partial(with_solutions, request.week_publication, self.reader.now_ms())
+            request.week_publication.CopyFrom(await self.reader.read(find))
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, request, command, deadline)
         await self.reader.barrier(deadline)

@@ -187,12 +187,20 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
     if values["when"] != NOW:
         return None
     _number, group = await _find(chat, values["week"])
-    rows = [Row(item.title) for item in group.items if item.is_unpublished]
-    return (
-        card(_("Publish “{week}” now?", week=group.name), Listing(rows), _("Students get one notification."))
-        if rows
-        else None
-    )
+    items = [item for item in group.items if item.is_unpublished]
+    if not items:
+        return None
+    solutions = {scheduled.id for scheduled in await chat.lms.scheduled() if scheduled.awaited_id}
+    rows = [Row(item.title) for item in items if item.id not in solutions]
+    held = [
+        _("“{title}” will be put on hold, because it may be the solution of open work.", title=item.title)
+        for item in items
+        if item.id in solutions
+    ]
+    question = _("Publish “{week}” now?", week=group.name)
+    if not rows:
+        return card(question, *held)
+    return card(question, Listing(rows), _("Students get one notification."), *held)
 
 
 @router.command(

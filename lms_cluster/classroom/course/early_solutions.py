@@ -20,6 +20,7 @@ from lms_cluster.classroom.materials.solution_names import solved_assignments
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.standing.late_days import load_late_days
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz
 from storage.state.models.submissions import Submission
@@ -54,6 +55,17 @@ def awaited_assignment(content: lms.Scheduled, at_ms: int, now_ms: int) -> str:
         if work.assignment.created_ms <= at_ms and not set(work.digests()) <= set(content.agreed_dates):
             return ids.ASSIGNMENT.id(work.assignment.number)
     return ""
+
+
+def awaited_in_week(material: lms.NewMaterial, now_ms: int) -> str:
+    """Returns the id of an assignment for which the publication of a week holds the material back, or an
+    empty string. The first week is often published before the class is invited."""
+    if class_list().exists():
+        awaited = [work.assignment for work in open_work(material, now_ms)]
+    else:
+        solved = filter(_gives_points, solved_assignments(material, now_ms))
+        awaited = [task for task in solved if not has_passed_ms(task.cutoff_ms or task.due_ms, now_ms)]
+    return ids.ASSIGNMENT.id(awaited[0].number) if awaited else ""
 
 
 def _gives_points(assignment: Assignment) -> bool:

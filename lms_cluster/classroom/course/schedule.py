@@ -21,7 +21,7 @@ from lms_cluster.classroom.course.announcements import (
     notify_readers,
     require_own_sections,
 )
-from lms_cluster.classroom.course.early_solutions import awaited_assignment
+from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
 from lms_cluster.classroom.course.sync_records import move_origin
 from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
 from lms_cluster.classroom.materials.materials import add_material, checked_file, extraction_of, headings_of
@@ -278,6 +278,15 @@ def publish_silently(row: Scheduled, context: ApplyContext) -> str:
     return material_id
 
 
+def hold_solution(row: Scheduled, assignment_id: str, context: ApplyContext) -> None:
+    """The material no longer waits for its week, but for the decision of an instructor."""
+    row.at_ms, row.stopped = context.now_ms, True
+    row.save()
+    _set_awaited(row, assignment_id)
+    id_ = ids.SCHEDULED.id(row.number)
+    context.notify(lms.EVENT_KIND_SCHEDULED_STOPPED, id_, Audience.INSTRUCTORS_ONLY, "")
+
+
 def _replace_by(row: Scheduled, published_id: str) -> None:
     move_origin(ids.SCHEDULED.id(row.number), published_id)
     change_item_id(ids.SCHEDULED.id(row.number), published_id)
@@ -354,7 +363,9 @@ def find_scheduled(search: Search) -> list[lms.Item]:
     items, periods = [], arrival_periods()
     for row in search.page(query, Scheduled.number):
         item = _item(row, shown_name(row.author), periods)
-        if not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
+        if item.scheduled.awaits_week:
+            item.scheduled.awaited_id = awaited_in_week(item.scheduled.material, search.now_ms)
+        elif not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
             # During an upgrade, the hold cannot be stored.
             item.scheduled.awaited_id = awaited_by(item.id, search.now_ms)
         item.scheduled.stopped = not item.scheduled.awaits_week and (

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.course.early_solutions import open_work
-from lms_cluster.classroom.course.schedule import content_of, publication_ms, publish_silently
+from lms_cluster.classroom.course.early_solutions import awaited_in_week
+from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_silently
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
@@ -47,7 +45,7 @@ def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.Pos
         if not (unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()):
             raise lms_error("NOTHING_UNPUBLISHED")
         _require_time_to_work(week, context.now_ms)
-        _publish(week, data.solution_ids, context)
+        _publish(week, data, context)
     elif data.HasField("at"):
         fields = Fields()
         week.publish_ms = fields.future("at", data.at, context.now_ms)
@@ -79,7 +77,7 @@ def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) 
         week.stopped, context.detail = True, "stopped"
         context.notify(lms.EVENT_KIND_WEEK_STOPPED, context.object, Audience.INSTRUCTORS_ONLY, "")
     else:
-        _publish(week, data.solution_ids, context)
+        _publish(week, data, context)
     week.publish_ms, week.author_id = None, None
     week.save()
     return context.accepted()
@@ -99,13 +97,12 @@ def _require_time_to_work(week: Week, time_ms: int) -> None:
             raise lms_error("DUE_BEFORE_PUBLICATION", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
-def _publish(week: Week, solution_ids: Container[str], context: ApplyContext) -> None:
+def _publish(week: Week, data: lms.NewWeekPublication, context: ApplyContext) -> None:
+    solved = dict(zip(data.solution_ids, data.solved_ids, strict=False))
     published = []
     for row in list(unpublished_materials(week.number)):
-        if ids.SCHEDULED.id(row.number) in solution_ids:
-            # It is due by itself now, so the schedule puts it on hold and tells the instructors.
-            row.at_ms = context.now_ms
-            row.save()
+        if assignment_id := solved.get(ids.SCHEDULED.id(row.number)):
+            hold_solution(row, assignment_id, context)
         else:
             published.append(publish_silently(row, context))
     assignments = list(unpublished_assignments(week.number))
@@ -122,13 +119,17 @@ def _publish(week: Week, solution_ids: Container[str], context: ApplyContext) ->
         context.notify(kind, ids.WEEK.id(week.number), Audience.STUDENTS, "")
 
 
-def early_solutions(week_id: str, now_ms: int) -> list[str]:
-    """The ids of the week's unpublished materials that may give away open work. The proposing node finds
-    them, because the words for solutions can change."""
-    if (number := ids.WEEK.number(week_id)) is None:
-        return []
-    rows = unpublished_materials(number)
-    return [ids.SCHEDULED.id(row.number) for row in rows if open_work(content_of(row).material, now_ms)]
+def with_solutions(request: lms.NewWeekPublication, now_ms: int) -> lms.NewWeekPublication:
+    """Adds the week's unpublished materials that may give away open work. The proposing node finds them,
+    because the words for solutions can change."""
+    data = _requested(request)
+    if (number := ids.WEEK.number(data.week_id)) is None:
+        return data
+    for row in unpublished_materials(number):
+        if assignment_id := awaited_in_week(content_of(row).material, now_ms):
+            data.solution_ids.append(ids.SCHEDULED.id(row.number))
+            data.solved_ids.append(assignment_id)
+    return data
 
 
 def due_weeks(now_ms: int) -> list[lms.NewWeekPublication]:
@@ -140,4 +141,4 @@ def due_weeks(now_ms: int) -> list[lms.NewWeekPublication]:
     due = [
         ids.WEEK.id(week.number) for week in weeks if publication_ms(week.publish_ms or 0, periods) <= now_ms
     ]
-    return [lms.NewWeekPublication(week_id=id_, solution_ids=early_solutions(id_, now_ms)) for id_ in due]
+    return [with_solutions(lms.NewWeekPublication(week_id=id_), now_ms) for id_ in due]

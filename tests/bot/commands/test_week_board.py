@@ -42,11 +42,14 @@ async def test_students_see_the_changes_of_weeks_that_only_titles_have_named(
     assert [group.name for group in groups] == expected
 
 
-async def test_a_new_title_does_not_end_the_hold_of_a_solution(chat: Chats, clock: Clock) -> None:
+async def test_the_card_announces_a_hold_and_a_new_title_does_not_end_it(chat: Chats, clock: Clock) -> None:
     grace = await chat("grace")
     await grace.lms.add_assignment(request_id(), "Count", "All.", 5, clock() + timedelta(days=9))
     file = await grace.lms.upload("scan.txt", "text/plain", b"42")
     await grace.lms.add_to_week(request_id(), 1, NewMaterial(title="Count solutions", file=file))
+    card = (await grace.card("publishweek", week="1", when="now")).text.plain
+    assert "“Count solutions” will be put on hold" in card
+    assert "Students get" not in card
     await grace.lms.publish_week(request_id(), 1)
     await grace.run("week")
     with pytest.raises(BadValue, match="on hold"):

@@ -141,6 +141,30 @@ def test_a_solution_in_the_week_of_its_assignment_is_put_on_hold(course: Course)
     assert course.one("grace", lms.KIND_SCHEDULED, "P2").scheduled.awaited_id == "A1"
 
 
+@pytest.mark.parametrize(("has_students", "week_of_task"), [(False, "W1"), (True, "W2")])
+def test_a_solution_is_also_held_before_anybody_can_see_its_assignment(
+    course: Course, has_students: bool, week_of_task: str
+) -> None:
+    if not has_students:
+        course.accepted("grace", start_term={"name": "Spring", "starts": at(course.now_ms)})
+    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": week_of_task})
+    solution = material(course, text="42", awaited_week_id="W1")
+    solution.version.material.title = "Zeppelin lab solutions"
+    course.accepted("grace", schedule_material=solution)
+    schedule(course)
+    wait(course, 1)
+    if week_of_task == "W2":
+        course.now_ms += 1
+        course.accepted("grace", publish_week={"week_id": "W2", "now": True})
+    wait(course, 1)
+    assert course.ids("grace", lms.KIND_MATERIAL) == []
+    assert events(course, "grace").count(lms.EVENT_KIND_SCHEDULED_STOPPED) == 1
+
+    course.accepted("grace", change_schedule={"scheduled_id": "P1", "at": at(START_MS - HOUR_MS)})
+    wait(course, 1)
+    assert course.ids("grace", lms.KIND_MATERIAL) == ["M1"]
+
+
 @pytest.mark.parametrize("was_published", [False, True])
 def test_a_new_term_keeps_the_week_but_not_its_time(course: Course, was_published: bool) -> None:
     build(course)
