@@ -35,7 +35,8 @@ the processes from which nodes are forked, an S3 server, or a filled classroom."
 FIRST = (
     *chain(*GROUPS),
     "tests/chaos/test_chaos.py",
-    "tests/bot/web/browser/test_desk",
+    "tests/bot/web/browser/test_desk.py",
+    "tests/bot/web/browser/test_desk_decisions.py",
     "tests/bot/web/test_viewer.py",
     "tests/simulation/test_files.py",
     "tests/secrecy/",
