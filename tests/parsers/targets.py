@@ -369,7 +369,7 @@ PARSERS = (
         lambda words: Reply.of("DATA", 554, words).cause("class@example.org"),
         ["5.7.1 <ann@example.org>: Email address is not verified.\n5.7.1 See mail.example.org"],
     ),
-    Parser("typed formula", is_formula, ["dx/dt=x^2", r"$\frac{1}{2}$", "(a+b)/|c|"], str),
+    _typed("formula", is_formula, "dx/dt=x^2", r"$\frac{1}{2}$", "(a+b)/|c|"),
     Parser(
         "poll",
         split_sentence,

@@ -33,6 +33,10 @@ REVIEWED = {
     "protos.shared.discovery.import_modules": {"importlib.import_module", "pkgutil.iter_modules"},
     "protos.errors.cluster.FIELD_ERRORS": {"repr"},
     "storage.state.events.Cursor": {"isdigit", "repr"},
+    # `now` is a switch of the request here, not the clock.
+    "lms_cluster.classroom.effects.texts._publishing_week": {"now"},
+    "lms_cluster.classroom.weeks.publication._requested": {"now"},
+    "lms_cluster.classroom.weeks.publication.publish_week": {"now"},
 }
 NEW_LETTER = "\U00011f04"
 """Python 3.12 is the first that knows this letter of the Kawi script."""
