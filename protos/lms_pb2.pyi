@@ -103,6 +103,10 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
     KIND_THREAD: _Kind.ValueType  # 1500
     """Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+    KIND_FAQ_ENTRY: _Kind.ValueType  # 2110
+    """What everybody reads of the threads with an endorsed answer, also administrators and groups. With Filter.words, the best match first."""
+    KIND_TUTOR_TURN: _Kind.ValueType  # 2111
+    """The caller's own questions to the tutor, each as a Query."""
     KIND_FORUM: _Kind.ValueType  # 1501
     """The setting for class threads, and the caller's counts. One item, with the id "forum"."""
     KIND_PASSAGE: _Kind.ValueType  # 1502
@@ -194,6 +198,10 @@ KIND_FAQ: Kind.ValueType  # 12
 """Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
 KIND_THREAD: Kind.ValueType  # 1500
 """Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+KIND_FAQ_ENTRY: Kind.ValueType  # 2110
+"""What everybody reads of the threads with an endorsed answer, also administrators and groups. With Filter.words, the best match first."""
+KIND_TUTOR_TURN: Kind.ValueType  # 2111
+"""The caller's own questions to the tutor, each as a Query."""
 KIND_FORUM: Kind.ValueType  # 1501
 """The setting for class threads, and the caller's counts. One item, with the id "forum"."""
 KIND_PASSAGE: Kind.ValueType  # 1502
@@ -655,6 +663,10 @@ class _ThreadSelectionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Threa
     """The questions to the tutor. The selections above have only those that have reached the staff."""
     THREAD_SELECTION_WITH_TUTOR: _ThreadSelection.ValueType  # 7
     """All threads, and the questions to the tutor."""
+    THREAD_SELECTION_TIME_REQUESTS: _ThreadSelection.ValueType  # 2110
+    """The requests for more time that wait for a decision."""
+    THREAD_SELECTION_OWN: _ThreadSelection.ValueType  # 2111
+    """A student's own threads with the staff or the tutor. With Filter.similar: all that ask nearly the same, the newest first."""
 
 class ThreadSelection(_ThreadSelection, metaclass=_ThreadSelectionEnumTypeWrapper): ...
 
@@ -669,6 +681,10 @@ THREAD_SELECTION_TUTOR: ThreadSelection.ValueType  # 6
 """The questions to the tutor. The selections above have only those that have reached the staff."""
 THREAD_SELECTION_WITH_TUTOR: ThreadSelection.ValueType  # 7
 """All threads, and the questions to the tutor."""
+THREAD_SELECTION_TIME_REQUESTS: ThreadSelection.ValueType  # 2110
+"""The requests for more time that wait for a decision."""
+THREAD_SELECTION_OWN: ThreadSelection.ValueType  # 2111
+"""A student's own threads with the staff or the tutor. With Filter.similar: all that ask nearly the same, the newest first."""
 Global___ThreadSelection: _TypeAlias = ThreadSelection  # noqa: Y015
 
 class _ForumMode:
@@ -897,6 +913,8 @@ class _ModerationEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Moderation
     """Hides a post from the class. For post 0, the thread becomes private."""
     MODERATION_SHOW: _Moderation.ValueType  # 9
     """Approves a held post, shows a hidden one again, or keeps a reported one."""
+    MODERATION_UNPUBLISH: _Moderation.ValueType  # 2110
+    """Removes the thread from the FAQ. The asker still sees that the tutor's answer was endorsed."""
 
 class Moderation(_Moderation, metaclass=_ModerationEnumTypeWrapper): ...
 
@@ -915,6 +933,8 @@ MODERATION_HIDE: Moderation.ValueType  # 8
 """Hides a post from the class. For post 0, the thread becomes private."""
 MODERATION_SHOW: Moderation.ValueType  # 9
 """Approves a held post, shows a hidden one again, or keeps a reported one."""
+MODERATION_UNPUBLISH: Moderation.ValueType  # 2110
+"""Removes the thread from the FAQ. The asker still sees that the tutor's answer was endorsed."""
 Global___Moderation: _TypeAlias = Moderation  # noqa: Y015
 
 class _Study:
@@ -5693,6 +5713,31 @@ class Thread(_message.Message):
 Global___Thread: _TypeAlias = Thread  # noqa: Y015
 
 @_typing.final
+class FaqEntry(_message.Message):
+    """It has the id of its thread, but neither the asker nor files."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_FIELD_NUMBER: _builtins.int
+    ANSWER_FIELD_NUMBER: _builtins.int
+    question: _builtins.str
+    @_builtins.property
+    def answer(self) -> Global___Answer: ...
+    def __init__(
+        self,
+        *,
+        question: _builtins.str = ...,
+        answer: Global___Answer | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "question", b"question"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FaqEntry: _TypeAlias = FaqEntry  # noqa: Y015
+
+@_typing.final
 class Forum(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -7179,6 +7224,7 @@ class Item(_message.Message):
     GRADE_FIELD_NUMBER: _builtins.int
     QUERY_FIELD_NUMBER: _builtins.int
     THREAD_FIELD_NUMBER: _builtins.int
+    FAQ_ENTRY_FIELD_NUMBER: _builtins.int
     FORUM_FIELD_NUMBER: _builtins.int
     TUTOR_PASSAGE_FIELD_NUMBER: _builtins.int
     ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
@@ -7242,6 +7288,8 @@ class Item(_message.Message):
     def query(self) -> Global___Query: ...
     @_builtins.property
     def thread(self) -> Global___Thread: ...
+    @_builtins.property
+    def faq_entry(self) -> Global___FaqEntry: ...
     @_builtins.property
     def forum(self) -> Global___Forum: ...
     @_builtins.property
@@ -7346,6 +7394,7 @@ class Item(_message.Message):
         grade: Global___Grade | None = ...,
         query: Global___Query | None = ...,
         thread: Global___Thread | None = ...,
+        faq_entry: Global___FaqEntry | None = ...,
         forum: Global___Forum | None = ...,
         tutor_passage: Global___TutorPassage | None = ...,
         announcement: Global___Announcement | None = ...,
@@ -7393,11 +7442,11 @@ class Item(_message.Message):
         stack: Global___Stack | None = ...,
         paper: Global___Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -10305,6 +10354,7 @@ class NewThread(_message.Message):
     SUBJECT_ID_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     PUBLISHABLE_FIELD_NUMBER: _builtins.int
+    TIME_REQUEST_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     audience: Global___ThreadAudience.ValueType
     named: _builtins.bool
@@ -10317,6 +10367,10 @@ class NewThread(_message.Message):
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Their content may show who asks: warn the student."""
 
+    @_builtins.property
+    def time_request(self) -> Global___NewTimeRequest:
+        """Only with THREAD_AUDIENCE_INSTRUCTORS. The text may then be empty."""
+
     def __init__(
         self,
         *,
@@ -10326,14 +10380,42 @@ class NewThread(_message.Message):
         subject_id: _builtins.str = ...,
         files: _abc.Iterable[Global___File] | None = ...,
         publishable: _builtins.bool = ...,
+        time_request: Global___NewTimeRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["time_request", b"time_request"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "files", b"files", "named", b"named", "publishable", b"publishable", "subject_id", b"subject_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "files", b"files", "named", b"named", "publishable", b"publishable", "subject_id", b"subject_id", "text", b"text", "time_request", b"time_request"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewThread: _TypeAlias = NewThread  # noqa: Y015
+
+@_typing.final
+class NewTimeRequest(_message.Message):
+    """Replaces the student's waiting request for the same assignment. Assistants with PERMISSION_EXTENSIONS read its thread too."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp:
+        """In the future, and after the student's due date."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "due", b"due"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewTimeRequest: _TypeAlias = NewTimeRequest  # noqa: Y015
 
 @_typing.final
 class NewReply(_message.Message):
@@ -10347,6 +10429,9 @@ class NewReply(_message.Message):
     FILES_FIELD_NUMBER: _builtins.int
     PRIVATE_FIELD_NUMBER: _builtins.int
     ENDORSE_FIELD_NUMBER: _builtins.int
+    HANDOVER_FIELD_NUMBER: _builtins.int
+    CORRECTS_TUTOR_FIELD_NUMBER: _builtins.int
+    GAP_FIELD_NUMBER: _builtins.int
     thread_id: _builtins.str
     text: _builtins.str
     named: _builtins.bool
@@ -10355,8 +10440,18 @@ class NewReply(_message.Message):
     """The writer saw the thread as private. The reply then stays private, even if the staff have shown the thread again meanwhile."""
     endorse: _builtins.bool
     """For staff: also adds the reply to the FAQ. A private reply in a class thread is only stored."""
+    corrects_tutor: _builtins.bool
+    """For staff: the reply replaces the tutor's answer, and enters the FAQ unless the question is private."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
+    @_builtins.property
+    def handover(self) -> Global___Handover:
+        """For the asker: passes a question from the tutor to the staff. The text may be empty."""
+
+    @_builtins.property
+    def gap(self) -> Global___GapAnswer:
+        """For staff."""
+
     def __init__(
         self,
         *,
@@ -10366,16 +10461,70 @@ class NewReply(_message.Message):
         files: _abc.Iterable[Global___File] | None = ...,
         private: _builtins.bool = ...,
         endorse: _builtins.bool = ...,
+        handover: Global___Handover | None = ...,
+        corrects_tutor: _builtins.bool = ...,
+        gap: Global___GapAnswer | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "named", b"named"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "corrects_tutor", b"corrects_tutor", "gap", b"gap", "handover", b"handover", "named", b"named", "purpose", b"purpose"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "endorse", b"endorse", "files", b"files", "named", b"named", "private", b"private", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_named", b"_named", "corrects_tutor", b"corrects_tutor", "endorse", b"endorse", "files", b"files", "gap", b"gap", "handover", b"handover", "named", b"named", "private", b"private", "purpose", b"purpose", "text", b"text", "thread_id", b"thread_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__named: _TypeAlias = _typing.Literal["named"]  # noqa: Y015
     _WhichOneofArgType__named: _TypeAlias = _typing.Literal["_named", b"_named"]  # noqa: Y015
+    _WhichOneofReturnType_purpose: _TypeAlias = _typing.Literal["handover", "corrects_tutor", "gap"]  # noqa: Y015
+    _WhichOneofArgType_purpose: _TypeAlias = _typing.Literal["purpose", b"purpose"]  # noqa: Y015
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__named) -> _WhichOneofReturnType__named | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_purpose) -> _WhichOneofReturnType_purpose | None: ...
 
 Global___NewReply: _TypeAlias = NewReply  # noqa: Y015
+
+@_typing.final
+class Handover(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WITH_EARLIER_FIELD_NUMBER: _builtins.int
+    with_earlier: _builtins.bool
+    """The staff also get the earlier turns of the question: show them to the student first. Otherwise the question leaves its conversation."""
+    def __init__(
+        self,
+        *,
+        with_earlier: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["with_earlier", b"with_earlier"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Handover: _TypeAlias = Handover  # noqa: Y015
+
+@_typing.final
+class GapAnswer(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SAME_QUERY_IDS_FIELD_NUMBER: _builtins.int
+    WORDING_FIELD_NUMBER: _builtins.int
+    wording: _builtins.str
+    """With NewReply.endorse: how the FAQ shows the question. A private question can be published only with other words than its own."""
+    @_builtins.property
+    def same_query_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 1,000 further questions that get the same reply, without its files. They are not added to the FAQ."""
+
+    def __init__(
+        self,
+        *,
+        same_query_ids: _abc.Iterable[_builtins.str] | None = ...,
+        wording: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["same_query_ids", b"same_query_ids", "wording", b"wording"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GapAnswer: _TypeAlias = GapAnswer  # noqa: Y015
 
 @_typing.final
 class NewPostEdit(_message.Message):

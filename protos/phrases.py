@@ -40,6 +40,7 @@ ACTIONS = {
     "KIND_THREAD": "see threads",
     "KIND_TIMED_ATTEMPT": "see who is writing",
     "KIND_TRIAL": "see trials",
+    "KIND_TUTOR_TURN": "ask questions",
     "KIND_USER": "see users",
     "accept_sent_time": "accept the time at which work was sent",
     "add_first_administrator": "set up the classroom",

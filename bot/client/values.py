@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -65,6 +64,7 @@ __all__ = [
     "ExtraAttempts",
     "ExtraTime",
     "FailedTest",
+    "FaqEntry",
     "File",
     "FileDecision",
     "FinalGrade",
@@ -679,6 +679,13 @@ class FailedTest:
     name: str = ""
     failed: int = 0
     students: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FaqEntry:
+    id: str = ""
+    question: str = ""
+    answer: Answer
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -79,7 +79,7 @@ ABOUT_THE_CLASS = frozenset(
     }
 )
 """Even one such item can take the rows of everybody, which is too long for the event loop."""
-SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_QUERY})
+SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_FAQ, lms.KIND_QUERY})
 
 
 @dataclass(eq=False, repr=False)
@@ -329,9 +329,9 @@ class Reads:
         words = search.filter.words
         if kind == lms.KIND_MATERIAL:
             return await self._search.related_materials(words, search.now_ms, deadline)
-        if kind == lms.KIND_THREAD:
+        if kind == lms.KIND_THREAD and search.filter.threads != lms.THREAD_SELECTION_OWN:
             return await self._search.related_threads(search, deadline)
-        if kind == lms.KIND_QUERY:
+        if kind in (lms.KIND_THREAD, lms.KIND_QUERY):
             asked = await self._reader.read(lambda: [row.text for row in searched_questions(search)])
             return await self._search.similar(words, asked, deadline)
         known = await self._reader.read(lambda: [row.question for row in newest_faq()])

@@ -128,8 +128,15 @@ def _deciding(data: lms.NewTimeDecision, context: ApplyContext) -> Iterator[Effe
         yield Effect("HAS_TIME", student=query.asker_id, when=utc(current_ms))
 
 
+@effects_of("start_thread")
+def _starting_thread(data: lms.NewThread, context: ApplyContext) -> Iterator[Effect]:
+    yield from _asking_for_time(data.time_request, context)
+
+
 @effects_of("send_personal_message")
-def _asking_for_time(data: lms.NewPersonalMessage, context: ApplyContext) -> Iterator[Effect]:
+def _asking_for_time(
+    data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
+) -> Iterator[Effect]:
     if earlier := waiting_request(ids.ASSIGNMENT.number(data.assignment_id) or 0, context.author.username):
         yield Effect("REPLACES_TIME_REQUEST", when=utc(earlier.requested_due_ms))
 

@@ -20,6 +20,8 @@ from lms_cluster.classroom.questions.visibility import (
     readable_thread,
     shared_question,
 )
+from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION
+from lms_cluster.classroom.threads.writing import as_answer
 from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_number
 from protos import lms_pb2 as lms
@@ -33,9 +35,7 @@ from storage.state.sets import among, tuples
 without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
-# An approval names the text that it is for, and each step of moderation can be undone.
-without_effects("start_thread", "delete_posts", "mark_thread", "report_post")
-without_effects("moderate_thread", "set_forum_mode")
+without_effects("delete_posts", "mark_thread", "report_post", "set_forum_mode")
 without_effects("change_week", "order_weeks")
 
 
@@ -117,10 +117,24 @@ def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
 
 @effects_of("reply_in_thread")
 def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
-    if context.author.is_staff and not existing_question(data.thread_id).for_class:
-        yield from _answering(
-            lms.NewAnswer(query_id=data.thread_id, text=data.text, publish=data.endorse), context
-        )
+    if not context.author.is_staff or existing_question(data.thread_id).for_class:
+        return
+    if data.corrects_tutor:
+        yield from _correcting(lms.NewCorrection(query_id=data.thread_id), context)
+    else:
+        yield from _answering(as_answer(data), context)
+
+
+@effects_of("moderate_thread")
+def _moderating(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effect]:
+    """An approval that names its text needs no effects, and every other step can be undone."""
+    if data.action != lms.MODERATION_ENDORSE or data.text or context.version < FAQ_MODERATION_VERSION:
+        return
+    thread = readable_thread(data.thread_id, context)
+    post = readable_post(thread, data.post, context.author)
+    if post.is_staff_reply and not thread.row.for_class:
+        yield Effect("PUBLISHES_ANSWER", text=post.text)
+        yield from _faq_entry(thread.row, with_answer=False)
 
 
 @effects_of("resolve")

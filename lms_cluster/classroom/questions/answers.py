@@ -49,7 +49,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import require_text
+from lms_cluster.classroom.validation import first_post_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
@@ -111,7 +111,7 @@ def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
 def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """Gives the same answer to several questions. Only `query` is added to the FAQ."""
     others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
-    require_text("wording", data.wording, QUESTION_CHARACTERS_MAX, optional=not data.wording)
+    require_text("wording", data.wording, first_post_max(context.version), optional=not data.wording)
     given = _new_answer(query, data, context)
     if data.publish:
         if query.private and not data.wording:
@@ -241,7 +241,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
-    require_text("text", data.text, QUESTION_CHARACTERS_MAX)
+    require_text("text", data.text, first_post_max(context.version))
     _require_public(data.text, [query])
     replace_text(id_, ITEM, text_to_reword(query, data), data.text, context)
     query.wording = data.text
@@ -557,6 +557,14 @@ def find_faq(search: Search) -> list[lms.Item]:
             del given.parts[:]
         from_classroom.refresh(item, corrected.get(row.query_id) or row.question)
     return items
+
+
+@collection(lms.KIND_FAQ_ENTRY, ids=ids.QUERY, see_all=READERS, filters=["words"], windows=True)
+def find_faq_entries(search: Search) -> list[lms.Item]:
+    return [
+        lms.Item(id=item.id, faq_entry=lms.FaqEntry(question=item.query.text, answer=item.query.answers[0]))
+        for item in find_faq(search)
+    ]
 
 
 def _nameless(entry: KnownAnswer) -> lms.Answer:

@@ -19,10 +19,9 @@ from lms_cluster.classroom.questions.questions import (
 )
 from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.times import timestamp, utc
-from lms_cluster.classroom.validation import Fields, require_text
+from lms_cluster.classroom.validation import Fields, first_post_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUESTION_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.questions import Query, TimeRequest
 
@@ -41,16 +40,18 @@ GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLI
 def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
     """With an assignment and a date, it is a request for more time."""
     asks_for_time = bool(data.assignment_id) or data.HasField("due")
-    require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=asks_for_time)
+    require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
     require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
     query = store_question(data, context, private=True, named=True)
     if asks_for_time:
-        _add_request(query, data, context)
+        add_time_request(query, data, context)
     notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
     return context.accepted(question_item(query, own=True))
 
 
-def _add_request(query: Query, data: lms.NewPersonalMessage, context: ApplyContext) -> None:
+def add_time_request(
+    query: Query, data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
+) -> None:
     """A request never changes, so that staff decide on the date that they have read. A new one replaces the
     one that waits."""
     assignment = existing_assignment(data.assignment_id)

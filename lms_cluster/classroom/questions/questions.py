@@ -49,7 +49,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
 from lms_cluster.classroom.times import HOUR_MS, timestamp
-from lms_cluster.classroom.validation import Fields, require_text
+from lms_cluster.classroom.validation import Fields, first_post_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -251,7 +251,7 @@ def _answer_item(row: Answer, citations: Sequence[AnswerCitation]) -> lms.Answer
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
-    fields.text("text", data.text, QUESTION_CHARACTERS_MAX)
+    fields.text("text", data.text, first_post_max(context.version))
     fields.text("corrected", data.corrected, QUESTION_CHARACTERS_MAX, optional=not data.corrected)
     fields.one_of(
         "recipient", data.recipient, (lms.RECIPIENT_TUTOR, lms.RECIPIENT_INSTRUCTOR), "UNKNOWN_RECIPIENT"
@@ -547,15 +547,25 @@ def require_below_limit(
 def find_questions(search: Search) -> list[lms.Item]:
     """The filter `pending` selects unanswered questions, and for instructors those that wait for them. The
     filter `words` selects similar questions."""
+    return _find(search, reads_thread(search.principal, of_class=False))
+
+
+@collection(lms.KIND_TUTOR_TURN, ids=ids.QUERY, see_own=STUDENT | GROUP, action="ask questions", windows=True)
+def find_tutor_turns(search: Search) -> list[lms.Item]:
+    is_own = reads_thread(search.principal, of_class=False)
+    return _find(search, is_own & (Query.recipient == lms.RECIPIENT_TUTOR))
+
+
+def _find(search: Search, readable: Expression) -> list[lms.Item]:
     for_instructors = search.filter.pending and not search.own
     query = Query.select(Query, waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
-    query = query.where(reads_thread(search.principal, of_class=False))
+    query = query.where(readable)
     query = search.since(query, Query.asked_ms)
     if search.filter.pending:
         unanswered = ((Query.answered == 0) & (Query.resolved == 0)) | Query.number.in_(waiting_requests())
         query = query.where(unanswered if search.own else awaits_instructors())
     if search.filter.words:
-        query = query.where(Query.number.in_(_similar_questions(search)))
+        query = query.where(Query.number.in_(similar_questions(search)))
     page = search.page(query, Query.number)
     if for_instructors and search.window is not None and search.window.longest_waiting_first:
         page = page.order_by(SQL("waiting_ms"), Query.number)
@@ -637,7 +647,7 @@ def searched_questions(search: Search) -> list[Query]:
     return list(query.order_by(Query.number.desc()).limit(QUESTIONS_SEARCHED_MAX))
 
 
-def _similar_questions(search: Search) -> list[int]:
+def similar_questions(search: Search) -> list[int]:
     words = search.filter.words
     meant = search.meaning.similar_to(words)
     return [

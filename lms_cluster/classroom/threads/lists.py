@@ -14,10 +14,11 @@ from peewee import JOIN, Expression, ModelSelect, Tuple, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.deadlines.time_requests import waiting_requests
 from lms_cluster.classroom.operations import ItemFiles, collection, event_items
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
 from lms_cluster.classroom.questions.posts import HELD
-from lms_cluster.classroom.questions.questions import awaits_instructors, waiting_since
+from lms_cluster.classroom.questions.questions import awaits_instructors, similar_questions, waiting_since
 from lms_cluster.classroom.questions.visibility import is_public, reads_entry, reads_thread
 from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode
 from lms_cluster.classroom.threads.items import all_read_ms, excerpt_items, thread_items, title_of
@@ -38,7 +39,7 @@ RECENT: Final = 300
 RECENT_TO_TUTOR: Final = 2_000
 """A search reads so many of the newest questions to the tutor."""
 _ALL: Final = 2**31
-_WITH_TUTOR: Final = lms.THREAD_SELECTION_TUTOR, lms.THREAD_SELECTION_WITH_TUTOR
+_WITH_TUTOR: Final = lms.THREAD_SELECTION_TUTOR, lms.THREAD_SELECTION_WITH_TUTOR, lms.THREAD_SELECTION_OWN
 _Place = tuple[int, int, int]
 """Whether a thread is pinned, its time and its number. A list has the highest first."""
 
@@ -66,7 +67,7 @@ def find_threads(search: Search) -> list[lms.Item]:
     if search.keys is not None:
         numbers = sorted(set(map(int, search.keys)))
     elif search.filter.similar:
-        numbers = similar_threads(search) if search.after is None else []
+        numbers = _similar(search) if search.after is None else []
     elif search.window is not None:
         numbers = _window(search, search.window)
     else:
@@ -112,6 +113,12 @@ def find_forum(search: Search) -> list[lms.Item]:
         else forum.unanswered
     )
     return [lms.Item(id=FORUM_ID, forum=forum)] if search.includes(FORUM_ID) else []
+
+
+def _similar(search: Search) -> list[int]:
+    if search.filter.threads == lms.THREAD_SELECTION_OWN:
+        return similar_questions(search)[: search.limit] if search.own else []
+    return similar_threads(search)
 
 
 def _reads_whole(search: Search) -> Expression:
@@ -250,6 +257,10 @@ def _selected(search: Search) -> Sequence[Expression]:
             conditions.append(_needs_review(reader))
         case lms.THREAD_SELECTION_TUTOR:
             conditions.append(Query.recipient == lms.RECIPIENT_TUTOR)
+        case lms.THREAD_SELECTION_TIME_REQUESTS:
+            conditions.append(Query.number.in_(waiting_requests()))
+        case lms.THREAD_SELECTION_OWN:
+            conditions.append((Query.asker == reader.username) & ~Query.for_class)
         case unknown if unknown not in (lms.THREAD_SELECTION_UNSPECIFIED, lms.THREAD_SELECTION_WITH_TUTOR):
             raise invalid_field("filter.threads", "UNKNOWN_THREAD_OPTION")
     return conditions

@@ -10,7 +10,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
-from lms_cluster.classroom.questions.answers import endorse
+from lms_cluster.classroom.questions.answers import endorse, withdraw
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, Post, Thread, load_thread
 from lms_cluster.classroom.questions.questions import resolve
 from lms_cluster.classroom.questions.visibility import (
@@ -20,6 +20,7 @@ from lms_cluster.classroom.questions.visibility import (
     require_anonymous,
     require_class_thread,
 )
+from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION
 from lms_cluster.classroom.threads.answers import (
     end_endorsements,
     endorse_reply,
@@ -101,13 +102,13 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_UNENDORSE:
             end_endorsements([thread.row.number])
             Endorsement.delete().where(Endorsement.query == thread.row).execute()
+        case lms.MODERATION_UNPUBLISH if context.version >= FAQ_MODERATION_VERSION:
+            withdraw(lms.NewWithdrawal(query_id=thread.id), context)
         case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
             require_class_thread(thread)
             thread.change(question, pinned=data.action == lms.MODERATION_PIN)
-        case lms.MODERATION_CLOSE if not (thread.row.for_class or thread.row.resolved):
-            resolve(lms.NewResolution(query_id=thread.id), context)
         case lms.MODERATION_CLOSE:
-            thread.change(question, resolved=True, closed_by_asker=False)
+            _close(thread, context)
         case lms.MODERATION_REOPEN:
             thread.change(question, resolved=False, merged_into=0)
         case lms.MODERATION_MERGE:
@@ -118,7 +119,8 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
             _show(thread, post, context)
         case _:
             raise invalid_field("action", "UNKNOWN_THREAD_OPTION")
-    if thread.row.for_class:
+    # After UNPUBLISH, the tutor must not quote the replies of staff instead.
+    if thread.row.for_class and data.action != lms.MODERATION_UNPUBLISH:
         update_answer(thread.row.number)
     announce_change(thread, context, to_class=thread.is_public and post.state == SHOWN)
     context.detail = f"{lms.Moderation.Name(data.action).removeprefix('MODERATION_')} {post.number}"
@@ -139,6 +141,13 @@ def _endorse(thread: Thread, post: Post, context: ApplyContext) -> None:
     if post != thread.endorsed:
         endorse_reply(thread, post, context)
         _tell_author(thread, post, context)
+
+
+def _close(thread: Thread, context: ApplyContext) -> None:
+    if thread.row.for_class or thread.row.resolved:
+        thread.change(thread.posts[0], resolved=True, closed_by_asker=False)
+    else:
+        resolve(lms.NewResolution(query_id=thread.id), context)
 
 
 def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:

@@ -9,8 +9,9 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
-from lms_cluster.classroom.questions.answers import answer, edit_answer
+from lms_cluster.classroom.questions.answers import answer, correct, edit_answer
 from lms_cluster.classroom.questions.attachments import attach
+from lms_cluster.classroom.questions.personal_messages import add_time_request
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, SHOWN, Post, Thread, load_thread
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import (
@@ -31,7 +32,7 @@ from lms_cluster.classroom.threads.answers import (
 from lms_cluster.classroom.threads.forum import forum_mode, is_reported, may_edit, may_reply
 from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
 from lms_cluster.classroom.times import HOUR_MS
-from lms_cluster.classroom.validation import require_text
+from lms_cluster.classroom.validation import first_post_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
@@ -54,6 +55,7 @@ THREAD_CHARACTERS_MAX: Final = 300_000
     label="somebody asks a question",
     audit=AuditPolicy.NAMELESS,
     since=13,
+    new_fields={"NewThread.time_request": 14},
 )
 def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse:
     for_class = data.audience == lms.THREAD_AUDIENCE_CLASS
@@ -61,7 +63,10 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
     for_staff = is_personal or data.audience == lms.THREAD_AUDIENCE_STAFF
     if not (for_class or (for_staff and not context.author.is_staff)):
         raise invalid_field("audience", "UNKNOWN_THREAD_OPTION")
-    require_text("text", data.text, QUESTION_CHARACTERS_MAX)
+    asks_for_time = data.HasField("time_request")
+    if asks_for_time and not is_personal:
+        raise invalid_field("time_request", "UNKNOWN_THREAD_OPTION")
+    require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
     shows_name = data.named or is_personal or context.author.is_staff
     if for_staff:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=shows_name)
@@ -75,6 +80,8 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
         subject_id=_subject_id(data.subject_id, context),
         state=_admit(context, shows_name=shows_name, is_private=False) if for_class else SHOWN,
     )
+    if asks_for_time:
+        add_time_request(row, data.time_request, context)
     thread = load_thread(row.number)
     if for_class:
         announce_post(thread, thread.posts[0], context)
@@ -133,10 +140,13 @@ def _follow(thread: Thread, context: ApplyContext) -> lms.PostResponse:
     label="somebody replies in a thread",
     audit=AuditPolicy.NAMELESS,
     since=13,
+    new_fields={"NewReply.handover": 14, "NewReply.corrects_tutor": 14, "NewReply.gap": 14},
 )
 def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostResponse:
     thread, is_staff = readable_thread(data.thread_id, context), context.author.is_staff
-    require_text("text", data.text, TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX)
+    _require_purpose(thread, data, is_staff=is_staff)
+    characters_max = TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX
+    require_text("text", data.text, characters_max, optional=data.HasField("handover"))
     if data.endorse and not is_staff:
         raise invalid_field("endorse", "UNKNOWN_THREAD_OPTION")
     shows_name = is_staff or _chosen_name(thread, data, context)
@@ -147,15 +157,41 @@ def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostRespon
             context.action = "answer"
             endorse_reply(thread, thread.posts[-1], context)
         announce_post(thread, thread.posts[-1], context)
+    elif data.corrects_tutor:
+        context.action = "correct"
+        correct(lms.NewCorrection(query_id=thread.id, text=data.text, files=data.files), context)
     elif is_staff:
         context.action = "answer"
-        answer(
-            lms.NewAnswer(query_id=thread.id, text=data.text, publish=data.endorse, files=data.files), context
-        )
+        answer(as_answer(data), context)
     else:
         context.action = "follow_up"
-        follow_up(lms.NewFollowUp(query_id=thread.id, text=data.text, files=data.files), context)
+        added = lms.NewFollowUp(
+            query_id=thread.id, text=data.text, files=data.files, with_earlier=data.handover.with_earlier
+        )
+        follow_up(added, context)
     return _follow(thread, context)
+
+
+def as_answer(data: lms.NewReply) -> lms.NewAnswer:
+    return lms.NewAnswer(
+        query_id=data.thread_id,
+        text=data.text,
+        publish=data.endorse,
+        files=data.files,
+        same_query_ids=data.gap.same_query_ids,
+        wording=data.gap.wording,
+    )
+
+
+def _require_purpose(thread: Thread, data: lms.NewReply, *, is_staff: bool) -> None:
+    """Raises LmsError CLASS_THREAD, INVALID_FIELD."""
+    if (purpose := data.WhichOneof("purpose")) is None:
+        return
+    if thread.row.for_class:
+        raise lms_error("CLASS_THREAD", question=thread.id)
+    is_for_staff = purpose != "handover"
+    if is_for_staff != is_staff:
+        raise invalid_field(purpose, "UNKNOWN_THREAD_OPTION")
 
 
 def _chosen_name(thread: Thread, data: lms.NewReply, context: ApplyContext) -> bool:
@@ -218,7 +254,8 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     is_correction = has_history and context.author.is_staff and bool(post.text)
     if is_with_staff or not (is_correction or may_edit(thread, post, context.author, forum_mode())):
         raise lms_error("POST_NOT_EDITABLE")
-    require_text("text", data.text, TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX)
+    reply_max = TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX
+    require_text("text", data.text, reply_max if post.number else first_post_max(context.version))
     mark = own_mark(number, context)
     if mark.edits >= EDITS_MAX and not context.author.is_staff:
         raise lms_error("TOO_MANY_EDITS", item=thread.id, max=EDITS_MAX)

@@ -106,7 +106,7 @@ def test_the_hourly_limits_of_named_and_anonymous_messages_are_apart(course: Cou
     course.question("bob")
 
 
-@pytest.mark.parametrize("text", ["", " ", "x" * 2_001, "a\0b"])
+@pytest.mark.parametrize("text", ["", " ", "x" * 10_001, "a\0b"])
 def test_a_message_needs_a_valid_text(course: Course, text: str) -> None:
     assert course.refused("ann", send_personal_message={"text": text}).reason == "INVALID_FIELD"
 

@@ -370,7 +370,7 @@ def test_twenty_questions_an_hour_are_enough_and_the_refusal_says_when_to_come_b
     )
 
 
-@pytest.mark.parametrize("text", ["", "  \n", "x" * 2_001, "a\x00b"])
+@pytest.mark.parametrize("text", ["", "  \n", "x" * 10_001, "a\x00b"])
 def test_what_cannot_be_asked_is_refused_and_costs_nothing(course: Course, text: str) -> None:
     assert course.refused("ann", ask=NewQuery(text=text, recipient=RECIPIENT_TUTOR)).reason == "INVALID_FIELD"
     assert course.ids("ann", KIND_QUERY) == []
