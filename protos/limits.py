@@ -175,7 +175,9 @@ LETTER_CHARACTERS_MAX = 20
 LOW_TOTAL_PERCENT = 60
 """Unless staff ask otherwise, a student with a total below this is falling behind."""
 QUIET_DAYS = 14
-"""Unless staff ask otherwise, a student without activity for so many days is falling behind."""
+"""Unless staff ask otherwise, a student without activity for so many days is inactive."""
+MISSING_NAMED_MAX = 10
+"""The missing assignments that a list names for each student."""
 
 SCORE_CHANGES_MAX = 20
 """The changed scores that a response lists."""

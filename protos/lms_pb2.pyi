@@ -139,6 +139,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
     KIND_GRADE_GRID: _Kind.ValueType  # 1560
     """Only for staff. One item, with the id "grid"."""
+    KIND_STUDENT_LIST: _Kind.ValueType  # 2120
+    """One item, with the id "students": those who meet `Filter.selection`. A student gets at most their own row, without drafts."""
     KIND_SCHEDULED: _Kind.ValueType  # 190
     """Only for staff: the materials and announcements that are published later."""
     KIND_WEEK: _Kind.ValueType  # 1940
@@ -234,6 +236,8 @@ KIND_BEHIND: Kind.ValueType  # 172
 """Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
 KIND_GRADE_GRID: Kind.ValueType  # 1560
 """Only for staff. One item, with the id "grid"."""
+KIND_STUDENT_LIST: Kind.ValueType  # 2120
+"""One item, with the id "students": those who meet `Filter.selection`. A student gets at most their own row, without drafts."""
 KIND_SCHEDULED: Kind.ValueType  # 190
 """Only for staff: the materials and announcements that are published later."""
 KIND_WEEK: Kind.ValueType  # 1940
@@ -878,6 +882,16 @@ class _CellStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_CellState.V
     """An attempt waits for its grade."""
     CELL_STATE_EXCUSED: _CellState.ValueType  # 16
     CELL_STATE_EMPTY: _CellState.ValueType  # 32
+    CELL_STATE_HANDED_IN: _CellState.ValueType  # 64
+    """The following states are only for selections; a GridCell has none of them.
+    There is work, or there are points for work that was not handed in here.
+    """
+    CELL_STATE_OUTSTANDING: _CellState.ValueType  # 128
+    """Neither handed in nor excused, whether it is due or not."""
+    CELL_STATE_GRADED: _CellState.ValueType  # 256
+    """It has a score."""
+    CELL_STATE_MISSED_EXAM: _CellState.ValueType  # 512
+    """Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
 
 class CellState(_CellState, metaclass=_CellStateEnumTypeWrapper):
     """Each is a bit."""
@@ -890,7 +904,46 @@ CELL_STATE_UNGRADED: CellState.ValueType  # 8
 """An attempt waits for its grade."""
 CELL_STATE_EXCUSED: CellState.ValueType  # 16
 CELL_STATE_EMPTY: CellState.ValueType  # 32
+CELL_STATE_HANDED_IN: CellState.ValueType  # 64
+"""The following states are only for selections; a GridCell has none of them.
+There is work, or there are points for work that was not handed in here.
+"""
+CELL_STATE_OUTSTANDING: CellState.ValueType  # 128
+"""Neither handed in nor excused, whether it is due or not."""
+CELL_STATE_GRADED: CellState.ValueType  # 256
+"""It has a score."""
+CELL_STATE_MISSED_EXAM: CellState.ValueType  # 512
+"""Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
 Global___CellState: _TypeAlias = CellState  # noqa: Y015
+
+class _ConcernKind:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ConcernKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConcernKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    CONCERN_KIND_UNSPECIFIED: _ConcernKind.ValueType  # 0
+    CONCERN_KIND_MISSED_EXAM: _ConcernKind.ValueType  # 1
+    CONCERN_KIND_ZERO_IN_EXAM: _ConcernKind.ValueType  # 2
+    """0 points without a scanned paper. The student may have taken part."""
+    CONCERN_KIND_LOW_TOTAL: _ConcernKind.ValueType  # 3
+    CONCERN_KIND_MISSING_WORK: _ConcernKind.ValueType  # 4
+    CONCERN_KIND_INACTIVE: _ConcernKind.ValueType  # 5
+    CONCERN_KIND_OFTEN_ABSENT: _ConcernKind.ValueType  # 6
+    """More often absent than present."""
+
+class ConcernKind(_ConcernKind, metaclass=_ConcernKindEnumTypeWrapper): ...
+
+CONCERN_KIND_UNSPECIFIED: ConcernKind.ValueType  # 0
+CONCERN_KIND_MISSED_EXAM: ConcernKind.ValueType  # 1
+CONCERN_KIND_ZERO_IN_EXAM: ConcernKind.ValueType  # 2
+"""0 points without a scanned paper. The student may have taken part."""
+CONCERN_KIND_LOW_TOTAL: ConcernKind.ValueType  # 3
+CONCERN_KIND_MISSING_WORK: ConcernKind.ValueType  # 4
+CONCERN_KIND_INACTIVE: ConcernKind.ValueType  # 5
+CONCERN_KIND_OFTEN_ABSENT: ConcernKind.ValueType  # 6
+"""More often absent than present."""
+Global___ConcernKind: _TypeAlias = ConcernKind  # noqa: Y015
 
 class _Moderation:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -7001,9 +7054,7 @@ class Behind(_message.Message):
 
     @_builtins.property
     def active_at(self) -> _timestamp_pb2.Timestamp:
-        """The latest sign-in, submission, answer in a quiz or first opening of a material. Questions do not count, because that would show
-        who asked. Absent if there was none.
-        """
+        """The start of the day, in UTC, of the last activity; see StudentRow.inactive_days. Absent if there was none."""
 
     def __init__(
         self,
@@ -7251,6 +7302,7 @@ class Item(_message.Message):
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     BEHIND_FIELD_NUMBER: _builtins.int
     GRADE_GRID_FIELD_NUMBER: _builtins.int
+    STUDENT_LIST_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
     WEEK_FIELD_NUMBER: _builtins.int
     DIVISION_FIELD_NUMBER: _builtins.int
@@ -7345,6 +7397,8 @@ class Item(_message.Message):
     @_builtins.property
     def grade_grid(self) -> Global___GradeGrid: ...
     @_builtins.property
+    def student_list(self) -> Global___StudentList: ...
+    @_builtins.property
     def scheduled(self) -> Global___Scheduled: ...
     @_builtins.property
     def week(self) -> Global___Week: ...
@@ -7421,6 +7475,7 @@ class Item(_message.Message):
         late_days: Global___LateDays | None = ...,
         behind: Global___Behind | None = ...,
         grade_grid: Global___GradeGrid | None = ...,
+        student_list: Global___StudentList | None = ...,
         scheduled: Global___Scheduled | None = ...,
         week: Global___Week | None = ...,
         division: Global___Division | None = ...,
@@ -7442,11 +7497,11 @@ class Item(_message.Message):
         stack: Global___Stack | None = ...,
         paper: Global___Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "student_list", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -10016,6 +10071,380 @@ class GridFilter(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GridFilter: _TypeAlias = GridFilter  # noqa: Y015
+
+@_typing.final
+class Selection(_message.Message):
+    """The students of the class who meet all conditions that are set, and `Filter.sections`. Points and percentages are in hundredths."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAMES_FIELD_NUMBER: _builtins.int
+    WORDS_FIELD_NUMBER: _builtins.int
+    TEAMMATE_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    STATES_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    SCORE_PERCENT_FIELD_NUMBER: _builtins.int
+    EXTENSION_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    ABSENCES_FIELD_NUMBER: _builtins.int
+    ATTENDANCE_FIELD_NUMBER: _builtins.int
+    INACTIVE_DAYS_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
+    BEHIND_FIELD_NUMBER: _builtins.int
+    SORT_BY_FIELD_NUMBER: _builtins.int
+    DESCENDING_FIELD_NUMBER: _builtins.int
+    words: _builtins.str
+    """Part of the username or the name."""
+    teammate: _builtins.str
+    """The members of the team of the student with this username."""
+    assignment_id: _builtins.str
+    """The assignment of `teammate`, `states`, `extension` and the score. Without it, any assignment can meet each of the first three."""
+    extension: _builtins.bool
+    """This and the next five compare the field of StudentRow with the same name."""
+    register_id: _builtins.str
+    """The register of `absences` and `attendance`. Empty for all together."""
+    sort_by: _builtins.str
+    """"name", "section", the name of a field with Bounds, or the id of an assignment. Students without a value come last.
+    Empty: by family name, or with `behind` the gravest first.
+    """
+    descending: _builtins.bool
+    @_builtins.property
+    def usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def states(self) -> _containers.RepeatedScalarFieldContainer[Global___CellState.ValueType]:
+        """The work has one of these states."""
+
+    @_builtins.property
+    def score(self) -> Global___Bounds:
+        """In points, after the late penalty."""
+
+    @_builtins.property
+    def score_percent(self) -> Global___Bounds: ...
+    @_builtins.property
+    def total(self) -> Global___Bounds: ...
+    @_builtins.property
+    def missing(self) -> Global___Bounds: ...
+    @_builtins.property
+    def absences(self) -> Global___Bounds: ...
+    @_builtins.property
+    def attendance(self) -> Global___Bounds: ...
+    @_builtins.property
+    def inactive_days(self) -> Global___Bounds: ...
+    @_builtins.property
+    def behind(self) -> Global___BehindLimits:
+        """Only for staff: the students who are falling behind."""
+
+    def __init__(
+        self,
+        *,
+        usernames: _abc.Iterable[_builtins.str] | None = ...,
+        words: _builtins.str = ...,
+        teammate: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        states: _abc.Iterable[Global___CellState.ValueType] | None = ...,
+        score: Global___Bounds | None = ...,
+        score_percent: Global___Bounds | None = ...,
+        extension: _builtins.bool | None = ...,
+        total: Global___Bounds | None = ...,
+        missing: Global___Bounds | None = ...,
+        absences: Global___Bounds | None = ...,
+        attendance: Global___Bounds | None = ...,
+        inactive_days: Global___Bounds | None = ...,
+        register_id: _builtins.str = ...,
+        behind: Global___BehindLimits | None = ...,
+        sort_by: _builtins.str = ...,
+        descending: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "attendance", b"attendance", "behind", b"behind", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "score", b"score", "score_percent", b"score_percent", "total", b"total"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "assignment_id", b"assignment_id", "attendance", b"attendance", "behind", b"behind", "descending", b"descending", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "register_id", b"register_id", "score", b"score", "score_percent", b"score_percent", "sort_by", b"sort_by", "states", b"states", "teammate", b"teammate", "total", b"total", "usernames", b"usernames", "words", b"words"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__extension: _TypeAlias = _typing.Literal["extension"]  # noqa: Y015
+    _WhichOneofArgType__extension: _TypeAlias = _typing.Literal["_extension", b"_extension"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__extension) -> _WhichOneofReturnType__extension | None: ...
+
+Global___Selection: _TypeAlias = Selection  # noqa: Y015
+
+@_typing.final
+class Bounds(_message.Message):
+    """A student without a value, such as a score, meets no bound."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BELOW_FIELD_NUMBER: _builtins.int
+    ABOVE_FIELD_NUMBER: _builtins.int
+    AT_LEAST_FIELD_NUMBER: _builtins.int
+    AT_MOST_FIELD_NUMBER: _builtins.int
+    below: _builtins.int
+    above: _builtins.int
+    at_least: _builtins.int
+    at_most: _builtins.int
+    def __init__(
+        self,
+        *,
+        below: _builtins.int | None = ...,
+        above: _builtins.int | None = ...,
+        at_least: _builtins.int | None = ...,
+        at_most: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_above", b"_above", "_at_least", b"_at_least", "_at_most", b"_at_most", "_below", b"_below", "above", b"above", "at_least", b"at_least", "at_most", b"at_most", "below", b"below"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_above", b"_above", "_at_least", b"_at_least", "_at_most", b"_at_most", "_below", b"_below", "above", b"above", "at_least", b"at_least", "at_most", b"at_most", "below", b"below"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__above: _TypeAlias = _typing.Literal["above"]  # noqa: Y015
+    _WhichOneofArgType__above: _TypeAlias = _typing.Literal["_above", b"_above"]  # noqa: Y015
+    _WhichOneofReturnType__at_least: _TypeAlias = _typing.Literal["at_least"]  # noqa: Y015
+    _WhichOneofArgType__at_least: _TypeAlias = _typing.Literal["_at_least", b"_at_least"]  # noqa: Y015
+    _WhichOneofReturnType__at_most: _TypeAlias = _typing.Literal["at_most"]  # noqa: Y015
+    _WhichOneofArgType__at_most: _TypeAlias = _typing.Literal["_at_most", b"_at_most"]  # noqa: Y015
+    _WhichOneofReturnType__below: _TypeAlias = _typing.Literal["below"]  # noqa: Y015
+    _WhichOneofArgType__below: _TypeAlias = _typing.Literal["_below", b"_below"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__above) -> _WhichOneofReturnType__above | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__at_least) -> _WhichOneofReturnType__at_least | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__at_most) -> _WhichOneofReturnType__at_most | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__below) -> _WhichOneofReturnType__below | None: ...
+
+Global___Bounds: _TypeAlias = Bounds  # noqa: Y015
+
+@_typing.final
+class BehindLimits(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BELOW_PERCENT_FIELD_NUMBER: _builtins.int
+    QUIET_DAYS_FIELD_NUMBER: _builtins.int
+    below_percent: _builtins.int
+    """A total below this whole percentage is low. Absent: 60."""
+    quiet_days: _builtins.int
+    """So many days without activity are too many. 0: 14."""
+    def __init__(
+        self,
+        *,
+        below_percent: _builtins.int | None = ...,
+        quiet_days: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "quiet_days", b"quiet_days"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
+    _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__below_percent) -> _WhichOneofReturnType__below_percent | None: ...
+
+Global___BehindLimits: _TypeAlias = BehindLimits  # noqa: Y015
+
+@_typing.final
+class StudentList(_message.Message):
+    """The result of a Selection. Points and percentages are in hundredths, and for staff they include drafts."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ROWS_FIELD_NUMBER: _builtins.int
+    CLASS_SIZE_FIELD_NUMBER: _builtins.int
+    AVERAGE_TOTAL_FIELD_NUMBER: _builtins.int
+    AVERAGE_SCORE_FIELD_NUMBER: _builtins.int
+    ASSIGNMENTS_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_FIELD_NUMBER: _builtins.int
+    LEFT_OUT_IDS_FIELD_NUMBER: _builtins.int
+    class_size: _builtins.int
+    """The number of students in the class, or in `Filter.sections`. 1 for a student."""
+    average_total: _builtins.int
+    """The means of the rows that have a value."""
+    average_score: _builtins.int
+    @_builtins.property
+    def rows(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentRow]: ...
+    @_builtins.property
+    def assignments(self) -> _containers.RepeatedCompositeFieldContainer[Global___GridColumn]:
+        """The columns of the gradebook, which have the titles for the ids in this message."""
+
+    @_builtins.property
+    def assignment(self) -> Global___GridColumn:
+        """The one that the selection names."""
+
+    @_builtins.property
+    def left_out_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """With Selection.behind: the work that is no reason, because nearly nobody has done it."""
+
+    def __init__(
+        self,
+        *,
+        rows: _abc.Iterable[Global___StudentRow] | None = ...,
+        class_size: _builtins.int = ...,
+        average_total: _builtins.int | None = ...,
+        average_score: _builtins.int | None = ...,
+        assignments: _abc.Iterable[Global___GridColumn] | None = ...,
+        assignment: Global___GridColumn | None = ...,
+        left_out_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "average_score", b"average_score", "average_total", b"average_total"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "assignments", b"assignments", "average_score", b"average_score", "average_total", b"average_total", "class_size", b"class_size", "left_out_ids", b"left_out_ids", "rows", b"rows"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__average_score: _TypeAlias = _typing.Literal["average_score"]  # noqa: Y015
+    _WhichOneofArgType__average_score: _TypeAlias = _typing.Literal["_average_score", b"_average_score"]  # noqa: Y015
+    _WhichOneofReturnType__average_total: _TypeAlias = _typing.Literal["average_total"]  # noqa: Y015
+    _WhichOneofArgType__average_total: _TypeAlias = _typing.Literal["_average_total", b"_average_total"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__average_score) -> _WhichOneofReturnType__average_score | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__average_total) -> _WhichOneofReturnType__average_total | None: ...
+
+Global___StudentList: _TypeAlias = StudentList  # noqa: Y015
+
+@_typing.final
+class StudentRow(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAME_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    LETTER_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    MISSING_IDS_FIELD_NUMBER: _builtins.int
+    PRESENT_FIELD_NUMBER: _builtins.int
+    ABSENCES_FIELD_NUMBER: _builtins.int
+    ATTENDANCE_FIELD_NUMBER: _builtins.int
+    INACTIVE_DAYS_FIELD_NUMBER: _builtins.int
+    WAS_ACTIVE_FIELD_NUMBER: _builtins.int
+    EXTENSION_FIELD_NUMBER: _builtins.int
+    WORK_FIELD_NUMBER: _builtins.int
+    CONCERNS_FIELD_NUMBER: _builtins.int
+    username: _builtins.str
+    name: _builtins.str
+    total: _builtins.int
+    """The course total; if there is none, the share of the points of all grades. Absent without a grade."""
+    letter: _builtins.str
+    missing: _builtins.int
+    """The number of assignments with CELL_STATE_MISSING or CELL_STATE_MISSED_EXAM, and the first ten of them."""
+    present: _builtins.int
+    absences: _builtins.int
+    """Without the excused ones."""
+    attendance: _builtins.int
+    """`present` as a percentage of both. Absent if both are 0."""
+    inactive_days: _builtins.int
+    """The days, in UTC, since the latest sign-in, own submission, answer in a quiz, attendance or first opening of a material.
+    Questions and posts do not count, and there is no time of day, because either could show who wrote anonymously.
+    """
+    was_active: _builtins.bool
+    """If false, `inactive_days` counts from the creation of the account."""
+    extension: _builtins.bool
+    """Has a personal extension for the named assignment, or without one for any. Extra time and a section's date are none."""
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def missing_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def work(self) -> Global___StudentWork:
+        """Only if the selection names an assignment."""
+
+    @_builtins.property
+    def concerns(self) -> _containers.RepeatedCompositeFieldContainer[Global___Concern]:
+        """Only with Selection.behind: the reasons, the gravest first."""
+
+    def __init__(
+        self,
+        *,
+        username: _builtins.str = ...,
+        name: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+        total: _builtins.int | None = ...,
+        letter: _builtins.str = ...,
+        missing: _builtins.int = ...,
+        missing_ids: _abc.Iterable[_builtins.str] | None = ...,
+        present: _builtins.int = ...,
+        absences: _builtins.int = ...,
+        attendance: _builtins.int | None = ...,
+        inactive_days: _builtins.int = ...,
+        was_active: _builtins.bool = ...,
+        extension: _builtins.bool = ...,
+        work: Global___StudentWork | None = ...,
+        concerns: _abc.Iterable[Global___Concern] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "attendance", b"attendance", "total", b"total", "work", b"work"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "absences", b"absences", "attendance", b"attendance", "concerns", b"concerns", "extension", b"extension", "inactive_days", b"inactive_days", "letter", b"letter", "missing", b"missing", "missing_ids", b"missing_ids", "name", b"name", "present", b"present", "sections", b"sections", "total", b"total", "username", b"username", "was_active", b"was_active", "work", b"work"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__attendance: _TypeAlias = _typing.Literal["attendance"]  # noqa: Y015
+    _WhichOneofArgType__attendance: _TypeAlias = _typing.Literal["_attendance", b"_attendance"]  # noqa: Y015
+    _WhichOneofReturnType__total: _TypeAlias = _typing.Literal["total"]  # noqa: Y015
+    _WhichOneofArgType__total: _TypeAlias = _typing.Literal["_total", b"_total"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__attendance) -> _WhichOneofReturnType__attendance | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__total) -> _WhichOneofReturnType__total | None: ...
+
+Global___StudentRow: _TypeAlias = StudentRow  # noqa: Y015
+
+@_typing.final
+class StudentWork(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STATES_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
+    HAS_MORE_TIME_FIELD_NUMBER: _builtins.int
+    score: _builtins.int
+    """After the late penalty. Absent without a grade, and if the student is excused."""
+    has_more_time: _builtins.bool
+    """`due` is later than that of the class, and has not passed."""
+    @_builtins.property
+    def states(self) -> _containers.RepeatedScalarFieldContainer[Global___CellState.ValueType]: ...
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp:
+        """The student's own due date."""
+
+    def __init__(
+        self,
+        *,
+        states: _abc.Iterable[Global___CellState.ValueType] | None = ...,
+        score: _builtins.int | None = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
+        has_more_time: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "due", b"due", "score", b"score"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "due", b"due", "has_more_time", b"has_more_time", "score", b"score", "states", b"states"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__score: _TypeAlias = _typing.Literal["score"]  # noqa: Y015
+    _WhichOneofArgType__score: _TypeAlias = _typing.Literal["_score", b"_score"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__score) -> _WhichOneofReturnType__score | None: ...
+
+Global___StudentWork: _TypeAlias = StudentWork  # noqa: Y015
+
+@_typing.final
+class Concern(_message.Message):
+    """A reason why a student is falling behind."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_IDS_FIELD_NUMBER: _builtins.int
+    kind: Global___ConcernKind.ValueType
+    count: _builtins.int
+    """For work and exams: their number, and the first ten."""
+    @_builtins.property
+    def assignment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        kind: Global___ConcernKind.ValueType = ...,
+        count: _builtins.int = ...,
+        assignment_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "count", b"count", "kind", b"kind"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Concern: _TypeAlias = Concern  # noqa: Y015
 
 @_typing.final
 class GridColumn(_message.Message):
@@ -13051,6 +13480,7 @@ class Filter(_message.Message):
     BELOW_PERCENT_FIELD_NUMBER: _builtins.int
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     GRID_FIELD_NUMBER: _builtins.int
+    SELECTION_FIELD_NUMBER: _builtins.int
     OWN_SHARE_FIELD_NUMBER: _builtins.int
     TOTAL_QUESTION_FIELD_NUMBER: _builtins.int
     PROPOSAL_FIELD_NUMBER: _builtins.int
@@ -13134,6 +13564,10 @@ class Filter(_message.Message):
     @_builtins.property
     def grid(self) -> Global___GridFilter: ...
     @_builtins.property
+    def selection(self) -> Global___Selection:
+        """For KIND_STUDENT_LIST and KIND_GRADE_GRID. For the grid, it replaces `words`, and the states and the order of `grid`."""
+
+    @_builtins.property
     def total_question(self) -> Global___TotalQuestion:
         """For KIND_PROGRESS of one student, who is the caller or `student`: with Progress.parts, and with Progress.needed if there is a goal."""
 
@@ -13171,6 +13605,7 @@ class Filter(_message.Message):
         below_percent: _builtins.int | None = ...,
         quiet_days: _builtins.int = ...,
         grid: Global___GridFilter | None = ...,
+        selection: Global___Selection | None = ...,
         own_share: _builtins.bool = ...,
         total_question: Global___TotalQuestion | None = ...,
         proposal: Global___TotalProposal | None = ...,
@@ -13180,9 +13615,9 @@ class Filter(_message.Message):
         lost_time: _builtins.bool = ...,
         comment_id: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "grid", b"grid", "proposal", b"proposal", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "grid", b"grid", "proposal", b"proposal", "selection", b"selection", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "selection", b"selection", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

@@ -33,6 +33,7 @@ ACTIONS = {
     "KIND_SECTION": "see sections",
     "KIND_STACK": "see scans",
     "KIND_STATISTICS": "see statistics",
+    "KIND_STUDENT_LIST": "select students",
     "KIND_SUBMISSION": "see submissions",
     "KIND_TEAM": "see teams",
     "KIND_TEST_ENVIRONMENT": "see the environments for tests",

@@ -24,6 +24,7 @@ from bot.client.questions import KnownAnswer, QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
 from bot.client.schedule import ScheduleCalls
 from bot.client.sections import SectionCalls
+from bot.client.selection import SelectionCalls
 from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change
@@ -59,6 +60,7 @@ class LmsClient(
     GradingQueueCalls,
     CourseTotalCalls,
     GradeGridCalls,
+    SelectionCalls,
     SyllabusCalls,
     QuestionCalls,
     ThreadCalls,

@@ -115,7 +115,7 @@ _BY_SECTION = frozenset(
     {
         *(lms_pb2.KIND_USER, lms_pb2.KIND_SUBMISSION, lms_pb2.KIND_GRADE, lms_pb2.KIND_REGRADE),
         *(lms_pb2.KIND_EXTENSION, lms_pb2.KIND_TEAM, lms_pb2.KIND_PROGRESS, lms_pb2.KIND_STATISTICS),
-        lms_pb2.KIND_GRADE_GRID,
+        *(lms_pb2.KIND_GRADE_GRID, lms_pb2.KIND_STUDENT_LIST),
     }
 )
 _WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "quiz_hand_in"})

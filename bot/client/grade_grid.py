@@ -6,24 +6,19 @@ from collections.abc import Sequence
 
 from bot.client.connection import Calls, post_request, receipt
 from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import CellVersion, GradeGrid, ScoreEdit
+from bot.client.values import CellVersion, GradeGrid, ScoreEdit, Selection
 from protos import lms_pb2
 
 
 class GradeGridCalls(Calls):
-    async def grade_grid(
-        self,
-        row_count: int,
-        *,
-        assignment_id: str = "",
-        words: str = "",
-        states: int = 0,
-        sort_by: str = "",
-        descending: bool = False,
-    ) -> GradeGrid:
-        """Returns all matching students, and the rows of the first ones."""
-        grid = lms_pb2.GridFilter(sort_by=sort_by, descending=descending, states=states, row_count=row_count)
-        return await self._grid(lms_pb2.Filter(assignment_id=assignment_id, words=words, grid=grid))
+    async def grade_grid(self, row_count: int, selection: Selection, assignment_id: str = "") -> GradeGrid:
+        """Returns all selected students, and the rows of the first ones. `assignment_id`: the only column."""
+        wanted = lms_pb2.Filter(
+            assignment_id=assignment_id,
+            selection=to_message(lms_pb2.Selection, selection),
+            grid=lms_pb2.GridFilter(row_count=row_count),
+        )
+        return await self._grid(wanted)
 
     async def grid_rows(self, students: Sequence[str], assignment_id: str = "") -> GradeGrid:
         return await self._grid(lms_pb2.Filter(assignment_id=assignment_id, people=students))

@@ -8,6 +8,7 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
+from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -41,8 +42,13 @@ __all__ = [
     "Autograder",
     "AutograderSettings",
     "Behind",
+    "BehindLimits",
+    "Bounds",
+    "CellState",
     "CellVersion",
     "Comment",
+    "Concern",
+    "ConcernKind",
     "CopiedAssignment",
     "CorrectedTotal",
     "CorrectedTotals",
@@ -153,10 +159,14 @@ __all__ = [
     "ScoreEdit",
     "Section",
     "SectionDue",
+    "Selection",
     "SetupCheck",
     "Share",
     "SpentLateDays",
     "Stack",
+    "StudentList",
+    "StudentRow",
+    "StudentWork",
     "Study",
     "Submission",
     "TeamMember",
@@ -449,6 +459,33 @@ class Behind:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class BehindLimits:
+    below_percent: int | None = None
+    quiet_days: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Bounds:
+    below: int | None = None
+    above: int | None = None
+    at_least: int | None = None
+    at_most: int | None = None
+
+
+class CellState(Enum):
+    DRAFT = "draft"
+    LATE = "late"
+    MISSING = "missing"
+    UNGRADED = "ungraded"
+    EXCUSED = "excused"
+    EMPTY = "empty"
+    HANDED_IN = "handed_in"
+    OUTSTANDING = "outstanding"
+    GRADED = "graded"
+    MISSED_EXAM = "missed_exam"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class CellVersion:
     value: int = 0
     deducted: int = 0
@@ -480,6 +517,22 @@ class Comment:
     uses: int = 0
     bonuses: tuple[Deduction, ...] = ()
     assignment_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Concern:
+    kind: ConcernKind
+    count: int = 0
+    assignment_ids: tuple[str, ...] = ()
+
+
+class ConcernKind(Enum):
+    MISSED_EXAM = "missed_exam"
+    ZERO_IN_EXAM = "zero_in_exam"
+    LOW_TOTAL = "low_total"
+    MISSING_WORK = "missing_work"
+    INACTIVE = "inactive"
+    OFTEN_ABSENT = "often_absent"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1661,6 +1714,27 @@ class SectionDue:
     cutoff: datetime | None = None
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Selection:
+    usernames: tuple[str, ...] = ()
+    words: str = ""
+    teammate: str = ""
+    assignment_id: str = ""
+    states: tuple[CellState, ...] = ()
+    score: Bounds | None = None
+    score_percent: Bounds | None = None
+    extension: bool | None = None
+    total: Bounds | None = None
+    missing: Bounds | None = None
+    absences: Bounds | None = None
+    attendance: Bounds | None = None
+    inactive_days: Bounds | None = None
+    register_id: str = ""
+    behind: BehindLimits | None = None
+    sort_by: str = ""
+    descending: bool = False
+
+
 class SetupCheck(Enum):
     STARTER = "starter"
     SOLUTION = "solution"
@@ -1716,6 +1790,45 @@ class StatisticsFields:
     comparisons: tuple[GraderComparison, ...] = ()
     ungraded_pieces: int = 0
     parts: tuple[PartStatistics, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StudentList:
+    id: str = ""
+    rows: tuple[StudentRow, ...] = ()
+    class_size: int = 0
+    average_total: int | None = None
+    average_score: int | None = None
+    assignments: tuple[GridColumn, ...] = ()
+    assignment: GridColumn | None = None
+    left_out_ids: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StudentRow:
+    username: str = ""
+    name: str = ""
+    sections: tuple[str, ...] = ()
+    total: int | None = None
+    letter: str = ""
+    missing: int = 0
+    missing_ids: tuple[str, ...] = ()
+    present: int = 0
+    absences: int = 0
+    attendance: int | None = None
+    inactive_days: int = 0
+    was_active: bool = False
+    extension: bool = False
+    work: StudentWork | None = None
+    concerns: tuple[Concern, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StudentWork:
+    states: tuple[CellState, ...] = ()
+    score: int | None = None
+    due: datetime
+    has_more_time: bool = False
 
 
 class Study(Enum):

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 {derived}    )
 '''
 _MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
-_ONLY_SENT = ("RosterRow",)
+_ONLY_SENT = ("RosterRow", "Selection")
 _USED_AS_THEY_ARE = ("EventKind", "FoundChat", "Preview")
 _OTHER_TYPES = {
     "Timestamp": "datetime",

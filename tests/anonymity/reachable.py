@@ -13,7 +13,7 @@ from lms_cluster.classroom.permissions import CLUSTER, Principal, principal_of
 from lms_cluster.classroom.queries import file_of, get
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import Command
-from protos.lms_pb2 import Filter, GetRequest, Kind, TotalProposal, TotalQuestion
+from protos.lms_pb2 import Filter, GetRequest, Kind, Selection, TotalProposal, TotalQuestion
 from tests.lms_cluster.course import Course, at, token
 
 NUMBERS_MAX = 12
@@ -101,6 +101,11 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "below_percent": [50],
         "quiet_days": [1, 30],
         "grid": [Filter().grid],
+        "selection": [
+            Selection(sort_by="inactive_days", assignment_id="A1"),
+            Selection(inactive_days={"at_most": 0}),
+            Selection(behind={"quiet_days": 1}),
+        ],
     }
     assert known <= set(values), "a filter that nobody tries"
     names = [*sorted(known), min(values.keys() - known)]

@@ -41,6 +41,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         **dict.fromkeys(("assignment_id", "without_team", "without_work"), task),
         "comment_id": "C1",
         "grid": {"sort_by": "total", "row_count": 100},
+        "selection": {"assignment_id": task, "sort_by": "total"},
         "subject_id": task,
         "people": [student],
         "sections": ["North"],

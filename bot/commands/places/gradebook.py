@@ -11,7 +11,16 @@ from bot.arguments import item_id
 from bot.arguments.all_assignments import release_all_button
 from bot.arguments.sections import chosen_sections, only_sections, with_section_in_buttons
 from bot.chat import Chat
-from bot.client import CellVersion, GridCell, GridColumn, GridRow, GridStudent, ScoreEdit
+from bot.client import (
+    CellState,
+    CellVersion,
+    GridCell,
+    GridColumn,
+    GridRow,
+    GridStudent,
+    ScoreEdit,
+    Selection,
+)
 from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import not_counted, open_work
 from bot.commands.places import router
@@ -65,18 +74,22 @@ class GridView(GridRows):
     may_release: bool
 
 
+def _selection(request: GridRequest) -> Selection:
+    states = tuple(state for place, state in enumerate(CellState) if request.states >> place & 1)
+    return Selection(
+        words=request.words,
+        assignment_id=request.assignment if states else "",
+        states=states,
+        sort_by=request.sort_by,
+        descending=request.descending,
+    )
+
+
 @router.query("gradebook", STAFF)
 async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
     chosen = await chosen_sections(chat, request.section or None)
     with only_sections(chosen):
-        reading = chat.lms.grade_grid(
-            request.row_count,
-            assignment_id=request.assignment,
-            words=request.words,
-            states=request.states,
-            sort_by=request.sort_by,
-            descending=request.descending,
-        )
+        reading = chat.lms.grade_grid(request.row_count, _selection(request), request.assignment)
         grid, sections = await asyncio.gather(reading, section_choices(chat, chosen))
     reminder = with_term(Reply(Text()), chat.state)
     return GridView(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from functools import cache
 from typing import Final, NamedTuple
 
 from peewee import JOIN, fn
@@ -38,37 +39,49 @@ class CellAttempt(NamedTuple):
     def is_graded(self) -> bool:
         return self.earned != NO_GRADE
 
+    @property
+    def is_settled(self) -> bool:
+        """Whether it was handed in, is excused, or has points. `missing_work.is_settled` says so in SQL."""
+        return self.attempt > 0 or self.excused or self.earned > 0
 
-_attempts = CompiledSelect(
-    Submission.select(
-        Submission.assignment,
-        Submission.student,
-        Submission.number,
-        Submission.attempt,
-        Submission.submitted_ms,
-        Submission.team_submission,
-        fn.COALESCE(EARNED, NO_GRADE),
-        fn.COALESCE(GradeVersion.deducted_hundredths, 0),
-        GradeVersion.excused,
-        GradeVersion.for_student,
-        GradeVersion.released_ms,
+
+@cache
+def _attempts(with_drafts: bool) -> CompiledSelect[Submission]:
+    is_grade = (GradeVersion.submission == Submission.number) & is_newest(released=not with_drafts)
+    return CompiledSelect(
+        Submission.select(
+            Submission.assignment,
+            Submission.student,
+            Submission.number,
+            Submission.attempt,
+            Submission.submitted_ms,
+            Submission.team_submission,
+            fn.COALESCE(EARNED, NO_GRADE),
+            fn.COALESCE(GradeVersion.deducted_hundredths, 0),
+            GradeVersion.excused,
+            GradeVersion.for_student,
+            GradeVersion.released_ms,
+        )
+        .join(GradeVersion, JOIN.LEFT_OUTER, on=is_grade)
+        .where(
+            Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER), has_not_ended()
+        )
+        .order_by(Submission.assignment, Submission.student, Submission.attempt)
     )
-    .join(GradeVersion, JOIN.LEFT_OUTER, on=(GradeVersion.submission == Submission.number) & is_newest())
-    .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER), has_not_ended())
-    .order_by(Submission.assignment, Submission.student, Submission.attempt)
-)
 
 
 def load_cells(
-    assignments: Iterable[int], students: Iterable[str]
+    assignments: Iterable[int], students: Iterable[str], *, with_drafts: bool = True
 ) -> Mapping[tuple[int, str], list[CellAttempt]]:
     """Returns the attempts, the oldest first, by assignment number and username. Other keys give none."""
-    rows = _attempts.tuples(list(assignments), list(students))
+    rows = _attempts(with_drafts).tuples(list(assignments), list(students))
     return grouped((row[:2], CellAttempt._make(row[2:])) for row in rows)
 
 
 def counting(attempts: Sequence[CellAttempt], *, best: bool) -> CellAttempt | None:
     """Returns the attempt whose grade the cell shows."""
+    if len(attempts) == 1:
+        return attempts[0] if attempts[0].is_graded else None
     graded = [each for each in attempts if each.is_graded]
     return counting_attempt(graded, best=best) if graded else None
 

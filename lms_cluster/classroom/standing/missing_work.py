@@ -32,7 +32,9 @@ class Duties:
         numbers = [row.number for row in assignments]
         self.settled = set(_settled(with_drafts).tuples(numbers, sorted(students)))
         """The pairs (assignment, username) for which work is handed in, is excused, or has points."""
-        self._optional = _optional(assignments) | {row.number for row in assignments if row.on_paper}
+        self._optional = optional_assignments(assignments) | {
+            row.number for row in assignments if row.on_paper
+        }
 
     def of(self, assignment: int, student: str, due_ms: int, now_ms: int) -> lms.Duty.ValueType:
         """`due_ms`: the student's own due date."""
@@ -44,7 +46,7 @@ class Duties:
         return self.of(assignment, student, due_ms, now_ms) == lms.DUTY_MISSING
 
 
-def _optional(assignments: Sequence[Assignment]) -> set[int]:
+def optional_assignments(assignments: Sequence[Assignment]) -> set[int]:
     quizzes = quizzes_of([row.number for row in assignments])
     optional = {number for number, quiz in quizzes.items() if quiz.practice}
     optional |= {row.number for row in assignments if row.withdrawn_ms is not None or row.awaited_week_id}
@@ -57,7 +59,7 @@ def lacking_zeros(assignments: Sequence[Assignment], search: Search) -> list[int
     """Returns the assignments for which a student whose time is over has neither work nor a grade. Nobody is
     known to have missed an exam on paper before its first grade."""
     over = [row for row in assignments if row.maximum and has_passed_ms(row.due_ms, search.now_ms)]
-    optional, extensions = _optional(over), Extensions(row.number for row in over)
+    optional, extensions = optional_assignments(over), Extensions(row.number for row in over)
 
     def lacks_zeros(row: Assignment) -> bool:
         students = search.in_sections(class_list(row.past_term), User.username, row.past_term)

@@ -1,1 +1,1 @@
-"""The rules of a course as a whole: late days and letter grades, and who falls behind."""
+"""The rules of a course as a whole: late days and letter grades."""

@@ -1,0 +1,1 @@
+"""Selects students by conditions, for lists, the gradebook's grid, and who is falling behind."""

@@ -1,0 +1,100 @@
+"""Who is falling behind, why, and how gravely."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.gradebook.course_total import Result
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.selection.activity import activity_of
+from lms_cluster.classroom.selection.records import Records, percent_of
+from protos import lms_pb2 as lms
+from protos.limits import LOW_TOTAL_PERCENT, MISSING_NAMED_MAX, QUIET_DAYS
+from storage.state.models.assignments import Assignment
+from storage.state.sets import values
+
+FEW_PERCENT = 30
+"""What less than this share of the class has done singles nobody out."""
+MUCH_MISSING_PERCENT = 20
+"""From this share of the past work, missing work is a reason by itself."""
+
+
+def _are_few(count: int, everybody: int) -> bool:
+    return 100 * count < FEW_PERCENT * everybody
+
+
+class Concerns:
+    def __init__(self, records: Records, limits: lms.BehindLimits) -> None:
+        self._records, self._cells = records, records.cells
+        low_percent = limits.below_percent if limits.HasField("below_percent") else LOW_TOTAL_PERCENT
+        self._low_total, self._quiet_days = 100 * low_percent, limits.quiet_days or QUIET_DAYS
+        turnouts = self._cells.turnouts(list(self._cells.past_work.values()))
+        self.left_out = [
+            number for number, (done, overdue) in turnouts.items() if _are_few(done, done + overdue)
+        ]
+        """The numbers of the assignments that nearly nobody has done."""
+
+    def is_behind(self, student: str) -> bool:
+        missing, total = self._missing(student), self._records.total_percent(student)
+        if self._has_low_total(student) or any(row.on_paper for row in missing):
+            return True
+        past_count = len(self._cells.past_work) - len(self.left_out)
+        if missing and 100 * len(missing) >= MUCH_MISSING_PERCENT * past_count:
+            return True
+        # A student who has a good total and owes nothing has no need to show up.
+        return (bool(missing) or total is None) and self._is_inactive(student)
+
+    def of(self, student: str) -> list[lms.Concern]:
+        """Returns the reasons, the gravest first."""
+        work_by_kind: dict[lms.ConcernKind.ValueType, list[str]] = {}
+        for row in self._missing(student):
+            work_by_kind.setdefault(self._kind(row, student), []).append(ids.ASSIGNMENT.id(row.number))
+        concerns = [
+            lms.Concern(kind=kind, count=len(work), assignment_ids=work[:MISSING_NAMED_MAX])
+            for kind, work in work_by_kind.items()
+        ]
+        if self._has_low_total(student):
+            concerns.append(lms.Concern(kind=lms.CONCERN_KIND_LOW_TOTAL))
+        if self._is_inactive(student):
+            concerns.append(lms.Concern(kind=lms.CONCERN_KIND_INACTIVE))
+        attendance = self._records.attendance(student)
+        if attendance.absent > attendance.present:
+            concerns.append(lms.Concern(kind=lms.CONCERN_KIND_OFTEN_ABSENT))
+        return sorted(concerns, key=lambda concern: concern.kind)
+
+    def gravity(self, student: str) -> tuple[int, int] | None:
+        """A sort key: the total if the missing work gets no points, and then the amount of that work."""
+        missing = self._missing(student)
+        total = self._records.total_percent(student)
+        if missing:
+            zeros = {row.number: Result(0, 0, row.maximum, excused=False) for row in missing}
+            total = percent_of(self._records.total_with(student, self._cells.results(student) | zeros))
+        return None if total is None else (total, -len(missing))
+
+    def _missing(self, student: str) -> list[Assignment]:
+        return [row for row in self._cells.missing(student) if row.number not in self.left_out]
+
+    def _kind(self, missing: Assignment, student: str) -> lms.ConcernKind.ValueType:
+        if not missing.on_paper:
+            return lms.CONCERN_KIND_MISSING_WORK
+        if self._cells.grades.get((missing.number, student)):
+            return lms.CONCERN_KIND_ZERO_IN_EXAM
+        return lms.CONCERN_KIND_MISSED_EXAM
+
+    def _has_low_total(self, student: str) -> bool:
+        total = self._records.total_percent(student)
+        return total is not None and total < self._low_total
+
+    def _is_inactive(self, student: str) -> bool:
+        return self._records.inactive_days(student) >= self._quiet_days and self._is_class_active
+
+    @cached_property
+    def _is_class_active(self) -> bool:
+        """False in the holidays, and after the term."""
+        if self._records.past_term:
+            return False
+        known = self._records.activity
+        others = activity_of(set(values(class_list())) - known.keys(), self._records.search.now_ms)
+        days = [activity.inactive_days for activity in (*known.values(), *others.values())]
+        return not _are_few(sum(count < self._quiet_days for count in days), len(days))

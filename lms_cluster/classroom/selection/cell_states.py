@@ -1,0 +1,142 @@
+"""The grades and states of students' work, as one reader may see them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.gradebook.cells import CellAttempt, counting, load_cells
+from lms_cluster.classroom.gradebook.course_total import Result
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.standing.missing_work import Duties, optional_assignments
+from protos import lms_pb2 as lms
+from protos.shared.deadlines import has_passed_ms
+from storage.state.models.assignments import Assignment
+from storage.state.models.polls import AttendanceGrading
+from storage.state.sets import values
+
+
+class Turnout(NamedTuple):
+    """How many students of the whole class have done a piece of work, and how many are overdue with it."""
+
+    done: int
+    overdue: int
+
+
+class Cells:
+    """The cells of some assignments of one term, and some students. Only staff see drafts in them."""
+
+    def __init__(self, assignments: Sequence[Assignment], students: Sequence[str], search: Search) -> None:
+        best = {row.number: row.best_attempt for row in assignments}
+        self.assignments, self._students, self._search = assignments, students, search
+        self.attempts = load_cells(best, students, with_drafts=not search.own)
+        self.grades = {key: counting(own, best=best[key[0]]) for key, own in self.attempts.items()}
+        # Attempts are in ascending order, and only the first can be a recorded one.
+        self._settled = {key for key, own in self.attempts.items() if own[-1].is_settled}
+        self._maximums = {row.number: row.maximum for row in assignments}
+        self._dates = Extensions(best, search.principal.username if search.own else None)
+        self.shown_dates = self._dates.seen_by(search.principal)
+        optional = optional_assignments(assignments)
+        self._required = {row.number: row for row in assignments if row.number not in optional}
+
+    def results(self, student: str) -> dict[int, Result]:
+        """Returns the grades that count, by assignment number."""
+        return {
+            number: Result(grade.earned, grade.deducted, maximum, grade.excused, grade.for_student)
+            for number, maximum in self._maximums.items()
+            if (grade := self.grades.get((number, student)))
+        }
+
+    def work(self, assignment: Assignment, student: str) -> CellAttempt | None:
+        """Returns the handed-in attempt that waits for a grade, or else the one that counts."""
+        key = assignment.number, student
+        attempts = self.attempts[key]
+        for attempt in reversed(attempts if assignment.best_attempt else attempts[-1:]):
+            if attempt.attempt and not attempt.is_graded:
+                return attempt
+        grade = self.grades.get(key)
+        return grade if grade and grade.attempt else None
+
+    def grid_states(self, assignment: Assignment, student: str) -> int:
+        """Returns the CellState bits that a GridCell has. They do not depend on classmates."""
+        grade, work = self.grades.get((assignment.number, student)), self.work(assignment, student)
+        states = 0 if grade else lms.CELL_STATE_EMPTY
+        if grade and grade.released_ms is None:
+            states |= lms.CELL_STATE_DRAFT
+        if grade and grade.excused:
+            states |= lms.CELL_STATE_EXCUSED
+        if work and not work.is_graded:
+            states |= lms.CELL_STATE_UNGRADED
+        due_ms = self._dates.due_ms(assignment, student)
+        if work and not work.excused and has_passed_ms(due_ms, work.submitted_ms):
+            states |= lms.CELL_STATE_LATE
+        if self._is_overdue(assignment, student) and not assignment.on_paper:
+            states |= lms.CELL_STATE_MISSING
+        return states
+
+    def states(self, assignment: Assignment, student: str) -> int:
+        """Returns all CellState bits."""
+        key = assignment.number, student
+        states, attempts = self.grid_states(assignment, student), self.attempts[key]
+        if not states & (lms.CELL_STATE_EMPTY | lms.CELL_STATE_EXCUSED):
+            states |= lms.CELL_STATE_GRADED
+        if key not in self._settled:
+            states |= lms.CELL_STATE_OUTSTANDING
+            if self._is_overdue(assignment, student) and assignment.number in self._written_exams:
+                states |= lms.CELL_STATE_MISSED_EXAM
+        elif attempts[-1].attempt or not attempts[-1].excused:
+            states |= lms.CELL_STATE_HANDED_IN
+        return states
+
+    @cached_property
+    def past_work(self) -> dict[int, Assignment]:
+        """The work that a student can have missed by now, by its number."""
+        return {
+            number: row
+            for number, row in self._required.items()
+            if has_passed_ms(row.due_ms, self._search.now_ms)
+            and (not row.on_paper or number in self._written_exams)
+        }
+
+    def missing(self, student: str) -> list[Assignment]:
+        """Returns the missing work and the missed exams."""
+        return [
+            row
+            for number, row in self.past_work.items()
+            if (number, student) not in self._settled and self._has_no_time(row, student)
+        ]
+
+    def turnouts(self, assignments: Sequence[Assignment]) -> dict[int, Turnout]:
+        """Counts the whole class, so that what is said of a student does not depend on who else is listed."""
+        if not assignments:
+            return {}
+        everybody = values(class_list(assignments[0].past_term))
+        others = set(everybody).difference(self._students)
+        settled = self._settled | Duties(assignments, others, with_drafts=True).settled
+        turnouts = {}
+        for number, row in ((row.number, row) for row in assignments):
+            without_work = [student for student in everybody if (number, student) not in settled]
+            overdue = sum(self._has_no_time(row, student) for student in without_work)
+            turnouts[number] = Turnout(len(everybody) - len(without_work), overdue)
+        return turnouts
+
+    @cached_property
+    def _written_exams(self) -> set[int]:
+        """The exams on paper for which half of the class has a result. Until then, the others may only be
+        waiting for theirs. A student gets none, since that would tell them about drafts."""
+        if self._search.own:
+            return set()
+        for_attendance = set(values(AttendanceGrading.select(AttendanceGrading.assignment)))
+        exams = [row for row in self._required.values() if row.on_paper and row.number not in for_attendance]
+        return {number for number, turnout in self.turnouts(exams).items() if turnout.done >= turnout.overdue}
+
+    def _is_overdue(self, assignment: Assignment, student: str) -> bool:
+        number = assignment.number
+        is_owed = number in self._required and (number, student) not in self._settled
+        return is_owed and self._has_no_time(assignment, student)
+
+    def _has_no_time(self, assignment: Assignment, student: str) -> bool:
+        return has_passed_ms(self.shown_dates.due_ms(assignment, student), self._search.now_ms)

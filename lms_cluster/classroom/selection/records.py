@@ -1,0 +1,138 @@
+"""The facts by which students are selected and sorted."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import cached_property
+
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadlines.due_dates import extended_dates
+from lms_cluster.classroom.gradebook.course_total import Result
+from lms_cluster.classroom.gradebook.group_shares import FULL
+from lms_cluster.classroom.gradebook.totals import Totals
+from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
+from lms_cluster.classroom.section_members import sections_by_user
+from lms_cluster.classroom.selection.activity import Activity, activity_of
+from lms_cluster.classroom.selection.cell_states import Cells
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
+
+
+def assignments_of(past_term: int) -> list[Assignment]:
+    """Returns the columns of the term's gradebook."""
+    rows = Assignment.select().where(
+        Assignment.past_term == past_term, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED
+    )
+    return list(rows.order_by(Assignment.due_ms, Assignment.number))
+
+
+def score_sums(results: Mapping[int, Result]) -> tuple[int, int]:
+    """Returns the score and the maximum of the graded work."""
+    counted = [result for result in results.values() if not result.excused]
+    return sum(result.score for result in counted), sum(result.maximum for result in counted)
+
+
+def percent_of(total: lms.CourseTotal) -> int | None:
+    return total.percent_hundredths if total.HasField("percent_hundredths") else None
+
+
+def _share(part: int, whole: int) -> int | None:
+    """Returns hundredths of a percent, with halves rounded up."""
+    return (2 * FULL * part + whole) // (2 * whole) if whole else None
+
+
+class Records:
+    """A shrinking list of students. Each kind of fact is read when it is first needed, for all who are left.
+
+    Conditions, orders and rows take their values from here, so nobody can filter by more than they can read.
+    """
+
+    def __init__(
+        self,
+        students: list[str],
+        search: Search,
+        past_term: int,
+        named: Assignment | None = None,
+        register: int | None = None,
+    ) -> None:
+        """`named`: the assignment of the states, the score and the extension."""
+        self.students, self.search, self.past_term, self.named = students, search, past_term, named
+        self._register = register
+        self._known_totals: dict[str, lms.CourseTotal] = {}
+        self._columns: dict[int, Cells] = {}
+
+    def keep(self, condition: Callable[[str], object]) -> None:
+        self.students = [student for student in self.students if condition(student)]
+
+    @cached_property
+    def assignments(self) -> list[Assignment]:
+        return assignments_of(self.past_term)
+
+    @cached_property
+    def cells(self) -> Cells:
+        return Cells(self.assignments, self.students, self.search)
+
+    def column(self, assignment: Assignment) -> Cells:
+        if assignment.number not in self._columns:
+            self._columns[assignment.number] = Cells([assignment], self.students, self.search)
+        return self._columns[assignment.number]
+
+    def has_state(self, student: str, states: int) -> bool:
+        cells = self.column(self.named) if self.named else self.cells
+        return any(cells.states(row, student) & states for row in cells.assignments)
+
+    def score(self, assignment: Assignment, student: str) -> int | None:
+        grade = self.column(assignment).grades.get((assignment.number, student))
+        return grade.score if grade and not grade.excused else None
+
+    @cached_property
+    def extended(self) -> set[str]:
+        """The students who have an extension. Extra time is none, because not all staff may know of it."""
+        due_ms = {row.number: row.due_ms for row in ([self.named] if self.named else self.assignments)}
+        granted = extended_dates(list(due_ms))
+        return {student for (number, student), until_ms in granted.items() if until_ms > due_ms[number]}
+
+    @cached_property
+    def totals(self) -> Totals:
+        return Totals(self.past_term)
+
+    def total_with(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal:
+        """Without groups, every point counts the same."""
+        total = self.totals.of(student, results)
+        return total or lms.CourseTotal(percent_hundredths=_share(*score_sums(results)))
+
+    def total(self, student: str) -> lms.CourseTotal:
+        if student not in self._known_totals:
+            self._known_totals[student] = self.total_with(student, self.cells.results(student))
+        return self._known_totals[student]
+
+    def total_percent(self, student: str) -> int | None:
+        return percent_of(self.total(student))
+
+    def missing_count(self, student: str) -> int:
+        return len(self.cells.missing(student))
+
+    @cached_property
+    def sections(self) -> Mapping[str, list[str]]:
+        return sections_by_user(self.students, self.past_term)
+
+    @cached_property
+    def _attendance(self) -> Mapping[str, Counts]:
+        return attendance_counts(self.past_term, self._register)
+
+    def attendance(self, student: str) -> Counts:
+        return self._attendance.get(student, Counts(0, 0, 0))
+
+    def absences(self, student: str) -> int:
+        return self.attendance(student).absent
+
+    def attendance_percent(self, student: str) -> int | None:
+        counts = self.attendance(student)
+        return _share(counts.present, counts.present + counts.absent)
+
+    @cached_property
+    def activity(self) -> Mapping[str, Activity]:
+        return activity_of(self.students, self.search.now_ms)
+
+    def inactive_days(self, student: str) -> int:
+        return self.activity[student].inactive_days
