@@ -1,4 +1,4 @@
-"""Intents, as the files `*.examples.txt` beside the commands declare them. bot/DESIGN.md has the format."""
+"""Intents, as the `*.examples.txt` beside the commands declare them. examples/README.md has the format."""
 
 from __future__ import annotations
 
@@ -15,10 +15,12 @@ QUESTION = "tutor"
 """Its command gets every message that is not surely something else."""
 NONE = "none"
 """The intent of messages that are neither a request nor a question on the course."""
+CORRECTION = "correction"
+"""The intent of messages that change or add values of the last request."""
 
 _HEADING = re.compile(r"^\[([a-z_.]+)\]\n(?=[a-z]+: )", re.MULTILINE)
 _ROLES = {"students": Role.STUDENT, "instructors": Role.INSTRUCTOR, "administrators": Role.ADMINISTRATOR}
-_KEYS = frozenset({"for", "command", "otherwise", "label", "saves", "reply"})
+_KEYS = frozenset({"for", "command", "otherwise", "fills", "label", "saves", "reply"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +52,8 @@ class Intent:
     """Whether its command saves something, and so needs a confirmation."""
     reply: str
     examples: tuple[str, ...]
+    fills: Mapping[str, str]
+    """The slots of the examples' placeholders, by placeholder."""
 
 
 def value_names(word: str) -> list[str]:
@@ -93,6 +97,11 @@ def _intent(name: str, body: str) -> Intent:
         saves=bool(templates) and fields.get("saves") != "no",
         reply="" if templates else fields.get("reply", ""),
         examples=tuple(line for line in examples.splitlines() if line.strip() and not line.startswith("# ")),
+        fills={
+            placeholder: slot
+            for slot, _sign, word in (each.partition("=") for each in fields.get("fills", "").split())
+            for placeholder in value_names(word)
+        },
     )
 
 
