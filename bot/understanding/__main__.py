@@ -1,26 +1,25 @@
-"""`python -m bot.understanding` trains `model.npz` on all example sentences, which takes about five minutes.
-Run it before a release, and after a change of the features or the synonyms."""
+"""`python -m bot.understanding` trains the tagger. It needs the extra `torch`, and downloads the encoder."""
 
 from __future__ import annotations
 
 import argparse
-import sys
+from pathlib import Path
+from random import Random
 
-from bot.understanding.current_model import FILE
+from bot.understanding.examples.messages import Messages
 from bot.understanding.intents import intents
-from bot.understanding.training import train
+from bot.understanding.tagger.model import FILE
+from bot.understanding.tagger.training import train
 
 
 def main() -> None:
-    argparse.ArgumentParser(prog="python -m bot.understanding", description=__doc__).parse_args()
-    try:
-        declared = intents()
-    except ValueError as error:
-        sys.exit(str(error))
-    examples = sum(len(each.examples) for each in declared.values())
-    print(f"Training on {examples} examples of {len(declared)} intents …", flush=True)
-    train(declared).save(FILE)
-    print(f"{FILE.name}: {FILE.stat().st_size // 1024} KB")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--messages", type=int, default=240_000, help="fewer are enough to try new examples")
+    parser.add_argument("--output", type=Path, default=FILE)
+    options = parser.parse_args()
+    print(f"Making {options.messages} messages from the examples.", flush=True)
+    messages = Messages(intents(), Random(0))  # noqa: S311
+    train([messages.message() for _number in range(options.messages)], options.output)
 
 
 if __name__ == "__main__":

@@ -11,8 +11,9 @@ import torch
 from tokenizers import Tokenizer
 
 from bot.understanding.distress.examples import CONFUSION, Example, confusion_digest, examples
-from bot.understanding.distress.model import CONFUSION_FILE, FILE, as_read, read_encoder
+from bot.understanding.distress.model import CONFUSION_FILE, FILE, as_read
 from bot.understanding.distress.training import Classifier, batches, fit, loss_of, varied
+from bot.understanding.encoder import read_encoder
 from bot.understanding.variation import CHOICE
 
 RANK = 8

@@ -10,12 +10,11 @@ from itertools import chain
 from pathlib import Path
 
 import numpy as np
-from numpy.typing import NDArray
 from tokenizers import Tokenizer
 
 from bot.core.understanding import Signs
 from bot.understanding.distress import wording
-from bot.understanding.distress.encoder import Encoder, Floats
+from bot.understanding.encoder import Encoder, Floats, read_encoder, stored_encoder, stored_text
 
 FILE = Path(__file__).with_name("model.npz")
 CONFUSION_FILE = FILE.with_name("confusion.npz")
@@ -107,27 +106,11 @@ class DistressModel:
         return self.encoder.updated(updates)
 
 
-def read_encoder(path: Path) -> tuple[Tokenizer, dict[str, Floats]]:
-    """The tokenizer and the weights after the first stage of the training."""
-    with np.load(path) as stored:
-        names = (name.removesuffix(".factors") for name in stored if name.endswith(".factors"))
-        weights = {name: stored[name] * stored[f"{name}.factors"] for name in names}
-        return Tokenizer.from_str(stored["tokenizer"].tobytes().decode()), weights
-
-
 def save(by_wording: Floats, tokenizer: Tokenizer, encoder: Mapping[str, Floats], digest: str) -> None:
-    """Each row of the encoder's matrices is stored as bytes, with a factor."""
-    arrays: dict[str, NDArray[np.generic]] = {
-        "wording": by_wording.astype(np.float16),
-        "tokenizer": np.frombuffer(tokenizer.to_str().encode(), np.uint8),
-        "digest": np.frombuffer(digest.encode(), np.uint8),
-    }
-    for name, values in encoder.items():
-        factors = abs(values).max(-1, keepdims=True).clip(1e-9) / 127
-        is_matrix = values.ndim == 2
-        arrays[name] = np.round(values / factors).astype(np.int8) if is_matrix else values
-        arrays[f"{name}.factors"] = factors if is_matrix else np.ones(1, np.float32)
-    np.savez(FILE, allow_pickle=False, **arrays)
+    arrays = stored_encoder(tokenizer, encoder)
+    np.savez(
+        FILE, allow_pickle=False, wording=by_wording.astype(np.float16), digest=stored_text(digest), **arrays
+    )
 
 
 @cache

@@ -16,9 +16,9 @@ from transformers import AutoModel, AutoTokenizer
 from bot.understanding.current_model import load_model
 from bot.understanding.distill import ENCODER, frequent_words
 from bot.understanding.distress import wording
-from bot.understanding.distress.encoder import LAYERS, TOKENS_MAX, Floats
 from bot.understanding.distress.examples import Example, digest, examples
 from bot.understanding.distress.model import FILE, as_read, save
+from bot.understanding.encoder import LAYERS, TOKENS_MAX, Floats
 from bot.understanding.intents import intents
 from bot.understanding.variation import Variation
 

@@ -9,8 +9,8 @@ from zlib import crc32
 import numpy as np
 from numpy.typing import NDArray
 
-from bot.understanding.distress.encoder import Floats
 from bot.understanding.distress.examples import Example
+from bot.understanding.encoder import Floats
 from protos.shared.words import split
 
 ROWS = 2**17

@@ -37,7 +37,9 @@ def subjects() -> list[Subject]:
 
 @cache
 def _names(kind: str) -> list[str]:
-    return (FOLDER / f"{kind}_names.txt").read_text(encoding="utf-8").replace("\n", ", ").strip(", ").split(", ")
+    return (
+        (FOLDER / f"{kind}_names.txt").read_text(encoding="utf-8").replace("\n", ", ").strip(", ").split(", ")
+    )
 
 
 def _forms(entry: str) -> list[str]:

@@ -12,10 +12,10 @@ import torch
 from torch.nn.functional import binary_cross_entropy_with_logits, cross_entropy
 
 from bot.understanding.distress.confusion import updatable_encoder
-from bot.understanding.distress.encoder import Floats
 from bot.understanding.distress.model import load_distress_model
 from bot.understanding.distress.training import BATCH, Classifier, fit
 from bot.understanding.distress.wording import features
+from bot.understanding.encoder import Floats
 from bot.understanding.study_kinds.examples import Example, Writer, digest
 from bot.understanding.study_kinds.model import FILE, KINDS, ROWS, pieces_of, softmax
 

@@ -12,9 +12,9 @@ from tokenizers import Tokenizer
 from bot.content.study.items import mentions_work
 from bot.content.study.sheets import HANDS_IN
 from bot.core.understanding import StudyKind, StudyReading
-from bot.understanding.distress.encoder import Encoder, Floats
 from bot.understanding.distress.model import as_read, load_distress_model
 from bot.understanding.distress.wording import features
+from bot.understanding.encoder import Encoder, softmax
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.languages import ENGLISH, GERMAN, language_of
 from protos.shared.typed_text import has_code
@@ -47,12 +47,6 @@ def _reports_failing_code(message: str) -> bool:
     """The model confuses a program that fails with an upload that fails."""
     code = None if HANDS_IN.search(message) else read_code_in_prose(message)
     return bool(_TEST_RESULT.search(message) or (code and code.needs_program))
-
-
-def softmax(scores: Floats) -> Floats:
-    shares: Floats = np.exp(scores - scores.max())
-    shares /= shares.sum()
-    return shares
 
 
 def pieces_of(tokenizer: Tokenizer, text: str) -> tuple[list[int], list[int]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import Path
 
 import numpy as np
 from numpy.typing import NDArray
@@ -32,8 +33,11 @@ class Encoder:
         mean: Floats = self.outputs_of_pieces(self.tokenizer.encode(text).ids).mean(0)
         return mean
 
-    def outputs_of_pieces(self, ids: list[int]) -> Floats:
+    def outputs_of_pieces(self, ids: list[int], features: Floats | None = None) -> Floats:
+        """`features` has a row for each piece, for an encoder with the dense layer of that name."""
         states = self._weights["embeddings.word_embeddings.weight"][ids]
+        if features is not None:
+            states += self._dense("features", features)
         states += self._weights["embeddings.position_embeddings.weight"][: len(ids)]
         states += self._weights["embeddings.token_type_embeddings.weight"][0]
         states = self._normalised("embeddings", states)
@@ -69,3 +73,31 @@ class Encoder:
         gain, bias = (self._weights[f"{name}.LayerNorm.{part}"] for part in ("weight", "bias"))
         normalised: Floats = scaled * gain + bias
         return normalised
+
+
+def softmax(scores: Floats) -> Floats:
+    shares: Floats = np.exp(scores - scores.max(-1, keepdims=True))
+    shares /= shares.sum(-1, keepdims=True)
+    return shares
+
+
+def read_encoder(path: Path) -> tuple[Tokenizer, dict[str, Floats]]:
+    with np.load(path) as stored:
+        names = (name.removesuffix(".factors") for name in stored if name.endswith(".factors"))
+        weights = {name: stored[name] * stored[f"{name}.factors"] for name in names}
+        return Tokenizer.from_str(stored["tokenizer"].tobytes().decode()), weights
+
+
+def stored_text(text: str) -> NDArray[np.uint8]:
+    return np.frombuffer(text.encode(), np.uint8)
+
+
+def stored_encoder(tokenizer: Tokenizer, weights: Mapping[str, Floats]) -> dict[str, NDArray[np.generic]]:
+    """The arrays for `read_encoder`. Each row of a matrix is stored as bytes, with a factor."""
+    arrays: dict[str, NDArray[np.generic]] = {"tokenizer": stored_text(tokenizer.to_str())}
+    for name, values in weights.items():
+        factors = abs(values).max(-1, keepdims=True).clip(1e-9) / 127
+        is_matrix = values.ndim == 2
+        arrays[name] = np.round(values / factors).astype(np.int8) if is_matrix else values
+        arrays[f"{name}.factors"] = factors if is_matrix else np.ones(1, np.float32)
+    return arrays

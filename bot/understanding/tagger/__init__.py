@@ -1,0 +1,1 @@
+"""The model that finds the requests in a message, and their values."""

@@ -1,0 +1,117 @@
+"""Runs the encoder once for a message, and reads its requests, their intents and their values from that."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Container
+from dataclasses import dataclass
+from functools import cache
+from itertools import pairwise
+from pathlib import Path
+
+import numpy as np
+
+from bot.understanding.encoder import Encoder, Floats, read_encoder, softmax
+from bot.understanding.intents import family
+from bot.understanding.tagger.inputs import Inputs, Situation, inputs_for
+from bot.understanding.tags import Request, Span
+
+FILE = Path(__file__).with_name("model.npz")
+BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT = range(3)
+"""The first outputs for a piece. The tags follow the intents."""
+REQUESTS_MAX = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Labels:
+    intents: list[str]
+    tags: list[str]
+    """The first is "", for words that are no value."""
+    commands: dict[str, int]
+    tags_of: dict[str, list[int]]
+    """The tags that each intent can have. Those for a correction are under its command, as "/extend"."""
+
+
+@dataclass(frozen=True, slots=True)
+class Tagged:
+    """One message."""
+
+    labels: Labels
+    inputs: Inputs
+    outputs: Floats
+
+    def requests(self, allowed: Container[str]) -> list[Request]:
+        """Divides the message, and ranks the `allowed` intents for each part."""
+        begins = self.outputs[self.inputs.first_pieces, BEGINS_REQUEST] > 0
+        starts = [at for at in range(2, len(begins) - 1) if begins[at] and not begins[at - 1]]
+        bounds = [0, *starts[: REQUESTS_MAX - 1], len(begins)]
+        return [self._request(start, end, allowed) for start, end in pairwise(bounds)]
+
+    def whole(self, allowed: Container[str]) -> Request:
+        return self._request(0, len(self.inputs.words), allowed)
+
+    def _request(self, start: int, end: int, allowed: Container[str]) -> Request:
+        names, words = self.labels.intents, self.inputs.words
+        places = [at for at, name in enumerate(names) if name in allowed]
+        scores = self.outputs[self.inputs.first_pieces[start:end], FIRST_INTENT:].mean(0)
+        shares = softmax(scores[places])
+        likeliest: dict[str, str] = {}
+        totals: dict[str, float] = defaultdict(float)
+        for at in np.argsort(-shares).tolist():
+            name = names[places[at]]
+            totals[likeliest.setdefault(family(name), name)] += float(shares[at])
+        ranked = sorted(totals.items(), key=lambda each: -each[1])
+        return Request(words[start].start, words[end - 1].end, ranked)
+
+    def spans(self, request: Request, intent: str) -> list[Span]:
+        """The values of the request if it has this intent, which is a key of `Labels.tags_of`."""
+        words, tags = self.inputs.words, self.labels.tags_of.get(intent, [0])
+        places = [at for at, word in enumerate(words) if request.start <= word.start < request.end]
+        outputs = self.outputs[[self.inputs.first_pieces[at] for at in places]]
+        shares = softmax(outputs[:, FIRST_INTENT + len(self.labels.intents) :][:, tags])
+        return [
+            Span(
+                self.labels.tags[tags[tag]],
+                words[places[start]].start,
+                words[places[end - 1]].end,
+                float(shares[start:end, tag].mean()),
+            )
+            for tag, start, end in likeliest_runs(np.log(shares + 1e-12), outputs[:, BEGINS_SPAN])
+            if tags[tag]
+        ]
+
+
+def likeliest_runs(scores: Floats, begins: Floats) -> list[tuple[int, int, int]]:
+    """Divides words into runs with one tag each (Viterbi), and returns the tag, start and end of each.
+
+    `scores` has each word's log probabilities of the tags, and `begins` the log odds that a run begins there.
+    """
+    best, steps = scores[0], []
+    for of_word, odds in zip(scores[1:], begins[1:], strict=True):
+        as_new = best.max() + odds
+        steps.append((as_new > best, int(best.argmax())))
+        best = np.maximum(best, as_new) + of_word
+    runs, tag, end = [], int(best.argmax()), len(scores)
+    for at, (is_new, tag_before) in reversed(list(enumerate(steps, 1))):
+        if is_new[tag]:
+            runs.append((tag, at, end))
+            tag, end = tag_before, at
+    return [(tag, 0, end), *reversed(runs)]
+
+
+class Tagger:
+    def __init__(self, path: Path) -> None:
+        self._encoder = Encoder(*read_encoder(path))
+        with np.load(path) as stored:
+            self.labels = Labels(**json.loads(stored["labels"].tobytes()))
+
+    def read(self, text: str, situation: Situation) -> Tagged:
+        """The text must not be blank."""
+        inputs = inputs_for(text, situation, self._encoder.tokenizer, self.labels.commands)
+        return Tagged(self.labels, inputs, self._encoder.outputs_of_pieces(inputs.ids, inputs.features))
+
+
+@cache
+def load_tagger() -> Tagger:
+    return Tagger(FILE)

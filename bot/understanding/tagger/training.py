@@ -1,0 +1,263 @@
+"""Fine-tunes a sentence encoder on messages that are made from the examples."""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
+from itertools import pairwise
+from pathlib import Path
+from random import Random
+
+import numpy as np
+import torch
+from huggingface_hub import hf_hub_download
+from safetensors.torch import load_file
+from tokenizers import Tokenizer
+from torch.nn.functional import binary_cross_entropy_with_logits, cross_entropy
+from torch.nn.utils.rnn import pad_sequence
+from transformers import BertConfig, BertModel
+
+from bot.understanding.distress.model import load_distress_model
+from bot.understanding.encoder import HEADS, LAYERS, TOKENS_MAX, stored_encoder, stored_text
+from bot.understanding.examples.messages import Message, is_for
+from bot.understanding.examples.slots import commands
+from bot.understanding.intents import CORRECTION, family, intents
+from bot.understanding.tagger.inputs import WORD_FEATURES, Inputs, inputs_for, spelling
+from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT, Labels
+from bot.understanding.tags import EXCEPT, OLD, UNUSED
+from protos.shared.words import split
+
+ENCODER = "ibm-granite/granite-embedding-107m-multilingual"
+WIDTH = 384
+GROUP, GROUPS_IN_STEP = 16, 2
+"""A group has messages of one length, which need no padding. A step has several lengths."""
+SORTED_TOGETHER = 2048
+ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 2e-4, 5e-4, 3e-3
+WARM_UP_STEPS = 100
+SMOOTHING = 0.03
+TAGS_WEIGHT = 0.25
+"""Of one word's tag, beside the intent of its request."""
+_SPECIAL_TOKENS = 4
+_EXCLUDED = -1e4
+
+
+@dataclass(frozen=True, slots=True)
+class Case:
+    """A message with the right outputs for its words."""
+
+    message: Message
+    inputs: Inputs
+    parts: list[int]
+    tags: list[str]
+    begins_span: list[bool]
+
+
+def case_of(message: Message, tokenizer: Tokenizer, labels: Labels) -> Case:
+    inputs = inputs_for(message.text, message.situation, tokenizer, labels.commands)
+    by_character = [
+        (part_number, piece.tag, piece_number if piece.tag else -1)
+        for part_number, part in enumerate(message.parts)
+        for piece_number, piece in enumerate(part.pieces)
+        for _character in piece.text
+    ]
+    by_word = [by_character[word.start] for word in inputs.words]
+    begins = [True, *(before != this for before, this in pairwise(by_word))]
+    return Case(message, inputs, [each[0] for each in by_word], [each[1] for each in by_word], begins)
+
+
+def labels_of(messages: Sequence[Message]) -> Labels:
+    """Intents share their tags if they have the same command, and both save or both only read."""
+    seen: dict[str, set[str]] = defaultdict(lambda: {"", EXCEPT, OLD, UNUSED})
+    for part in (part for message in messages for part in message.parts):
+        seen[part.tags_key].update(piece.tag for piece in part.pieces)
+    shared: dict[tuple[str, bool], set[str]] = defaultdict(set)
+    for name, intent in intents().items():
+        if intent.templates:
+            command = intent.templates[0].command
+            seen[f"/{command}"] |= seen[name]
+            shared[command, intent.saves] |= seen[name]
+            seen[name] = shared[command, intent.saves]
+    tags = sorted(set().union(*seen.values()))
+    numbers = {name: at for at, name in enumerate(sorted(commands()))}
+    return Labels([*intents()], tags, numbers, {key: sorted(map(tags.index, seen[key])) for key in seen})
+
+
+def small_tokenizer(messages: Sequence[Message]) -> tuple[Tokenizer, list[int]]:
+    """The encoder's tokenizer with only the pieces of frequent words and of the messages, and their ids."""
+    whole = Tokenizer.from_file(hf_hub_download(ENCODER, "tokenizer.json"))
+    whole.no_truncation()
+    whole.no_padding()
+    texts = (message.text for message in messages)
+    words = Counter(spelling(text, word) for text in texts for word in split(text))
+    used = {piece for word, count in words.items() if count > 5 for piece in whole.encode(word).ids}
+    used |= {whole.token_to_id(each) or 0 for each in load_distress_model().encoder.tokenizer.get_vocab()}
+    pieces = sorted({*range(_SPECIAL_TOKENS), *used})
+    described = json.loads(whole.to_str())
+    described["model"]["vocab"] = [described["model"]["vocab"][piece] for piece in pieces]
+    described["added_tokens"] = []
+    return Tokenizer.from_str(json.dumps(described)), pieces
+
+
+def _shared_rows(labels: Labels) -> torch.Tensor:
+    """An output's weights are the sum of rows that it shares with related outputs. So "submission.student"
+    learns from "student", and a variant from its intent."""
+    outputs = [
+        {"begins request"},
+        {"begins span"},
+        *({f"intent {name}", f"family {family(name)}"} for name in labels.intents),
+        *({f"tag {tag}", *re.split(r"\.|(?==)", tag)} for tag in labels.tags),
+    ]
+    rows = sorted(set().union(*outputs))
+    return torch.tensor(
+        [[(row in names) / len(names) ** 0.5 for row in rows] for names in outputs]
+    ).to_sparse()
+
+
+class Network(torch.nn.Module):
+    """The word embeddings stay as they are, so words that no example has keep their neighbours."""
+
+    def __init__(self, pieces: list[int], labels: Labels) -> None:
+        super().__init__()
+        settings = {
+            "vocab_size": len(pieces),
+            "hidden_size": WIDTH,
+            "intermediate_size": 4 * WIDTH,
+            "num_hidden_layers": LAYERS,
+            "num_attention_heads": HEADS,
+            "max_position_embeddings": TOKENS_MAX,
+            "hidden_act": "quick_gelu",
+            "hidden_dropout_prob": 0.0,
+            "attention_probs_dropout_prob": 0.0,
+        }
+        self.bert = BertModel(BertConfig.from_dict(settings), add_pooling_layer=False)
+        weights = load_file(hf_hub_download(ENCODER, "model.safetensors"))
+        # RoBERTa counts positions from 2.
+        for name, rows in (("word", pieces), ("position", list(range(2, TOKENS_MAX + 2)))):
+            key = f"embeddings.{name}_embeddings.weight"
+            weights[key] = weights[key][rows]
+        self.bert.load_state_dict({name: weights[name] for name in self.bert.state_dict()})
+        self.bert.embeddings.word_embeddings.requires_grad_(False)
+        self.features = torch.nn.Linear(WORD_FEATURES + len(labels.commands), WIDTH)
+        for values in self.features.parameters():
+            torch.nn.init.zeros_(values)
+        self._sums = _shared_rows(labels)
+        self.rows = torch.nn.Parameter(torch.zeros(self._sums.shape[1], WIDTH + 1))
+
+    def forward(self, group: Sequence[Inputs]) -> torch.Tensor:
+        """The outputs for the words of all messages, one after the other."""
+        ids = pad_sequence([torch.tensor(each.ids) for each in group], True, -1)
+        features = pad_sequence([torch.from_numpy(each.features) for each in group], True)
+        embedded = self.bert.embeddings.word_embeddings(ids.clamp(min=0)) + self.features(features)
+        embedded = torch.nn.functional.dropout(embedded, 0.1, self.training)
+        states = self.bert(inputs_embeds=embedded, attention_mask=ids >= 0).last_hidden_state
+        places = [row * ids.shape[1] + at for row, each in enumerate(group) for at in each.first_pieces]
+        classifier = self._sums @ self.rows
+        outputs: torch.Tensor = states.flatten(0, 1)[places] @ classifier[:, :-1].T + classifier[:, -1]
+        return outputs
+
+    def save(self, path: Path, tokenizer: Tokenizer, labels: Labels) -> None:
+        classifier = self._sums @ self.rows.detach()
+        weights = {
+            name.removeprefix("bert."): each for name, each in self.state_dict().items() if name != "rows"
+        }
+        weights |= {"classifier.weight": classifier[:, :-1], "classifier.bias": classifier[:, -1]}
+        arrays = stored_encoder(tokenizer, {name: each.numpy() for name, each in weights.items()})
+        np.savez(path, allow_pickle=False, labels=stored_text(json.dumps(asdict(labels))), **arrays)
+
+
+class Loss:
+    """As in the chat, only the intents of the writer's role compete, and only the tags of the intent."""
+
+    def __init__(self, labels: Labels) -> None:
+        self._labels = labels
+        self._tag_numbers = {tag: at for at, tag in enumerate(labels.tags)}
+        self._tag_masks = {
+            key: torch.full([len(labels.tags)], _EXCLUDED).index_fill(0, torch.tensor(tags), 0)
+            for key, tags in labels.tags_of.items()
+        }
+        self._allowed = {
+            (is_staff, follows): torch.tensor(
+                [
+                    is_for(intents()[name], is_staff=is_staff) and (follows or family(name) != CORRECTION)
+                    for name in labels.intents
+                ]
+            )
+            for is_staff in (False, True)
+            for follows in (False, True)
+        }
+
+    def of(self, outputs: torch.Tensor, group: Sequence[Case]) -> torch.Tensor:
+        """The losses of the intents and of the words, for one message."""
+        first_tag = FIRST_INTENT + len(self._labels.intents)
+        masks = [self._tag_masks[case.message.parts[part].tags_key] for case in group for part in case.parts]
+        tags = torch.tensor([self._tag_numbers[tag] for case in group for tag in case.tags])
+        of_words = cross_entropy(outputs[:, first_tag:] + torch.stack(masks), tags, reduction="sum")
+        begins = {
+            BEGINS_SPAN: [each for case in group for each in case.begins_span],
+            BEGINS_REQUEST: [one != other for case in group for one, other in pairwise([0, *case.parts])],
+        }
+        for column, truths in begins.items():
+            targets = torch.tensor(truths).float()
+            of_words += binary_cross_entropy_with_logits(outputs[:, column], targets, reduction="sum")
+        of_intents = self._of_intents(outputs[:, FIRST_INTENT:first_tag], group)
+        return torch.stack([of_intents, TAGS_WEIGHT * of_words]) / len(group)
+
+    def _of_intents(self, scores: torch.Tensor, group: Sequence[Case]) -> torch.Tensor:
+        parts = [(case.message, *counted) for case in group for counted in Counter(case.parts).items()]
+        means = torch.stack([each.mean(0) for each in scores.split([count for *_part, count in parts])])
+        situations = (message.situation for message, _number, _count in parts)
+        allowed = torch.stack([self._allowed[each.is_staff, bool(each.last_command)] for each in situations])
+        targets = SMOOTHING * allowed / allowed.sum(1, keepdim=True)
+        for row, (message, number, _count) in enumerate(parts):
+            targets[row, self._labels.intents.index(message.parts[number].intent)] += 1 - SMOOTHING
+        return cross_entropy(means.masked_fill(~allowed, _EXCLUDED), targets, reduction="sum")
+
+
+def groups(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels) -> Iterator[list[Case]]:
+    random = Random(0)  # noqa: S311
+    for start in range(0, len(messages), SORTED_TOGETHER):
+        cases = [case_of(each, tokenizer, labels) for each in messages[start : start + SORTED_TOGETHER]]
+        cases.sort(key=lambda each: len(each.inputs.ids))
+        found = [cases[at : at + GROUP] for at in range(0, len(cases), GROUP)]
+        yield from random.sample(found, len(found))
+
+
+def train(messages: Sequence[Message], path: Path) -> None:
+    torch.manual_seed(0)
+    torch.set_flush_denormal(True)
+    labels, (tokenizer, pieces) = labels_of(messages), small_tokenizer(messages)
+    network, loss = Network(pieces, labels).train(), Loss(labels)
+    rates = [
+        {"params": [each for each in network.bert.parameters() if each.requires_grad], "lr": ENCODER_RATE},
+        {"params": network.features.parameters(), "lr": FEATURES_RATE},
+        {"params": [network.rows], "lr": OUTPUT_RATE},
+    ]
+    optimiser = torch.optim.AdamW(rates, betas=(0.9, 0.99), fused=True)
+    steps = len(messages) // (GROUP * GROUPS_IN_STEP)
+    schedule = torch.optim.lr_scheduler.LambdaLR(
+        optimiser, lambda step: min((step + 1) / WARM_UP_STEPS, 1, 1.4 * (1 - step / steps))
+    )
+    remaining, recent, began = groups(messages, tokenizer, labels), [], time.monotonic()
+    for step in range(1, steps + 1):
+        optimiser.zero_grad()
+        for _number in range(GROUPS_IN_STEP):
+            group = next(remaining)
+            losses = loss.of(network([case.inputs for case in group]), group)
+            torch.autograd.backward(losses.sum())
+            recent.append(losses.detach())
+        torch.nn.utils.clip_grad_norm_(network.parameters(), 1.0)
+        optimiser.step()
+        schedule.step()
+        if step % 50 == 0:
+            of_intents, of_words = torch.stack(recent[-100:]).mean(0).tolist()
+            minutes = (time.monotonic() - began) / 60 * (steps - step) / step
+            print(
+                f"step {step} of {steps}: loss {of_intents:.2f} + {of_words:.2f}, {minutes:.0f} min left",
+                flush=True,
+            )
+    network.save(path, tokenizer, labels)
+    print(f"{path}: {len(labels.intents)} intents, {len(labels.tags)} tags, {path.stat().st_size // 1024} KB")
