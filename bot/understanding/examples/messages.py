@@ -22,7 +22,10 @@ COURSES = 300
 FOLLOWS = "> "
 SIZE_EXPONENT = 0.75
 """An intent with 16 times as many examples gets 8 times as many messages."""
-_GERMAN_SIGN = re.compile(r"[äöüß]|\{aufgabe\}|\{dozent\}")
+_GERMAN_SIGN = re.compile(
+    r"[äöüß]|\b(?:aufgabe|dozent|bis|und|der|das|auf|bei|von|ist|nicht|nein|ich|zeig|punkte|bitte|wer|wie|mit)\b",
+    re.IGNORECASE,
+)
 _LONG_WORD = re.compile(r"[^\W\d_]{4,}")
 _SMALL_WORD = re.compile(r"\b(?:the|an?|is|are) ")
 _OFTEN_CORRECTED = frozenset({"assignment", "student", "section", "due", "at"})
