@@ -112,6 +112,7 @@ DESCRIBED: Mapping[str, str] = {
     "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
     "RELEASES_FEEDBACK": "The feedback for {student} is “{text}”.",
     "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
+    "EXTENDS_FOR": "Students who get the new date: {count}.",
     "FOR_TEAM": "It is for {students}.",
     "FOR_SECTIONS": "It goes to {sections}.",
     "FOR_PERSON": "It concerns {name} ({username}), {role}.",

@@ -95,6 +95,7 @@ ACTIONS = {
     "grade_piece": "grade in a row",
     "grade_team": "grade teams",
     "grant_extension": "grant extensions",
+    "grant_extensions": "grant extensions to several students",
     "grant_late_days": "give extra late days",
     "hand_in_quiz": "hand in quizzes",
     "hold_lease": "hold a lease",

@@ -32,7 +32,7 @@ from protos.tutor_index import QUESTIONS_MAX
 
 def send_largest(course: Course, size: Size) -> None:
     """Sends the largest requests. Call it after `send_everyday`, on the day TODAY."""
-    for part in (_reads, _teams, _large_team, _dates, _people, _grades, _materials, _end):
+    for part in (_reads, _teams, _large_team, _dates, _chosen, _people, _grades, _materials, _end):
         part(course, size)
 
 
@@ -61,6 +61,12 @@ def _teams(course: Course, size: Size) -> None:
     for case, order in (("each shares its work", usernames), ("all change", usernames[1:])):
         teams = [lms.NewTeam(members=order[at : at + members]) for at in range(0, len(order), members)]
         course.send(INSTRUCTOR, case, set_teams=lms.NewTeams(assignment_id=TEAMWORK, teams=teams))
+
+
+def _chosen(course: Course, size: Size) -> None:
+    case, usernames = "the longest list", size.usernames[: limits.CHOSEN_STUDENTS_MAX]
+    extensions = lms.NewExtensionList(assignment_id=TEAMWORK, usernames=usernames, due=on_day(90))
+    course.send(INSTRUCTOR, case, grant_extensions=extensions)
 
 
 def _large_team(course: Course, size: Size) -> None:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from bot import arguments
+from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.people import unknown_users, user_label
 from bot.arguments.sections import handle, sections_called
 from bot.arguments.titles import items_called, items_of
@@ -19,7 +20,7 @@ from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Comma
 from bot.core.i18n import _
 from bot.core.naming import NameQuestion, People, UnclearName
 from bot.core.questions import CHOICES_MAX
-from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
 from protos.shared.person_names import Match, candidates, people_called, person_fit
 
@@ -78,6 +79,8 @@ class NameLookup:
             return words
         if people.several:
             return await self._with_people(arg, people, words)
+        if people.with_commas:
+            return await self._with_commas(arg, people, KEPT_LISTS.expanded(self._chat.username, words))
         if not people.after_item:
             return await self._person(arg, people, words.strip())
         item, _space, name = words.strip().partition(" ")
@@ -195,6 +198,25 @@ class NameLookup:
         }
         if len(labels) > 1:
             raise UnclearName(replace(_question(arg, username, labels), before=before, after=after))
+
+    async def _with_commas(self, arg: Arg, people: People, text: str) -> str:
+        names = [name.strip() for name in text.removesuffix(":").split(",") if name.strip()]
+        if len(names) < 2:
+            return await self._person(arg, people, "".join(names))
+        if len(names) > CHOSEN_STUDENTS_MAX:
+            return text  # the argument's parser names the limit
+        owners = await self.usernames(people, names)
+        found: list[str] = []
+        while names:
+            typed = names.pop(0)
+            if names and not owners.keys() >= {typed, names[0]}:
+                inverted = f"{typed}, {names[0]}"  # "Lee, Ann" is one person
+                if (await self.match(people, inverted)).fit >= Fit.WORDS:
+                    typed, names = inverted, names[1:]
+            before, after = ",".join([*found, ""]), ",".join(["", *names])
+            found.append(owners.get(typed) or await self._person(arg, people, typed, before, after))
+            await asyncio.sleep(0)  # a long list must not hold up other chats
+        return ",".join(found)
 
     async def _with_people(self, arg: Arg, people: People, text: str) -> str:
         """Keeps the separators, which also divide teams."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from collections.abc import Sequence
 from contextlib import suppress
@@ -28,6 +29,7 @@ _AS_TYPED = Spelling(is_common=lambda word: False, resembles=lambda typed, word:
 _BESIDE_NAMES = words_of("the my for der die das mein meine fuer")
 _WORD = re.compile(r"\S+")
 _OPTION = re.compile(r"[a-z_]+=")
+_BEFORE_NEXT_NAME = re.compile(r"(?P<name>[^,:=\n]{1,200}+), *+(?P<next>[^\s,:]++)")
 _LIST_WORDS_MAX = 500
 
 
@@ -241,6 +243,9 @@ class _Line:
             if not (found and arguments.is_item_id(found[1].upper(), "A")):
                 return
             at, item = found.end(), f"{found[1]} "
+        if people.with_commas:
+            at = await self._start_of_last_name(people, start)
+            item = self._body[start:at]
         quoted = QUOTED.match(self._body, at)
         cuts = [_Cut(quoted[1], quoted.end())] if quoted else self._cuts(at, NAME_WORDS_MAX)
         if not cuts or _OPTION.match(cuts[0].words):
@@ -248,6 +253,23 @@ class _Line:
         lines = {cut: self._with(start, parser.quote(item + cut.words), cut) for cut in cuts}
         valid = [cut for cut in cuts if self._is_valid(lines[cut], arg)]
         self._body = lines[await self._end_of_name(arg, people, cuts, valid) if cuts[1:] else cuts[0]]
+
+    async def _start_of_last_name(self, people: People, start: int) -> int:
+        """A comma continues a list if it is between two people: not in "Lee, Ann" or "Mei, please come"."""
+
+        async def is_name(words: str) -> bool:
+            return (await self._lookup.match(people, words)).fit >= Fit.WORDS
+
+        while listed := _BEFORE_NEXT_NAME.match(self._body, start):
+            name, following = listed["name"], listed["next"]
+            is_tight = listed.start("next") == listed.end("name") + 1 and " " not in name
+            if not is_tight and not (await is_name(name) and await is_name(following)):
+                break
+            if not is_tight and await is_name(f"{name}, {following}"):
+                break
+            start = listed.start("next")
+            await asyncio.sleep(0)  # a long list must not hold up other chats
+        return start
 
     async def _end_of_name(
         self, arg: Arg, people: People, cuts: Sequence[_Cut], valid: Sequence[_Cut]

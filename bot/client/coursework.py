@@ -221,6 +221,13 @@ class CourseworkCalls(UploadCalls):
         new = lms_pb2.NewExtension(assignment_id=assignment_id, student=student, due=to_timestamp(due))
         return await self._write(Extension, request_id, new)
 
+    async def extend_students(
+        self, request_id: str, assignment_id: str, students: Sequence[str], due: datetime
+    ) -> Receipt[list[Extension]]:
+        new = lms_pb2.NewExtensionList(assignment_id=assignment_id, usernames=students, due=to_timestamp(due))
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, [item_of(Extension, item) for item in response.items])
+
     async def allow_attempt(
         self, request_id: str, assignment_id: str, student: str, due: datetime | None
     ) -> Receipt[Assignment]:

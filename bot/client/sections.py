@@ -24,9 +24,11 @@ class SectionCalls(Calls):
     async def sections(self) -> list[Section]:
         return await self._list(Section, lms_pb2.KIND_SECTION, lms_pb2.Filter())
 
-    async def set_sections(self, request_id: str, username: str, sections: Sequence[str]) -> Receipt[None]:
-        """Replaces the user's sections."""
-        new = lms_pb2.NewSections(usernames=[username], sections=sections)
+    async def set_sections(
+        self, request_id: str, usernames: Sequence[str], sections: Sequence[str]
+    ) -> Receipt[None]:
+        """Replaces the sections of these users."""
+        new = lms_pb2.NewSections(usernames=usernames, sections=sections)
         response = await self._post(post_request(request_id, new))
         return receipt(response, None)
 

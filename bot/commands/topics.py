@@ -39,7 +39,7 @@ SUBMISSIONS = Topic(
     N_("Submissions"),
     (
         *("submit", "submitfor"),
-        *("submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
+        *("submissions", "gradenext", "download", "outstanding", "missing", "excuse", "team", "teams"),
         *("setteams", "tests", "deductions"),
     ),
 )
@@ -75,7 +75,7 @@ PEOPLE = Topic(
         *("erase", "audit", "newterm", "linkgroup", "unlinkgroup", "reconnect"),
     ),
 )
-SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants", "teach"))
+SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "move", "assistants", "teach"))
 INVITATION = Topic(
     "invitation", N_("Invitation"), ("invite", "approve", "reject", "join", "maillogin", "mailinvite")
 )

@@ -215,6 +215,8 @@ class Arg:
     choices: Choices | None = None
     """The values to offer as buttons; of more than eight, only some with a date. Raises BadValue if there
     is nothing to choose from: that ends the dialog."""
+    takes_others: bool = False
+    """The choices are only suggestions, so its field also takes a typed value."""
     count_choices: Count | None = None
     """Counts the choices, so that a long list is not read for buttons. Must not exceed their number."""
     list_button: Callable[[], Button] | None = None
@@ -282,7 +284,7 @@ class Arg:
         if self.people:
             return Kind.PERSON
         declared = self.declared_input.kind
-        return Kind.CHOICE if self.choices and declared is Kind.LINE else declared
+        return Kind.CHOICE if self.choices and declared is Kind.LINE and not self.takes_others else declared
 
     def takes(self, word: str) -> bool:
         try:

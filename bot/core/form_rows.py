@@ -75,6 +75,8 @@ def as_typed(arg: Arg, word: str) -> str:
 def grid(rows: Rows, word: str, stored: str, rejected: Mapping[int, str]) -> Grid | None:
     """`rejected` has reasons by row. None if the user has typed something that rows cannot show."""
     sent = _sent_rows(rows, word)
+    if not (sent or rows.is_for(word)):
+        return None
     try:
         shown = sent or (rows.read(word) if word else [])
         present = rows.read(stored) if stored else []

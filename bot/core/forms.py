@@ -69,7 +69,7 @@ class Field:
     """What is sent if the field is emptied."""
     error: str
     choices: Sequence[Choice]
-    """Of a CHOICE and a FIXED. Of other kinds: what an unclear name may mean."""
+    """Of a CHOICE and a FIXED. Of other kinds: suggestions, such as what an unclear name may mean."""
     files: Sequence[Attached]
     files_max: int
     time: str
@@ -299,9 +299,12 @@ class Forms:
         is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error
         is_fixed = (present and arg.required) or (arg.is_fixed_by_button and is_pressed)
         kind = Kind.FIXED if is_fixed else arg.kind
-        choices = await self._choices(command, arg, values) if kind in {Kind.CHOICE, Kind.FIXED} else []
+        has_choices = kind in {Kind.CHOICE, Kind.FIXED} or arg.takes_others
+        choices = await self._choices(command, arg, values) if has_choices else []
         if unclear and not choices:
-            choices = [Choice(*each) for each in unclear.labels.items()]
+            choices = [
+                Choice(unclear.before + word + unclear.after, label) for word, label in unclear.labels.items()
+            ]
         value = "" if value == arg.none_word else _as_shown(arg, value, choices)
         if kind in _PICKED and not _PICKABLE.fullmatch(value):
             value = stored  # the user could neither see nor remove it

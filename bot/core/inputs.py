@@ -89,6 +89,8 @@ class Rows:
     is_ordered: bool = False
     shown_min: int = 0
     """A form adds empty rows until it has so many."""
+    is_for: Callable[[str], bool] = lambda word: True
+    """Whether a form shows this value as rows. Otherwise it has the plain field."""
     from_released: Callable[[Cells], Cells] = tuple
     """Converts a sent row if it has the columns of an earlier release."""
 

@@ -16,6 +16,8 @@ class People:
     among: Literal["students", "staff", "everybody"]
     all_terms: bool = False
     several: bool = False
+    with_commas: bool = False
+    """The value is one name, or several with commas, or the key of a list that a button has sent."""
     after_item: bool = False
     """The value is an assignment and a person: "A1 ada"."""
     or_section: bool = False

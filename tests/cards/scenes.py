@@ -60,6 +60,8 @@ SCENES = {
     "extend": Scene(
         'grace: /extend A2 ada "2026-11-14 12:00"', LONGER, "19 Nov 2026 12:00 UTC, and your date is earlier"
     ),
+    "extend, list": Scene('grace: /extend A2 ada,linus "2026-11-14 12:00"', LONGER, "new date: 1"),
+    "excuse": Scene("grace: /excuse A2 ada,linus", LOWER, "Linus"),
     "extend, team": Scene(
         'grace: /extend A3 ada "2026-11-14 12:00"', "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"
     ),

@@ -17,7 +17,7 @@ WITHOUT_TEXT = (
     "create_link_codes", "create_session", "decide_join_requests",
     "delete_uploads", "divide_grading", "expire_join_requests",
     "grant_extension", "grant_late_days", "hand_in_quiz", "start_quiz", "add_time", "set_extra_time",
-    "report_outage",
+    "report_outage", "grant_extensions",
     "mark_uptime",
     "put_chunk", "put_file", "read_material", "record_backup", "record_transfer", "remind_of_due",
     "report_tutor_delay", "reset_administrator", "reset_password", "reset_time", "resolve", "review_totals",

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Literal, TypedDict
 
 from bot import arguments
-from bot.arguments import people
+from bot.arguments import people, student_lists
 from bot.arguments.assignment_rules import due_question, refusal
 from bot.arguments.people import student_name
 from bot.chat import Chat
@@ -21,6 +21,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
+from bot.commands.assignments.list_extensions import extend_for_list, preview_for_list
 from bot.commands.assignments.section_dates import (
     answers_warning,
     extend_for,
@@ -42,9 +43,14 @@ from bot.replies import card, saved_card
 from bot.replies.early_reading import published_solutions
 
 
+def _section_or_students(words: str) -> str:
+    return ",".join(student_lists.usernames(words))
+
+
 async def _require_student_or_section(chat: Chat, words: str) -> None:
-    if await section_called(chat, words) is None:
-        await student_name(chat, words)
+    names = words.split(",")
+    if len(names) > 1 or await section_called(chat, names[0]) is None:
+        await student_lists.names_of(chat, names)
 
 
 async def _count_students(chat: Chat, values: object) -> int:
@@ -88,6 +94,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
 class ExtendArgs(TypedDict):
     assignment: str
     student: str
+    """A section, or usernames with commas."""
     due: datetime
 
 
@@ -96,12 +103,15 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
     everybodys = chat.calendar.deadline(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
-    if section := await section_called(chat, values["student"]):
+    chosen, *others = values["student"].split(",")
+    if others:
+        return await preview_for_list(chat, assignment, [chosen, *others], values["due"])
+    if section := await section_called(chat, chosen):
         return await preview_for(chat, assignment, section, values["due"])
-    student = await student_name(chat, values["student"])
+    student = await student_name(chat, chosen)
     active = await active_extensions(chat, assignment)
-    earlier = active.get(values["student"])
-    team = await _with_team(chat, assignment.id, values["student"], student)
+    earlier = active.get(chosen)
+    team = await _with_team(chat, assignment.id, chosen, student)
     later = [
         each
         for each in active.values()
@@ -123,7 +133,7 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
             )
             for each in later
         ),
-        *map(bold, await extension_warnings(chat, assignment, values["student"], values["due"])),
+        *map(bold, await extension_warnings(chat, assignment, chosen, values["due"])),
     )
 
 
@@ -151,9 +161,11 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         STUDENT,
         prompt=N_("For whom? A student or a section."),
         check=_require_student_or_section,
-        people=People("students", or_section=True),
+        people=People("students", or_section=True, with_commas=True),
+        parse=_section_or_students,
+        input=Input(Kind.PERSON, rows=replace(student_lists.PICKER, is_for=lambda word: "," in word)),
         label=N_("Student or section"),
-        hint=N_("A name, or a part of it."),
+        hint=N_("One name, or several with commas."),
     ),
     lambda calendar: replace(
         date_arg(calendar, "due", due_question(calendar), label=N_("New due date")), parse=calendar.parse_any
@@ -162,9 +174,12 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     title=N_("Extension"),
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
-    if section := await section_called(chat, values["student"]):
+    chosen, *others = values["student"].split(",")
+    if others:
+        return await extend_for_list(chat, values["assignment"], [chosen, *others], values["due"])
+    if section := await section_called(chat, chosen):
         return await extend_for(chat, values["assignment"], section, values["due"])
-    receipt = await chat.lms.extend(chat.request_id, values["assignment"], values["student"], values["due"])
+    receipt = await chat.lms.extend(chat.request_id, values["assignment"], chosen, values["due"])
     extension = receipt.item
     details, buttons = await extension_effects(chat, extension)
     return saved_card(

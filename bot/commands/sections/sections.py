@@ -178,10 +178,10 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     with long_work():
         with several_writes():
             for username, new in wanted.items():
-                await previewed(chat.lms.previewing.set_sections(chat.request_id, username, new))
+                await previewed(chat.lms.previewing.set_sections(chat.request_id, [username], new))
         details = []
         for place, (username, new) in enumerate(wanted.items()):
-            receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", username, new)
+            receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", [username], new)
             details.append((users[username].name, listed(new) or _("no section")))
     is_changed = any(new != sorted(users[username].sections) for username, new in wanted.items())
     headline = _("Changed {section}", section=name) if is_changed else _("Nothing was changed.")

@@ -131,16 +131,22 @@ def existing_student(username: str, past_term: int = 0) -> User:
     return student
 
 
-def extend_due_date(
-    assignment: Assignment, student: User, due: Timestamp, context: ApplyContext
-) -> Extension:
-    """Stores an extension, and grants the student's request for this date or an earlier one. Raises LmsError
-    INVALID_FIELD."""
+def extended_due_ms(assignment: Assignment, due: Timestamp) -> int:
+    """Validates the date of an extension. Raises LmsError INVALID_FIELD."""
     fields = Fields()
     due_ms = fields.moment("due", due)
     if due_ms is not None and due_ms < assignment.due_ms:
         fields.wrong("due", "EXTENSION_BEFORE_DUE", due=utc(assignment.due_ms), sent=utc(due_ms))
     fields.done()
+    return due_ms or 0
+
+
+def extend_due_date(
+    assignment: Assignment, student: User, due: Timestamp, context: ApplyContext
+) -> Extension:
+    """Stores an extension, and grants the student's request for this date or an earlier one. Raises LmsError
+    INVALID_FIELD."""
+    due_ms = extended_due_ms(assignment, due)
     extension = Extension.create(
         assignment=assignment,
         student=student,

@@ -96,3 +96,20 @@ def as_text(request: lms.TimeRequest) -> str:
     state = lms.TimeRequestState.Name(request.state).removeprefix("TIME_REQUEST_STATE_").lower()
     line = f"More time for “{request.assignment_title}”, until {due} ({state})"
     return f"{line}\n\n{request.text}" if request.text else line
+
+
+def grant_fulfilled_requests(assignment: int, students: Sequence[str], due_ms: int, author: str) -> None:
+    """Does what `grant_fulfilled_request` does, for the same extension of many students."""
+    waiting = TimeRequest.select(TimeRequest.query, Query.asker).join(Query)
+    waiting = waiting.where(
+        TimeRequest.assignment == assignment,
+        TimeRequest.state == WAITING,
+        TimeRequest.requested_due_ms <= due_ms,
+    )
+    extended = set(students)
+    numbers = [number for number, student in tuples(waiting) if student in extended]
+    granting = TimeRequest.update(
+        state=lms.TIME_REQUEST_STATE_GRANTED, decided_by=author, granted_due_ms=due_ms
+    )
+    granting.where(among(TimeRequest.query, numbers)).execute()
+    Query.update(answered=True).where(among(Query.number, numbers)).execute()

@@ -9,11 +9,12 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.amendments.assignment_changes import late_with_due, newest_attempts
 from lms_cluster.classroom.amendments.extensions import extended_members
+from lms_cluster.classroom.amendments.list_extensions import students_to_extend
 from lms_cluster.classroom.assignments.assignments import existing_assignment, existing_student
 from lms_cluster.classroom.assignments.late_policies import takes_default
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.deadlines.due_dates import due_ms_for
+from lms_cluster.classroom.deadlines.due_dates import due_ms_for, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import section_dues
 from lms_cluster.classroom.deadlines.time_requests import waiting_request
 from lms_cluster.classroom.effect import Effect
@@ -93,6 +94,18 @@ def _extending(data: lms.NewExtension, context: ApplyContext) -> Iterator[Effect
     students = _extended(assignment, student, instant_ms(data.due) or 0)
     yield from _team(students)
     yield from _replaced_dates(assignment, students, data.due)
+
+
+@effects_of("grant_extensions")
+def _extending_list(data: lms.NewExtensionList, context: ApplyContext) -> Iterator[Effect]:
+    assignment = existing_assignment(data.assignment_id)
+    students = students_to_extend(assignment, data)
+    yield Effect("EXTENDS_FOR", students, count=len(students))
+    is_revoked = instant_ms(data.due) == assignment.due_ms
+    dates = extended_dates([assignment.number])
+    for student in students if is_revoked else ():
+        yield Effect("SHORTENS_EXTENSION", student=student, when=utc(dates[assignment.number, student]))
+    yield from _replaced_dates(assignment, [], data.due)
 
 
 @effects_of("allow_attempt")

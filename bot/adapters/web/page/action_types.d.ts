@@ -79,6 +79,7 @@ export interface Queries {
   regions: { data: WhichRegions; result: MarkedRegions };
   scans: { data: OfExam; result: Scans };
   start_of_answer: { data: WhichThread; result: AnswerStart };
+  student_actions: { data: TickedStudents; result: StudentActions };
   submissions: { data: PlaceRequest; result: PlaceView };
   thread: { data: WhichThread; result: ThreadView };
   thread_form: { data: Record<string, never>; result: ThreadForm };
@@ -1142,6 +1143,10 @@ export interface StoredAttempt {
   lostTime: string;
 }
 
+export interface StudentActions {
+  buttons: Button[];
+}
+
 export interface StudentScores {
   student: string;
   total: string;
@@ -1195,6 +1200,11 @@ export interface ThreadsTab {
   view: string;
   label: string;
   count: number;
+}
+
+export interface TickedStudents {
+  students: string[];
+  assignment?: string;
 }
 
 export interface UnsentPost {

@@ -68,7 +68,7 @@ export function FormField(props) {
     <div class="field">
       <label class="field-label" for=${id}>${label}</label>
       ${hintLine}${input}${errorLine}
-      ${error && kind !== "choice" && choices.length > 0 && html`<div class="form-buttons">${choices.map(offer)}</div>`}
+      ${kind !== "choice" && choices.length > 0 && html`<div class="form-buttons">${choices.map(offer)}</div>`}
     </div>`;
 }
 

@@ -68,6 +68,29 @@ class Extend(Step):
 
 
 @dataclass(repr=False)
+class ExtendSeveral(Step):
+    students: tuple[str, ...]
+    title: str
+    due: int
+    commands = ("grant_extensions",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        student, task = a_place(random, run)
+        yield cls((student, a_student(random, run)), task.title, a_later_hour(random, task))
+
+    def play(self, run: Run) -> None:
+        task, due = run.task(self.title), time_of(self.due)
+        usernames = [run.username(student) for student in self.students]
+        run.post("grace", grant_extensions={"assignment_id": task.id, "usernames": usernames, "due": at(due)})
+        partners = [member for student in self.students for member in _team_dates(run, task, student)]
+        for student in (*self.students, *partners):
+            is_revoked = task.extensions.get(student, 0) > due == task.due
+            if is_revoked or due_date(run.term, task, student) < due:
+                task.extensions[student] = due
+
+
+@dataclass(repr=False)
 class CorrectAfterOldExtension(Step):
     """Release 0.3.0 grants an extension and leaves the penalty. An instructor then corrects the grades."""
 

@@ -1,0 +1,62 @@
+"""/extend for several students."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from bot.arguments.student_lists import names_of
+from bot.chat import Chat
+from bot.client import Assignment
+from bot.commands.assignments.section_dates import new_date_line, reopening_warnings
+from bot.core import phrases
+from bot.core.errors import BadArgument
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Reply
+from bot.core.richtext import bold
+from bot.replies import button, card, saved_card
+from bot.replies.early_reading import published_solutions
+from bot.replies.student_actions import all_names, name_lines, name_or_count
+
+
+async def preview_for_list(chat: Chat, assignment: Assignment, students: list[str], due: datetime) -> Reply:
+    chosen = await names_of(chat, students)
+    preview = await chat.lms.previewing.extend_students(chat.request_id, assignment.id, students, due)
+    extended = {extension.student: extension.student_name for extension in preview.item}
+    if not extended:
+        raise BadArgument("due", _("All of them already have this date or a later one."))
+    notes = []
+    if partners := {student: name for student, name in extended.items() if student not in chosen}:
+        notes.append(_("Included because of their teams: {students}", students=all_names(partners)))
+    if unchanged := {student: name for student, name in chosen.items() if student not in extended}:
+        notes.append(_("Unchanged, with this date or a later one: {students}", students=all_names(unchanged)))
+    warnings = await reopening_warnings(chat, assignment, due)
+    if not chat.calendar.is_past(due):
+        warnings += await published_solutions(chat.lms, assignment)
+    question = _(
+        "Extend {assignment} for {student}?", assignment=assignment.label, student=name_or_count(extended)
+    )
+    return card(
+        f"{question} {new_date_line(chat, due)}",
+        *name_lines(extended),
+        *notes,
+        _("Due date for everyone else: {when}", when=chat.calendar.deadline(assignment.everybodys_due)),
+        *map(bold, warnings),
+    )
+
+
+async def extend_for_list(chat: Chat, assignment_id: str, students: Sequence[str], due: datetime) -> Reply:
+    receipt = await chat.lms.extend_students(chat.request_id, assignment_id, students, due)
+    count = len(receipt.item)
+    return saved_card(
+        receipt,
+        ngettext(
+            "{count} student has until {when} for {assignment}",
+            "{count} students have until {when} for {assignment}",
+            count,
+            when=chat.calendar.deadline(due),
+            assignment=phrases.item_label(assignment_id),
+        ),
+        ngettext("{count} student is notified.", "{count} students are notified.", count),
+        buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
+    )

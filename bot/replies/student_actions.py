@@ -1,0 +1,57 @@
+"""What staff can do with the students of a list: the buttons below it, and the names on their cards."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+
+from bot.arguments.kept_lists import KEPT_LISTS
+from bot.chat import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_EXTEND, STAFF
+from bot.core.context import PAST_TERM
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.replies import button
+from protos.shared.name_order import by_family_name, name_list
+
+
+def action_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
+    """Each begins a command for exactly these students. `assignment_id` is the list's work, if it has one."""
+    if not usernames or PAST_TERM.get():
+        return []
+    students = KEPT_LISTS.word_for(chat.username, usernames)
+    work = [assignment_id] if assignment_id else []
+    offers = (
+        (STAFF, button(_("Send a message"), "message", f"students={students}")),
+        (MAY_EXTEND, button(_("Grant an extension"), "extend", *work, f"student={students}")),
+        (STAFF, button(_("Excuse"), "excuse", *work, f"students={students}")),
+        (INSTRUCTORS | ADMINISTRATORS, button(_("Move to a section"), "move", f"students={students}")),
+    )
+    return [offer for roles, offer in offers if chat.roles & roles]
+
+
+def message_buttons(chat: Chat, usernames: Sequence[str]) -> list[Button]:
+    """Only the button for a message."""
+    return action_buttons(chat, usernames)[:1] if chat.roles & STAFF else []
+
+
+def all_names(names: Mapping[str, str]) -> str:
+    """Takes names by username, and leaves nobody out. Namesakes also get their usernames."""
+    counts = Counter(names.values())
+    ordered = sorted(names.items(), key=lambda person: by_family_name(person[1], person[0]))
+    return name_list(
+        phrases.name_and_username(name, username) if counts[name] > 1 else name for username, name in ordered
+    )
+
+
+def name_or_count(names: Mapping[str, str]) -> str:
+    """For the headline of a card: "Ada Lovelace", or "12 students"."""
+    return (
+        all_names(names) if len(names) == 1 else ngettext("{count} student", "{count} students", len(names))
+    )
+
+
+def name_lines(names: Mapping[str, str]) -> list[str]:
+    """The names that `name_or_count` has only counted."""
+    return [all_names(names)] if len(names) > 1 else []

@@ -1,0 +1,84 @@
+"""One card names several students, and its write is for exactly those."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.arguments.kept_lists import KeptLists
+from bot.core.command import BadValue
+from protos.shared.text_caches import clear_text_caches
+from tests.cards.course import mid_term
+
+pytestmark = pytest.mark.slow
+
+
+async def said(course, script) -> str:
+    return (await course.play(script))[-1].text.plain
+
+
+def client_of(course, username):
+    return course.classroom.client.as_user(course.classroom.open_session(username))
+
+
+async def test_commas_divide_names_but_not_a_family_name_from_its_first_name() -> None:
+    async with mid_term() as course:
+        for username, name in (("alee", "Ann Lee"), ("mchen", "Mei Chen"), ("mwu", "Mei Wu")):
+            course.classroom.seat(username, name, "student", "correct horse")
+        for typed, expected in (
+            ("Lee, Ann", " Ann Lee"),
+            ("Lee,Ann", " Ann Lee"),
+            ("ada, ada", " Ada"),
+            ("ada,linus", "\nAda, Linus\n"),
+            ("Ann Lee, Mei Chen, ada", "\nAda, Mei Chen, Ann Lee\n"),
+            ("ada, Lee, Ann", "\nAda, Ann Lee\n"),
+        ):
+            for line in (
+                f"/extend Diary {typed} 2026-11-20 12:00",
+                f"/excuse Diary {typed}",
+                f"/move {typed} Hall",
+            ):
+                card = await said(course, f"grace: {line}")
+                assert expected in card, line
+                assert (" students" in card) == ("," in expected), line
+                assert course.button("grace", "confirm:")
+        assert "\nAda, Linus, Mei Wu\n" in await said(course, "grace: /excuse A7 ada, Mei, linus | [Mei Wu]")
+
+
+async def test_an_extension_names_team_members_shortens_no_date_and_grants_requests() -> None:
+    async with mid_term() as course:
+        grace = client_of(course, "grace")
+
+        async def days() -> dict[str, int]:
+            return {extension.student: extension.due.day for extension in await grace.extensions("A3")}
+
+        await course.play("grace: /extend A3 dora 2026-11-25 | [Confirm]")
+        card = await said(course, "grace: /extend A3 ada, dora 2026-11-20")
+        assert "because of their teams: Linus\nUnchanged, with this date or a later one: Dora Dahl" in card
+        await course.play("grace: [Confirm]")
+        assert await days() == {"ada": 20, "linus": 20, "dora": 25}
+        assert "already have" in await said(course, "grace: /extend A3 ada, dora 2026-11-19")
+        await course.play("grace: /extend A3 edsger, dora 2026-11-12 12:00 | [Confirm]")
+        assert await days() == {"ada": 20, "linus": 20, "dora": 12}
+        await course.play("grace: /extend A2 ada, edsger 2026-11-20 | [Confirm]")
+        assert (await grace.thread("Q4")).time_request.granted_due.day == 20
+
+
+async def test_an_excuse_says_what_it_replaces_and_is_a_draft() -> None:
+    async with mid_term() as course:
+        card = await said(course, "tess: /excuse A2 ada, edsger, dora")
+        assert "replaces the points of Ada.\nHanded in, and not graded yet: Edsger" in card
+        await course.play("tess: [Confirm]")
+        grades = await client_of(course, "grace").grades("A2")
+        assert {grade.student for grade in grades if grade.excused} == {"ada", "edsger", "dora"}
+        assert not any(grade.released for grade in grades)
+
+
+def test_a_kept_list_is_only_for_its_owner_and_ends_with_an_erasure() -> None:
+    lists, students = KeptLists(), [f"student{number:03}" for number in range(500)]
+    key = lists.word_for("grace", students)
+    assert lists.expanded("grace", key).split(",") == students
+    with pytest.raises(BadValue, match="too old"):
+        lists.expanded("tess", key)
+    clear_text_caches()
+    with pytest.raises(BadValue, match="too old"):
+        lists.expanded("grace", key)
