@@ -10,6 +10,7 @@ import argparse
 import time
 from collections import Counter
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
@@ -20,9 +21,10 @@ from bench.apply.history import prose, sign_in
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom import queries
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.questions.posts import create_thread
 from protos import lms_pb2 as lms
 from storage.state.models.people import User
-from storage.state.models.questions import Answer, FollowUp, Query
+from storage.state.models.threads import Post, PostKind, ShownAs
 from storage.state.search import keywords, store_known_answer
 
 STUDENTS = 200
@@ -39,15 +41,9 @@ def add_people(course: LocalCourse) -> None:
 
 def add_thread(number: int, text: str, *, for_class: bool = True, answered: bool = False) -> None:
     """The next command adds it to the index."""
-    Query.create(
-        number=number,
-        asker=f"student{number % STUDENTS}",
-        text=text,
-        recipient=lms.RECIPIENT_INSTRUCTOR,
-        answered=answered,
-        delay_reported=False,
-        asked_ms=number,
-        for_class=for_class,
+    audience = lms.THREAD_AUDIENCE_CLASS if for_class else lms.THREAD_AUDIENCE_STAFF
+    create_thread(
+        f"student{number % STUDENTS}", text, number, number=number, audience=audience, answered=answered
     )
 
 
@@ -60,15 +56,19 @@ def fill(course: LocalCourse, count: int) -> None:
             add_thread(number, question, for_class=for_class, answered=answered)
             if not answered:
                 continue
+            reply = partial(Post.create, thread=number, posted_ms=number)
             for place, text in enumerate(replies):
-                author = f"student{(7 * number + place) % STUDENTS}" if for_class else None
-                FollowUp.create(
-                    query=number, place=place, after_answers=0, author=author, text=text, asked_ms=number
+                author = f"student{(7 * number + place if for_class else number) % STUDENTS}"
+                reply(
+                    number=1 + place,
+                    kind=PostKind.STUDENT,
+                    author=author,
+                    shown_as=ShownAs.PSEUDONYM,
+                    text=text,
                 )
-            by_staff = {"author": "staff", "model": "", "abstained": False, "generated": False}
-            Answer.create(query=number, place=0, text=answer, answered_ms=number, **by_staff)
+            reply(number=3, kind=PostKind.STAFF, author="staff", shown_as=ShownAs.NAME, text=answer)
             if number % 10 == 1:
-                store_known_answer(number, question, answer, 0, True, number)
+                store_known_answer(number, question, answer, 3, True, number)
     for reader in READERS:
         sign_in(course, reader)
 

@@ -30,9 +30,10 @@ from storage.state.models.grading_queue import Comment, Deduction
 from storage.state.models.invitations import Invitation, JoinRequest
 from storage.state.models.log import Event, StoredOutcome
 from storage.state.models.people import Session
-from storage.state.models.questions import Answer, AnswerCitation, Query
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionReceipt
+from storage.state.models.threads import Post, PostKind, ShownAs, Thread
+from storage.state.models.tutor import AnswerCitation, TutorAnswer, TutorTurn
 from storage.state.sets import insert_rows
 
 ADMINISTRATOR, INSTRUCTOR, ASSISTANT = "root", "grace", "linus"
@@ -252,12 +253,17 @@ def _add_questions(size: Size) -> None:
     paragraphs = size.lecture.split("\n\n")
     numbers = range(1, size.students + 1)
     quotes = [paragraphs[number // 5 * 5 % len(paragraphs)].partition(".")[0] for number in numbers]
-    asked = {"text": "What is a term?", "recipient": lms.RECIPIENT_TUTOR, "answered": True}
-    _insert(Query, [{"asker": name, **asked} for name in size.usernames])
-    _insert(Answer, [{"query": number, "text": quotes[number - 1]} for number in numbers])
+    asked = {"audience": lms.THREAD_AUDIENCE_STAFF, "recipient": lms.RECIPIENT_TUTOR, "answered": True}
+    _insert(Thread, [{"asker": name, **asked} for name in size.usernames])
+    askers = enumerate(size.usernames, start=1)
+    _insert(Post, [{"thread": number, "author": name, "text": "What is a term?"} for number, name in askers])
+    by_tutor = {"number": 1, "kind": PostKind.TUTOR, "shown_as": ShownAs.NAME}
+    _insert(Post, [{"thread": number, "text": quotes[number - 1], **by_tutor} for number in numbers])
+    for model in (TutorTurn, TutorAnswer):
+        _insert(model, [{"thread": number} for number in numbers])
     _insert(
         AnswerCitation,
-        [{"query": at, "material_id": "M1", "quote": quotes[at - 1], "quote_end": 1} for at in numbers],
+        [{"thread": at, "material_id": "M1", "quote": quotes[at - 1], "quote_end": 1} for at in numbers],
     )
 
 

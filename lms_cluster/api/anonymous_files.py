@@ -24,7 +24,7 @@ from protos import lms_pb2 as lms
 from protos.limits import FILES_MAX
 from raft.runtime.secret import ClusterSecret
 from storage.state.blobs import owned_file_size
-from storage.state.models.questions import Query
+from storage.state.models.threads import Thread
 
 _WIDE_TEXTS = (
     (codecs.BOM_UTF32_LE, "utf-32-le"),
@@ -69,7 +69,7 @@ class AnonymousFiles:
 
 def _shows_name(request: lms.PostRequest, student: Principal) -> bool:
     number = ids.QUERY.number(request.reply.thread_id or request.follow_up.query_id)
-    for thread in load_threads(list(Query.select().where(Query.number == number))):
+    for thread in load_threads(list(Thread.select().where(Thread.number == number))):
         if first := thread.first_post_of(student.username):
             return first.shows_name
     is_personal = request.thread.audience == lms.THREAD_AUDIENCE_INSTRUCTORS

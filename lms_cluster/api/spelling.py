@@ -38,9 +38,9 @@ from protos.shared.words import one_edit_away
 from storage.state.history import applied_index
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement, CourseTerm, TextVersion
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.log import Applied
 from storage.state.models.materials import Material, Passage, is_for_current_class
-from storage.state.models.questions import KnownAnswer
 from storage.state.models.sections import is_for_class
 from storage.state.search import is_in_materials, keywords
 from storage.state.sets import records

@@ -32,9 +32,9 @@ from storage.state.models.autograding import TrialFile
 from storage.state.models.files import FileOwner, StoredFile, UploadedChunk
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.people import User
-from storage.state.models.questions import QuestionFile
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.models.submissions import SubmissionFile
+from storage.state.models.threads import PostFile
 from storage.state.sets import among, delete_rows, values
 
 EARLIER_FILES_MAX = 50
@@ -262,6 +262,6 @@ def _files_of(owner: ForeignKeyField) -> CompiledSelect[Any]:
     return CompiledSelect(rows.order_by(owner, table.place))
 
 
-def file_message(row: AssignmentFile | SubmissionFile | FeedbackFile | QuestionFile | TrialFile) -> lms.File:
+def file_message(row: AssignmentFile | SubmissionFile | FeedbackFile | PostFile | TrialFile) -> lms.File:
     """`row` is joined with its StoredFile."""
     return lms.File(sha256=row.file_id, name=row.name, media_type=row.media_type, size=row.file.size)

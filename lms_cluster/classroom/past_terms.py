@@ -7,8 +7,9 @@ from peewee import Expression, fn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.rules_versions import AFTER_TERM_VERSION
 from storage.state.models.course import CourseTerm
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.materials import Material
-from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.threads import Thread
 
 
 def last_ended_term(context: ApplyContext) -> int:
@@ -29,4 +30,4 @@ def material_existed_in(past_term: int) -> Expression:
 
 def faq_existed_in(past_term: int) -> Expression:
     """A condition on KnownAnswer: its question is not known to be from a later term."""
-    return KnownAnswer.query.in_(Query.select(Query.number).where(Query.after_term < past_term))
+    return KnownAnswer.thread.in_(Thread.select(Thread.number).where(Thread.after_term < past_term))

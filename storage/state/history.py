@@ -7,22 +7,36 @@ if their rows become equal again. The state hash covers the rows.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable
+import itertools
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields
 from functools import cache
-from itertools import groupby
+from operator import attrgetter
 from typing import Any
 
-from peewee import SQL, Case, Field, Node, SqliteDatabase
+from peewee import Case, Field, ModelSelect, Node
 
 from raft import Index, Membership, Snapshot, Term
 from storage.state.columns import version_of
-from storage.state.connection import FIRST_SCHEMA_VERSION, PARAMETER, BaseModel, CompiledStatement, insert_of
+from storage.state.connection import (
+    FIRST_SCHEMA_VERSION,
+    PARAMETER,
+    BaseModel,
+    CompiledSelect,
+    CompiledStatement,
+    insert_of,
+)
 from storage.state.models import REPLICATED
 from storage.state.models.course import Audit
 from storage.state.models.files import Chunk
 from storage.state.models.log import Applied, ChainCheckpoint
 from storage.state.released_deeds import RELEASED_DEEDS
+from storage.state.released_questions.rows import (
+    THREADS_RULES_VERSION,
+    Column,
+    covered_models,
+    released_tables,
+)
 
 
 @dataclass(slots=True)
@@ -95,8 +109,6 @@ def history_hash_at(index: Index) -> bytes | None:
     return None
 
 
-_dialect = SqliteDatabase(":memory:")
-
 _RELEASED_ORDER = """
 applied stored_outcome event user session chunk stored_file file_chunk file_owner material material_text
 passage reading announcement assignment submission submission_file grade_version query answer
@@ -114,34 +126,56 @@ def state_hash() -> str:
     It leaves out what earlier releases do not have, as long as it is not used. So nodes of two releases have
     the same hash during an upgrade. Of a chunk only the key is used, which is the hash of its data.
     """
+    progress = load_progress()
+    with_old_nodes = progress is None or progress.rules_version < THREADS_RULES_VERSION
     digest = hashlib.sha256()
-    for model in sorted(REPLICATED, key=_place_in_hash):
-        if version_of(model) > FIRST_SCHEMA_VERSION and _any_row(model).first() is None:
-            continue
-        digest.update(_encoded([model._meta.table_name]))
-        added = _added_defaults(model)
-        for row in model.raw(_select_replicated(model)).tuples().iterator():
-            digest.update(_encoded(_without_unused(row, added)))
+    for table in _hashed_tables(with_old_nodes=with_old_nodes):
+        rows = table.rows()
+        first = list(itertools.islice(rows, 1))
+        if first or table.since == FIRST_SCHEMA_VERSION:
+            digest.update(_encoded([table.name]))
+        for row in itertools.chain(first, rows):
+            digest.update(_encoded(_without_unused(row, table.added_defaults)))
     return digest.hexdigest()
 
 
+class _HashedTable:
+    """Keeps its SQL, because Peewee needs longer to build a query than SQLite to read a small table."""
+
+    def __init__(self, name: str, since: int, rows: ModelSelect[Any], columns: Sequence[Column]) -> None:
+        self.name, self.since = name, since
+        by_version = itertools.groupby(columns, key=attrgetter("since"))
+        self.added_defaults = [tuple(column.default for column in added) for _, added in by_version][:0:-1]
+        """The defaults of the columns that each migration added, the newest migration first."""
+        self._fields = [column.field for column in columns]
+        self._select = CompiledSelect(rows.select(*(column.value for column in columns)))
+
+    def rows(self) -> Iterator[tuple[Any, ...]]:
+        for row in self._select.tuples():
+            yield tuple(field.python_value(value) for field, value in zip(self._fields, row, strict=True))
+
+
 @cache
-def _any_row(model: type[BaseModel]) -> CompiledStatement:
-    return CompiledStatement(model.select(SQL("1")).limit(SQL("1")))
+def _hashed_tables(*, with_old_nodes: bool) -> list[_HashedTable]:
+    tables = [
+        _HashedTable(
+            model._meta.table_name,
+            version_of(model),
+            model.select().order_by(*model._meta.get_primary_keys()),
+            _hashed_columns(model),
+        )
+        for model in REPLICATED
+        if not (with_old_nodes and model in covered_models())
+    ]
+    if with_old_nodes:
+        tables += [_HashedTable(old.name, old.since, old.rows, old.columns) for old in released_tables()]
+    return sorted(tables, key=_place_in_hash)
 
 
-def _place_in_hash(model: type[BaseModel]) -> tuple[int, int, str]:
-    name = model._meta.table_name
+def _place_in_hash(table: _HashedTable) -> tuple[int, int, str]:
+    name = table.name
     released = _RELEASED_ORDER.index(name) if name in _RELEASED_ORDER else len(_RELEASED_ORDER)
-    return released, version_of(model), name
-
-
-@cache
-def _added_defaults(model: type[BaseModel]) -> list[tuple[Any, ...]]:
-    """The defaults of the columns that each migration added, the newest migration first."""
-    by_version = groupby(sorted(model._meta.sorted_fields, key=version_of), key=version_of)
-    defaults = [tuple(field.default for field in added) for _, added in by_version]
-    return defaults[:0:-1]
+    return released, table.since, name
 
 
 def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> tuple[Any, ...]:
@@ -152,22 +186,19 @@ def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> t
     return row
 
 
-@cache
-def _select_replicated(model: type[BaseModel]) -> str:
-    """Cached, because Peewee needs longer to build the query than SQLite to read a small table."""
-    keys = model._meta.get_primary_keys()
-    columns: Iterable[Node]
+def _hashed_columns(model: type[BaseModel]) -> list[Column]:
+    hashed: Iterable[Field]
     if model is Chunk:
-        columns = keys
+        hashed = model._meta.get_primary_keys()
     elif model is Applied:
         # Term and membership come from the log, of which a node that joined late has less. Earlier
         # releases did not record the version of the rules.
-        columns = (Applied.id, Applied.log_index, Applied.time_ms, Applied.chain)
+        hashed = (Applied.id, Applied.log_index, Applied.time_ms, Applied.chain)
     else:
-        columns = map(_as_released, sorted(model._meta.sorted_fields, key=version_of))
-    query = model.select(*columns).order_by(*keys)
-    statement, _ = _dialect.get_sql_context(value_literals=True).sql(query).query()
-    return str(statement)
+        hashed = sorted(model._meta.sorted_fields, key=version_of)
+    return [
+        Column(field.name, field, _as_released(field), version_of(field), field.default) for field in hashed
+    ]
 
 
 def _as_released(column: Field) -> Node:

@@ -15,11 +15,13 @@ from peewee import Database, Field, ForeignKeyField
 
 from protos.lms_pb2 import POST_STATE_HELD
 from storage.sqlite import Migration, Schema
-from storage.state import thread_index, unspaced_index
+from storage.state import unspaced_index
 from storage.state.columns import version_of
 from storage.state.connection import FIRST_SCHEMA_VERSION, BaseModel
 from storage.state.models import MODELS
 from storage.state.released_deeds import name_audit_commands
+from storage.state.released_questions.migration import convert_questions, set_questions_aside
+from storage.state.released_questions.schemas import index_questions, question_additions
 from storage.state.released_schemas import create_version_6, migrate_to_7
 
 STORED_AS: Final = {
@@ -40,11 +42,14 @@ def _infer_rules_version(database: Database) -> None:
     )
 
 
+_PREPARATIONS: Final[Mapping[int, Migration]] = {13: set_questions_aside}
+"""By version: what a migration does before it adds tables."""
 _CONVERSIONS: Final[Mapping[int, Migration]] = {
     8: name_audit_commands,
     9: _infer_rules_version,
     11: unspaced_index.create,
-    12: thread_index.create,
+    12: index_questions,
+    13: convert_questions,
 }
 """By version: what a migration does besides adding tables and columns."""
 _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
@@ -59,9 +64,11 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
     },
     12: {
         "attempt_student": "attempt (student, lecture)",
-        "query_held": f"query (state) WHERE state = {POST_STATE_HELD}",
-        "follow_up_held": f"follow_up (state) WHERE state = {POST_STATE_HELD}",
-        "thread_mark_me_too": "thread_mark (query, me_too) WHERE me_too = 1",
+    },
+    13: {
+        "thread_waiting": "thread (answered, recipient)",
+        "post_held": f"post (state) WHERE state = {POST_STATE_HELD}",
+        "thread_mark_me_too": "thread_mark (thread, me_too) WHERE me_too = 1",
         "known_answer_newest": "known_answer (provisional, known_ms)",
     },
 }
@@ -69,6 +76,10 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
 
 
 def _migrate(version: int, database: Database) -> None:
+    if version in _PREPARATIONS:
+        _PREPARATIONS[version](database)
+    for statement in question_additions(version):
+        database.execute_sql(statement)
     for model in MODELS:
         for statement in additions(model, version):
             database.execute_sql(statement)

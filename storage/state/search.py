@@ -19,6 +19,7 @@ from protos.shared.stop_words import STOP_WORDS
 from protos.shared.words import stem
 from storage.state import unspaced_index
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
+from storage.state.models.faq import KnownAnswer, KnownAnswerIndex
 from storage.state.models.materials import (
     Material,
     MaterialText,
@@ -27,7 +28,6 @@ from storage.state.models.materials import (
     UnspacedIndex,
     is_for_current_class,
 )
-from storage.state.models.questions import KnownAnswer, KnownAnswerIndex
 from storage.state.sets import among, insert_rows, tuples
 
 PassageRow = tuple[str, str, int, str]
@@ -375,38 +375,38 @@ def _words_if_fits(text: str, splitting: _Splitting, low: int, high: int, words_
 
 
 def store_known_answer(
-    query: int, question: str, answer: str, answer_place: int, published: bool, known_ms: int
+    thread: int, question: str, answer: str, post: int, published: bool, known_ms: int
 ) -> None:
-    """Store the answer to a query for later questions, or replace the stored one. A published answer stays
+    """Store the answer to a thread for later questions, or replace the stored one. A published answer stays
     published."""
-    earlier = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    earlier = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
     if earlier is not None:
         published = published or earlier.published
-        delete_known_answer(query)
+        delete_known_answer(thread)
     KnownAnswer.create(
-        query=query,
+        thread=thread,
         question=question,
         answer=answer,
-        answer_place=answer_place,
+        post=post,
         published=published,
         known_ms=known_ms,
     )
-    KnownAnswerIndex.insert(rowid=query, question=question, answer=answer).execute()
+    KnownAnswerIndex.insert(rowid=thread, question=question, answer=answer).execute()
 
 
-def delete_known_answers(queries: Collection[int]) -> int:
+def delete_known_answers(threads: Collection[int]) -> int:
     """Returns the number of deleted answers."""
-    these = among(KnownAnswer.query, queries)
+    these = among(KnownAnswer.thread, threads)
     _unindex(
         KnownAnswerIndex,
-        KnownAnswer.select(KnownAnswer.query, KnownAnswer.question, KnownAnswer.answer).where(these),
+        KnownAnswer.select(KnownAnswer.thread, KnownAnswer.question, KnownAnswer.answer).where(these),
     )
     return int(KnownAnswer.delete().where(these).execute())
 
 
-def delete_known_answer(query: int) -> bool:
+def delete_known_answer(thread: int) -> bool:
     """Returns whether there was a stored answer."""
-    return bool(delete_known_answers([query]))
+    return bool(delete_known_answers([thread]))
 
 
 def rebuild_known_answer_index() -> None:
@@ -427,7 +427,7 @@ def search_known_answers(question: str, limit: int) -> list[KnownAnswer]:
         .limit(limit)
     )
     numbers = [number for number, _ in tuples(hits)]
-    rows = {row.query_id: row for row in KnownAnswer.select().where(KnownAnswer.query.in_(numbers))}
+    rows = {row.thread_id: row for row in KnownAnswer.select().where(KnownAnswer.thread.in_(numbers))}
     return [rows[number] for number in numbers]
 
 

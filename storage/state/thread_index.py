@@ -7,6 +7,7 @@ readers of the thread see, so a held or hidden reply changes neither a list nor 
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable
 from typing import Final
 
 from peewee import Database
@@ -15,62 +16,60 @@ from protos import lms_pb2 as lms
 from storage.sqlite import execute_many
 from storage.state.unspaced_index import spaced
 
-_STALE: Final = -1
+STALE: Final = -1
 """ListedThread.active_ms until the end of the transaction."""
 _WATCHED: Final = (
-    ("INSERT", "query", "new.number", f"new.recipient != {lms.RECIPIENT_TUTOR}"),
+    ("INSERT", "thread", "new.number", f"new.recipient != {lms.RECIPIENT_TUTOR}"),
+    ("INSERT", "post", "new.thread", "new.number > 0 AND new.author IS NOT NULL"),
     (
         "UPDATE",
-        "query",
-        "new.number",
-        "(new.text, new.state, new.asked_ms) != (old.text, old.state, old.asked_ms)",
+        "post",
+        "new.thread",
+        "new.author IS NOT NULL "
+        "AND (new.text, new.state, new.posted_ms) != (old.text, old.state, old.posted_ms)",
     ),
-    ("INSERT", "follow_up", "new.query", "1"),
-    ("UPDATE", "follow_up", "new.query", "1"),
-    ("DELETE", "follow_up", "old.query", "1"),
-    ("INSERT", "answer", "new.query", "new.author IS NOT NULL"),
-    ("UPDATE", "answer", "new.query", "new.author IS NOT NULL"),
-    ("DELETE", "answer", "old.query", "old.author IS NOT NULL"),
-    ("INSERT", "answer_rating", "new.query", "new.doubted"),
-    ("DELETE", "answer_rating", "old.query", "old.doubted"),
-    ("INSERT", "endorsement", "new.query", "1"),
+    ("DELETE", "post", "old.thread", "old.author IS NOT NULL"),
+    ("INSERT", "answer_rating", "new.thread", "new.doubted"),
+    ("DELETE", "answer_rating", "old.thread", "old.doubted"),
+    ("INSERT", "endorsement", "new.thread", "1"),
 )
 """The event, the table, the thread's number, and the condition."""
 _QUESTIONS: Final = """
-SELECT number, text, asked_ms, state, recipient != ?
-  OR EXISTS (SELECT 1 FROM answer_rating WHERE query = number AND doubted)
-  OR EXISTS (SELECT 1 FROM endorsement WHERE query = number)
-FROM listed_thread JOIN query USING (number) WHERE active_ms = ?
+SELECT t.number, text, posted_ms, state, recipient != ?
+  OR EXISTS (SELECT 1 FROM answer_rating WHERE thread = t.number AND doubted)
+  OR EXISTS (SELECT 1 FROM endorsement WHERE thread = t.number)
+FROM listed_thread CROSS JOIN thread t USING (number) CROSS JOIN post p
+WHERE active_ms = ? AND p.thread = t.number AND p.number = 0
 """
 _REPLIES: Final = """
-WITH marked AS (SELECT number FROM listed_thread WHERE active_ms = ?)
-SELECT query, text, asked_ms, state FROM follow_up WHERE query IN marked
-UNION ALL SELECT query, text, answered_ms, state FROM answer WHERE query IN marked AND author IS NOT NULL
+SELECT thread, text, posted_ms, state FROM post
+WHERE thread IN (SELECT number FROM listed_thread WHERE active_ms = ?) AND number > 0 AND author IS NOT NULL
 """
 
 
 def create(database: Database) -> None:
-    """Creates the index with the stored questions."""
     database.execute_sql(
         "CREATE VIRTUAL TABLE thread_index USING fts5 (question, replies, "
         "tokenize=\"porter unicode61 remove_diacritics 2 categories 'L* N* Co M*'\")"
     )
-    for event, table, number, condition in _WATCHED:
+
+
+def watch(database: Database, changes: Iterable[tuple[str, str, str, str]] = _WATCHED) -> None:
+    """Creates the triggers."""
+    for event, table, number, condition in changes:
         database.execute_sql(
             f"CREATE TRIGGER list_{table}_{event.lower()} AFTER {event} ON {table} WHEN {condition} "  # noqa: S608
-            f"BEGIN INSERT OR REPLACE INTO listed_thread VALUES ({number}, {_STALE}); END"
+            f"BEGIN INSERT OR REPLACE INTO listed_thread VALUES ({number}, {STALE}); END"
         )
-    database.execute_sql("INSERT INTO listed_thread SELECT number, ? FROM query", (_STALE,))
-    update(database)
 
 
 def update(database: Database) -> None:
     """Indexes the marked threads again."""
-    marked = database.execute_sql(_QUESTIONS, (lms.RECIPIENT_TUTOR, _STALE)).fetchall()
+    marked = database.execute_sql(_QUESTIONS, (lms.RECIPIENT_TUTOR, STALE)).fetchall()
     if not marked:
         return
     posts, times, words = defaultdict(list), [], []
-    for number, *post in database.execute_sql(_REPLIES, (_STALE,)):
+    for number, *post in database.execute_sql(_REPLIES, (STALE,)):
         posts[number].append(post)
     for number, question, asked_ms, state, is_listed in marked:
         seen = {lms.POST_STATE_SHOWN}
@@ -83,7 +82,7 @@ def update(database: Database) -> None:
     execute_many(database, "DELETE FROM thread_index WHERE rowid = ?", [each[:1] for each in marked])
     execute_many(database, "INSERT INTO thread_index (rowid, question, replies) VALUES (?, ?, ?)", words)
     execute_many(database, "UPDATE listed_thread SET active_ms = ? WHERE number = ?", times)
-    database.execute_sql("DELETE FROM listed_thread WHERE active_ms = ?", (_STALE,))
+    database.execute_sql("DELETE FROM listed_thread WHERE active_ms = ?", (STALE,))
 
 
 def rebuild(database: Database) -> None:

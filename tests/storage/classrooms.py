@@ -12,7 +12,7 @@ from storage.state import blobs
 from storage.state.classroom import Classroom
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import Query
+from storage.state.models.threads import Post, PostKind, Thread
 from storage.state.search import add_passages, store_known_answer
 from tests.storage.copies import with_tables
 
@@ -39,12 +39,11 @@ def add_user_with_file(command: Command, index: int, term: int) -> Outcome:
     )
     text = " ".join(f"{name} says sentence {number}, which is about {number * 7}." for number in range(60))
     add_passages(material.number, [Section(place="page 1", heading="On numbers", text=text)])
-    asked = Query.create(
-        asker=name, text=f"What says {name}?", recipient=2, answered=True, delay_reported=False, asked_ms=1
-    )
-    store_known_answer(
-        asked.number, asked.text, text[:200], answer_place=0, published=True, known_ms=command.time_ms
-    )
+    asked = Thread.create(asker=name, audience=2, answered=True)
+    question = f"What says {name}?"
+    for number, (kind, words) in enumerate({PostKind.FIRST: question, PostKind.STAFF: text[:200]}.items()):
+        Post.create(thread=asked, number=number, kind=kind, author=name, shown_as=1, posted_ms=1, text=words)
+    store_known_answer(asked.number, question, text[:200], post=1, published=True, known_ms=command.time_ms)
     return Outcome(accepted=PostResponse(index=index, term=term))
 
 

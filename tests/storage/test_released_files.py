@@ -14,6 +14,7 @@ from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
 from lms_cluster.classroom.questions.answers import find_faq
 from lms_cluster.classroom.questions.questions import find_questions
+from lms_cluster.classroom.questions.turns import turn_of
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.classroom.threads.lists import find_threads
 from protos.command_pb2 import Command, Outcome
@@ -27,12 +28,14 @@ from storage.state.connection import open_database
 from storage.state.models import MODELS
 from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.files import StoredFile
+from storage.state.models.forum import ListedThread
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.support import SupportContact
-from storage.state.models.threads import ListedThread
+from storage.state.models.threads import Thread
+from storage.state.models.tutor import DismissedGap
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 
@@ -143,7 +146,8 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
         assert classroom.state_hash() == replayed.state_hash() == SECOND_STATE_HASH
         with classroom.reading():
             assert {material.extraction for material in Material.select()} == {1}
-            assert {query.dismissed for query in Query.select()} == {False}
+            assert Thread.select().exists()
+            assert not DismissedGap.select().exists()
 
 
 @pytest.mark.slow
@@ -159,7 +163,7 @@ def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_repl
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == THIRD_STATE_HASH
         with classroom.reading():
-            assert {(query.named, query.corrected) for query in Query.select()} == {(False, "")}
+            assert {(row.is_personal, turn_of(row).corrected) for row in Thread.select()} == {(False, "")}
             assert (TimeRequest.select().count(), SupportContact.select().count()) == (0, 0)
 
 
@@ -243,7 +247,7 @@ def test_released_clients_still_read_their_phrases_in_the_audit_log() -> None:
 def test_the_questions_of_a_release_are_threads_with_the_same_readers(tmp_path: Path, release: str) -> None:
     _unpack(release, tmp_path)
     with closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom, classroom.reading():
-        numbers = tuple(row.number for row in Query.select())
+        numbers = tuple(row.number for row in Thread.select())
         for user in User.select().where(~User.disabled, User.role.in_(STAFF | STUDENT)):
             reader = current_rights(user)
             search = Search(reader, not reader.is_staff, 0, numbers, limit=len(numbers))
@@ -259,5 +263,5 @@ def test_the_questions_of_a_release_are_threads_with_the_same_readers(tmp_path: 
             }
             threads = find_threads(search)
             assert {item.id: sorted(post.text for post in item.thread.posts) for item in threads} == before
-        with_staff = Query.select().where(Query.recipient == RECIPIENT_INSTRUCTOR)
+        with_staff = Thread.select().where(Thread.recipient == RECIPIENT_INSTRUCTOR)
         assert {row.number for row in with_staff} <= {row.number for row in ListedThread.select()}

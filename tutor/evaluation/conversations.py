@@ -19,13 +19,14 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.answers import record_tutor_answer
+from lms_cluster.classroom.questions.posts import create_thread
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.tutor_client.asking import ask_tutor
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
 from storage.state.models.people import User
-from storage.state.models.questions import Query
+from storage.state.models.tutor import TutorTurn
 from tutor.evaluation.course import NOW_MS, SECONDS, connected, open_course, read
 from tutor.evaluation.dataset import read_rows
 from tutor.evaluation.scoring import Figures
@@ -143,14 +144,10 @@ async def _play(conversations: dict[str, list[LabelledTurn]], tutor: Pipeline) -
             for place, turn in enumerate(turns):
                 began = time.monotonic()
                 text = (await corrector.correct(turn.say, Deadline.after(SECONDS))).text
-                Query.create(
-                    asker=student,
-                    text=text,
-                    recipient=lms.RECIPIENT_TUTOR,
-                    answered=False,
-                    delay_reported=False,
-                    asked_ms=NOW_MS,
+                row = create_thread(
+                    student, text, NOW_MS, audience=lms.THREAD_AUDIENCE_ASKER, recipient=lms.RECIPIENT_TUTOR
                 )
+                TutorTurn.create(thread=row)
                 (query,) = pending_tutor_queries()
                 meaning = await search.for_question(text, NOW_MS, Deadline.after(SECONDS))
                 record = await ask_tutor(read, client, query, meaning, NOW_MS, RULES_VERSION)

@@ -8,10 +8,11 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.answers import record_tutor_answer
 from lms_cluster.classroom.questions.conversations import conversation_for
+from lms_cluster.classroom.questions.posts import create_thread
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
-from storage.state.models.questions import Query
+from storage.state.models.tutor import TutorTurn
 from tutor.evaluation.course import AUTHOR, NOW_MS
 from tutor.evaluation.systems import PipelineSystem, Response, request_for
 from tutor.service import codec
@@ -22,14 +23,10 @@ class InARow(PipelineSystem):
     """Usable inside `open_course` only."""
 
     def respond(self, question: Question) -> Response:
-        row = Query.create(
-            asker=AUTHOR,
-            text=question.query,
-            recipient=lms.RECIPIENT_TUTOR,
-            answered=False,
-            delay_reported=False,
-            asked_ms=NOW_MS,
+        row = create_thread(
+            AUTHOR, question.query, NOW_MS, audience=lms.THREAD_AUDIENCE_ASKER, recipient=lms.RECIPIENT_TUTOR
         )
+        TutorTurn.create(thread=row)
         request = request_for(ids.QUERY.id(row.number), question)
         if conversation := conversation_for(request.query_id, NOW_MS, list(request.context.passages)):
             request.conversation.CopyFrom(conversation)

@@ -7,7 +7,6 @@ from collections.abc import Mapping, Sequence
 from string import ascii_lowercase
 
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
-from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.quiz_content.draws import Draw
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_line
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, earlier_draw
@@ -15,7 +14,7 @@ from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import Attempt, LateAnswer
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import UnmatchedAnswer
 from storage.state.models.submissions import Submission
 
 _unmatched = CompiledSelect(
@@ -58,18 +57,15 @@ def questions_as_shown(work: Sequence[Submission]) -> Mapping[int, str]:
     return {number: "".join(each) for number, each in texts.items()}
 
 
-def text_for_staff(query: Query) -> str:
-    """Returns the text of any question or message. Release 0.6.0 has stored such answers as messages."""
-    if not (query.named and query.opened_id and query.text):
-        return query.text
-    id_, version, place, _attempt, choices = query.opened_id.split("/")
-    earlier = earlier_version(existing_assignment(id_), int(version))
+def with_shown_question(text: str, answer: UnmatchedAnswer) -> str:
+    """Returns the text of a message for staff. Release 0.6.0 has stored such answers as messages."""
+    earlier = earlier_version(answer.assignment, answer.version)
     if earlier is None:
-        return query.text
-    question = earlier.quiz.questions[int(place)]
-    note, _, words = query.text.partition(_ANSWER)
-    if choices:
-        words = answer_line(0, question, choices, is_draft=False).removeprefix("1. ")
+        return text
+    question = earlier.quiz.questions[answer.question]
+    note, _, words = text.partition(_ANSWER)
+    if answer.choices:
+        words = answer_line(0, question, answer.choices, is_draft=False).removeprefix("1. ")
     return f"{note}\n\nQuestion as shown: {_written(question)}{_ANSWER}{words}"
 
 

@@ -38,10 +38,11 @@ from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
+from storage.state.models.threads import Thread
 from storage.state.sets import records, values
 
 _ROLE_WORDS = {role_name(role) + plural: role for role in EVERYONE for plural in ("", "s")}
@@ -146,7 +147,7 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, se
         QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
     )
     writing = OpenQuestion.select(OpenQuestion.student).where(OpenQuestion.assignment == assignment.number)
-    unmatched = Query.select(Query.asker).where(Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number)))
+    unmatched = Thread.select(Thread.asker).where(with_unmatched_answers(assignment.number))
     begun = {*values(unfinished), *values(writing), *values(unmatched)}
     begun.update(row.student_id for row, _ in timed_attempts(assignment))
     is_unknown = anybody_may_have_begun(assignment, now_ms)

@@ -37,12 +37,14 @@ from storage.state.events import Audience
 from storage.state.models import all_columns
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import CourseTerm, TermStudent
+from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.grading import GradeVersion, Regrade
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import AnswerCitation, KnownAnswer, Query
 from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, is_waiting
 from storage.state.models.submissions import Submission
+from storage.state.models.threads import IS_BY_TUTOR, Post, Thread
+from storage.state.models.tutor import AnswerCitation
 from storage.state.search import delete_known_answers
 from storage.state.sets import values
 
@@ -119,7 +121,7 @@ def left_behind() -> lms.TermEffects:
     grades = GradeVersion.select().join(Submission).join(Assignment).where(of_class)
     drafts = GradeVersion.released_ms.is_null() & is_newest() & ~is_superseded()
     regrades = Regrade.select().join(Submission).join(Assignment).where(of_class & (Regrade.resolved == 0))
-    questions = Query.select().where((Query.past_term == 0) & awaits_instructors())
+    questions = Thread.select().where((Thread.past_term == 0) & awaits_instructors())
     materials = Material.select(Material.number).where(_stays_with_term()).order_by(Material.number)
     return lms.TermEffects(
         students=class_list().count(),
@@ -159,13 +161,11 @@ def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> Course
 
 def _dated_faq() -> list[int]:
     """The questions in the FAQ whose answers come from announcements, or from the dates of assignments."""
-    cited = (AnswerCitation.query == KnownAnswer.query) & (
-        AnswerCitation.answer_place == KnownAnswer.answer_place
-    )
-    announced = KnownAnswer.select(KnownAnswer.query).join(AnswerCitation, on=cited)
+    by_tutor = KnownAnswer.select(KnownAnswer.thread).join(Post, on=IS_ENTRYS_POST).where(IS_BY_TUTOR)
+    announced = by_tutor.join(AnswerCitation, on=AnswerCitation.thread == Post.thread)
     announced = announced.where(AnswerCitation.material_id.startswith(ids.ANNOUNCEMENT.letter))
-    known = KnownAnswer.select(KnownAnswer.query).order_by(KnownAnswer.query)
-    dated = known.where(KnownAnswer.query.in_(logistics_faq()) | KnownAnswer.query.in_(announced))
+    known = KnownAnswer.select(KnownAnswer.thread).order_by(KnownAnswer.thread)
+    dated = known.where(KnownAnswer.thread.in_(logistics_faq()) | KnownAnswer.thread.in_(announced))
     return values(dated)
 
 

@@ -12,8 +12,9 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.times import timestamp, written
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment, Extension
-from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.teams import Team, TeamMember
+from storage.state.models.threads import Post, Thread
 from storage.state.sets import among, tuples
 
 WAITING = lms.TIME_REQUEST_STATE_WAITING
@@ -22,61 +23,66 @@ WAITING = lms.TIME_REQUEST_STATE_WAITING
 def waiting_requests() -> ModelSelect[TimeRequest]:
     """Selects the numbers of the questions whose request waits for a decision."""
     is_given = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == 0)
-    undecided = TimeRequest.select(TimeRequest.query).join(Assignment).where(TimeRequest.state == WAITING)
+    undecided = TimeRequest.select(TimeRequest.thread).join(Assignment).where(TimeRequest.state == WAITING)
     return undecided.where(is_given)
 
 
 def waiting_request(assignment: int, student: str) -> TimeRequest | None:
     """Returns the student's undecided request. There is at most one for each assignment."""
     undecided = (TimeRequest.assignment == assignment) & (TimeRequest.state == WAITING)
-    return TimeRequest.select().join(Query).where(undecided & (Query.asker == student)).get_or_none()
+    return TimeRequest.select().join(Thread).where(undecided & (Thread.asker == student)).get_or_none()
 
 
 def close_request(
-    query: int,
+    thread: int,
     state: lms.TimeRequestState.ValueType,
     decided_by: str | None = None,
     granted_due_ms: int | None = None,
 ) -> None:
     """Closes the request of the question with this number, if it has an undecided one. The question then no
     longer waits for an answer either."""
-    undecided = (TimeRequest.query == query) & (TimeRequest.state == WAITING)
+    undecided = (TimeRequest.thread == thread) & (TimeRequest.state == WAITING)
     closing = TimeRequest.update(state=state, decided_by=decided_by, granted_due_ms=granted_due_ms)
     if closing.where(undecided).execute():
-        closed = Query.answered if decided_by else Query.resolved
-        Query.update({closed: True}).where(Query.number == query).execute()
+        closed = Thread.answered if decided_by else Thread.resolved
+        Thread.update({closed: True}).where(Thread.number == thread).execute()
 
 
 def grant_fulfilled_request(extension: Extension) -> None:
     """An extension grants its student's request for that date or an earlier one."""
     request = waiting_request(extension.assignment_id, extension.student_id)
     if request is not None and request.requested_due_ms <= extension.due_ms:
-        close_request(request.query_id, lms.TIME_REQUEST_STATE_GRANTED, extension.author_id, extension.due_ms)
+        close_request(
+            request.thread_id, lms.TIME_REQUEST_STATE_GRANTED, extension.author_id, extension.due_ms
+        )
 
 
-def time_requests_of(queries: Sequence[int]) -> Mapping[int, lms.TimeRequest]:
+def time_requests_of(threads: Sequence[int]) -> Mapping[int, lms.TimeRequest]:
     """Maps question numbers to their requests for more time, and omits other questions."""
-    found = TimeRequest.select(TimeRequest, Query, Assignment).join(Query).switch().join(Assignment)
-    rows = list(found.where(among(TimeRequest.query, queries)))
+    found = TimeRequest.select(TimeRequest, Thread, Assignment).join(Thread).switch().join(Assignment)
+    rows = list(found.where(among(TimeRequest.thread, threads)))
     if not rows:
         return {}
-    assignments, students = {row.assignment_id for row in rows}, {row.query.asker_id for row in rows}
+    assignments, students = {row.assignment_id for row in rows}, {row.thread.asker_id for row in rows}
+    texts = dict(
+        tuples(Post.select(Post.thread, Post.text).where(among(Post.thread, threads), Post.number == 0))
+    )
     dates = Extensions.of(assignments, students)
     names = shown_names(row.decided_by_id for row in rows if row.decided_by_id)
     members = TeamMember.select(Team.assignment, TeamMember.student).join(Team)
     members = members.where(among(Team.assignment, assignments) & among(TeamMember.student, students))
     in_teams = set(tuples(members.where(TeamMember.joined)))
     return {
-        row.query_id: lms.TimeRequest(
+        row.thread_id: lms.TimeRequest(
             assignment_id=ids.ASSIGNMENT.id(row.assignment_id),
             assignment_title=row.assignment.title,
-            text=row.query.text,
+            text=texts[row.thread_id],
             requested_due=timestamp(row.requested_due_ms),
-            current_due=timestamp(dates.due_ms(row.assignment, row.query.asker_id)),
+            current_due=timestamp(dates.due_ms(row.assignment, row.thread.asker_id)),
             state=_state(row),
             decided_by=names.get(row.decided_by_id or "", ""),
             granted_due=None if row.granted_due_ms is None else timestamp(row.granted_due_ms),
-            in_team=(row.assignment_id, row.query.asker_id) in in_teams,
+            in_team=(row.assignment_id, row.thread.asker_id) in in_teams,
             replaces=ids.QUERY.id(row.replaces) if row.replaces else "",
         )
         for row in rows

@@ -10,8 +10,9 @@ from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
-from lms_cluster.classroom.questions.answers import text_to_reword
+from lms_cluster.classroom.questions.answers import staff_answer_at, text_to_reword
 from lms_cluster.classroom.questions.gaps import named_questions
+from lms_cluster.classroom.questions.posts import posts_of
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
     faq_question,
@@ -27,9 +28,10 @@ from lms_cluster.classroom.week_members import unpublished_assignments, unpublis
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
 from storage.state.models.course import Announcement
-from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.schedule import WITH_WEEK_MS
 from storage.state.models.support import SupportContact
+from storage.state.models.threads import IS_STAFF_REPLY, Post, PostKind, Thread
 from storage.state.sets import among, tuples
 
 without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
@@ -106,11 +108,11 @@ def _setting_contact(data: lms.NewSupportContact, context: ApplyContext) -> Iter
 
 @effects_of("answer")
 def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
-    query = readable_question(data.query_id, context.author)
+    thread = readable_question(data.query_id, context.author)
     if data.publish:
-        yield from _faq_entry(query, with_answer=not (data.text or data.files))
+        yield from _faq_entry(thread, with_answer=not (data.text or data.files))
     if data.text:
-        questions = [query, *named_questions("same_query_ids", data.same_query_ids)]
+        questions = [thread, *named_questions("same_query_ids", data.same_query_ids)]
         for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
             yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
 
@@ -141,34 +143,33 @@ def _moderating(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effe
 def _resolving(data: lms.NewResolution, context: ApplyContext) -> Iterator[Effect]:
     if data.dismissed_ids or not context.author.is_staff:
         return
-    query = readable_question(data.query_id, context.author)
-    last = FollowUp.select().where(FollowUp.query == query).order_by(FollowUp.place.desc()).first()
-    if last is not None and last.text and not query.answered:
+    thread = readable_question(data.query_id, context.author)
+    last = next(reversed(posts_of(thread, PostKind.STUDENT)), None)
+    if last is not None and last.text and not thread.answered:
         yield Effect("CLOSES_FOLLOW_UP", text=last.text)
 
 
 @effects_of("correct")
 def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
-    query = shared_question(data.query_id, context.author)
-    if not query.private:
-        yield from _faq_entry(query, with_answer=False)
+    thread = shared_question(data.query_id, context.author)
+    if not thread.private:
+        yield from _faq_entry(thread, with_answer=False)
 
 
 @effects_of("reword_question")
 def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
-    query = faq_question(data.query_id, context.author)
-    yield Effect("CURRENT_TEXT", text=text_to_reword(query, data))
+    thread = faq_question(data.query_id, context.author)
+    yield Effect("CURRENT_TEXT", text=text_to_reword(thread, data))
     if data.publish:
-        yield from _faq_entry(query, with_answer=True)
+        yield from _faq_entry(thread, with_answer=True)
 
 
 @effects_of("edit_answer")
 def _editing_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
-    query = readable_question(data.query_id, context.author)
-    this = (Answer.query == query) & (Answer.place == data.answer)
-    if given := Answer.get_or_none(this & Answer.author.is_null(False)):
+    thread = readable_question(data.query_id, context.author)
+    if given := staff_answer_at(thread, data.answer):
         yield Effect("CURRENT_TEXT", text=given.text)
-        if KnownAnswer.get_or_none(KnownAnswer.query == query, KnownAnswer.answer_place == given.place):
+        if KnownAnswer.get_or_none(KnownAnswer.thread == thread, KnownAnswer.post == given.number):
             yield Effect("EDITS_FAQ")
 
 
@@ -182,16 +183,16 @@ def _editing_post(data: lms.NewPostEdit, context: ApplyContext) -> Iterator[Effe
             yield Effect("EDITS_FAQ")
 
 
-def _faq_entry(query: Query, *, with_answer: bool) -> Iterator[Effect]:
-    yield Effect("PUBLISHES_QUESTION", text=query.wording or query.text)
+def _faq_entry(thread: Thread, *, with_answer: bool) -> Iterator[Effect]:
+    yield Effect("PUBLISHES_QUESTION", text=thread.faq_wording)
     if with_answer:
-        for text in _newest_answers([query.number]).values():
+        for text in _newest_answers([thread.number]).values():
             yield Effect("PUBLISHES_ANSWER", text=text)
-    if known := KnownAnswer.get_or_none(KnownAnswer.query == query):
+    if known := KnownAnswer.get_or_none(KnownAnswer.thread == thread):
         yield Effect("REPLACES_FAQ_ANSWER", text=known.answer)
 
 
 def _newest_answers(questions: Sequence[int]) -> dict[int, str]:
     """The text of the newest answer of an instructor, by question."""
-    rows = Answer.select(Answer.query, Answer.text).order_by(Answer.query, Answer.place)
-    return dict(tuples(rows.where(among(Answer.query, questions), Answer.author.is_null(False))))
+    rows = Post.select(Post.thread, Post.text).order_by(Post.thread, Post.number)
+    return dict(tuples(rows.where(among(Post.thread, questions), IS_STAFF_REPLY)))

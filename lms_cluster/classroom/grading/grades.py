@@ -64,8 +64,9 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.people import User
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.submissions import Submission
+from storage.state.models.threads import Thread
 from storage.state.models.working_copies import GradedPart
 from storage.state.sets import among, grouped, rows_by_key, tuples, update_rows, values
 
@@ -239,9 +240,9 @@ def _waiting_work(numbers: Sequence[int]) -> tuple[tuple[str, str], ...]:
     may leave out. They belong to one assignment. A reply to a message does not show that it was graded."""
     if not numbers:
         return ()
-    with_message = Query.select(Query.asker).where(
-        Query.is_answer_to(ids.ASSIGNMENT.id(Submission.get_by_id(numbers[0]).assignment_id)),
-        Query.asker.in_(Submission.select(Submission.student).where(among(Submission.number, numbers))),
+    with_message = Thread.select(Thread.asker).where(
+        with_unmatched_answers(Submission.get_by_id(numbers[0]).assignment_id),
+        Thread.asker.in_(Submission.select(Submission.student).where(among(Submission.number, numbers))),
     )
     return (
         *(("IGNORES_HELD_WORK", each) for each in students_with_held_work(numbers)),

@@ -21,8 +21,8 @@ from protos.shared import fixed_unicode
 from storage.state.events import Audience
 from storage.state.models.hidden_parts import HiddenPartsNotice
 from storage.state.models.materials import Material, Passage
-from storage.state.models.questions import AnswerCitation
 from storage.state.models.schedule import returning_materials
+from storage.state.models.tutor import AnswerCitation
 from storage.state.search import PassagePlaces, passages_of, replace_passages, stored_passages
 from storage.state.sets import records, values
 

@@ -1,7 +1,7 @@
 """A delayed answer that fits no question any more becomes a personal message to the instructors.
 
 Students must not read earlier versions of a quiz. So the message only refers to its question, in
-`Query.opened_id`, and the question is added when an instructor reads it.
+`UnmatchedAnswer`, and the question is added when an instructor reads it.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.old_logs.delayed_answers import VERSIONS_MAX
 from lms_cluster.classroom.old_logs.held_answers import AGAIN_NOTE
 from lms_cluster.classroom.past_terms import last_ended_term
+from lms_cluster.classroom.questions.posts import create_thread, with_questions
 from lms_cluster.classroom.quiz_content.earlier_questions import stored_answer
 from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, chosen
 from lms_cluster.classroom.quizzes.answer_times import has_closed
@@ -24,7 +25,8 @@ from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFTS_MAX, QUIZ_HELD_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import UnmatchedAnswer, with_unmatched_answers
+from storage.state.models.threads import ShownAs, Thread
 
 _ANSWER = "\n\nAnswer: "
 
@@ -39,30 +41,29 @@ def send_to_instructors(
     answer = stored_answer(data, shown, context.version)
     choices = answer if shown.questions[data.question].choices else ""
     words = _letters(choices) if choices else answer or data.text
-    question = f"{id_}/{data.version}/{data.question}/{data.attempt}/"
-    of_quiz = Query.select().where(Query.asker == student, Query.is_answer_to(id_))
-    earlier = list(of_quiz.order_by(Query.number))
-    last = next((each for each in reversed(earlier) if each.opened_id.startswith(question)), None)
-    if last is not None and last.text.partition(_ANSWER)[2] == words:
+    question = {"version": data.version, "question": data.question, "attempt": data.attempt}
+    of_quiz = Thread.select().where(Thread.asker == student, with_unmatched_answers(assignment.number))
+    earlier = with_questions(of_quiz)
+    same = UnmatchedAnswer.select(UnmatchedAnswer.thread).filter(**question)
+    last = of_quiz.where(Thread.number.in_(same)).order_by(Thread.number.desc()).first()
+    if last is not None and last.question.text.partition(_ANSWER)[2] == words:
         return _item(last)
     if (
         len(earlier) >= QUIZ_DRAFTS_MAX + VERSIONS_MAX * len(shown.questions)
-        or len(words) + sum(len(each.text) for each in earlier) > QUIZ_HELD_CHARACTERS_MAX
+        or len(words) + sum(len(each.question.text) for each in earlier) > QUIZ_HELD_CHARACTERS_MAX
     ):
         raise lms_error("QUESTION_CHANGED", assignment=id_)
-    query = Query.create(
-        asker=student,
-        text=_note(assignment, data, sent_ms, context.now_ms) + _ANSWER + words,
-        recipient=lms.RECIPIENT_INSTRUCTOR,
-        answered=False,
-        delay_reported=False,
-        asked_ms=context.now_ms,
+    thread = create_thread(
+        student,
+        _note(assignment, data, sent_ms, context.now_ms) + _ANSWER + words,
+        context.now_ms,
+        shown_as=ShownAs.IMPLIED_NAME,
+        audience=lms.THREAD_AUDIENCE_INSTRUCTORS,
         private=True,
-        named=True,
         after_term=last_ended_term(context),
-        opened_id=question + choices,
     )
-    item = _item(query)
+    UnmatchedAnswer.create(thread=thread, assignment=assignment, choices=choices, **question)
+    item = _item(thread)
     context.notify(lms.EVENT_KIND_QUERY_ASKED, item.id, Audience.INSTRUCTORS_ONLY, student)
     return item
 
@@ -82,9 +83,11 @@ def _note(assignment: Assignment, data: lms.NewQuizAnswer, sent_ms: int, now_ms:
     )
 
 
-def _item(query: Query) -> lms.Item:
+def _item(thread: Thread) -> lms.Item:
     """The response is stored, so it has no copy of the text."""
     data = lms.Query(
-        recipient=lms.RECIPIENT_INSTRUCTOR, state=lms.QUERY_STATE_PENDING, asked_at=timestamp(query.asked_ms)
+        recipient=lms.RECIPIENT_INSTRUCTOR,
+        state=lms.QUERY_STATE_PENDING,
+        asked_at=timestamp(thread.question.posted_ms),
     )
-    return lms.Item(id=ids.QUERY.id(query.number), query=data)
+    return lms.Item(id=ids.QUERY.id(thread.number), query=data)

@@ -4,7 +4,7 @@ nothing that the user could not see otherwise."""
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, Final
 
@@ -32,11 +32,17 @@ from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, Ru
 from storage.state.models.grading_queue import Comment
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import Answer, AnswerRating, FollowUp, Query, TimeRequest
+from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.models.teams import Team
+from storage.state.models.threads import IS_ANSWER, Post, Thread
+from storage.state.models.tutor import AnswerRating
 from storage.state.personal import Content, content_of, message_in
-from storage.state.sets import values
+from storage.state.released_questions.rows import Column, covered_models, released_tables
+from storage.state.sets import tuples, values
+
+_Table = tuple[str, "ModelSelect[Any]", Sequence[Column]]
+"""The name, the rows and the columns."""
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _IDS: Final[Mapping[Any, ids.IdKind]] = {
@@ -44,15 +50,15 @@ _IDS: Final[Mapping[Any, ids.IdKind]] = {
     Extension: ids.EXTENSION,
     Material: ids.MATERIAL,
     Comment: ids.COMMENT,
-    Query: ids.QUERY,
+    Thread: ids.QUERY,
     Regrade: ids.REGRADE,
     Submission: ids.SUBMISSION,
     Team: ids.TEAM,
 }
 _ENUMS: Final[Mapping[Field, Any]] = {
     User.role: lms.Role,
-    Query.recipient: lms.Recipient,
-    **dict.fromkeys((Query.state, FollowUp.state, Answer.state), lms.PostState),
+    Thread.recipient: lms.Recipient,
+    Post.state: lms.PostState,
     AnswerRating.rating: lms.Rating,
     TimeRequest.state: lms.TimeRequestState,
 }
@@ -63,12 +69,10 @@ def own_data(principal: Principal, now_ms: int) -> bytes:
     names = dict(User.select(User.username, User.display_name).tuples().iterator())
     names[principal.username] = principal.username
     tables = {}
-    for model, rows in _own_rows(principal):
-        columns = [each for each in model._meta.sorted_fields if content_of(each) is not Content.SECRET]
-        ordered = rows.select(*columns).order_by(*model._meta.get_primary_keys())
-        tables[model._meta.table_name] = [
+    for name, rows, columns in _own_rows(principal):
+        tables[name] = [
             dict(item for cell in zip(columns, row, strict=True) for item in _items(*cell, names))
-            for row in ordered.tuples().iterator()
+            for row in tuples(rows.select(*(column.value for column in columns)))
         ]
     _hide_written_order(tables)
     tables["test_run"] = list(_test_runs(principal, now_ms))
@@ -104,20 +108,32 @@ def _test_runs(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]:
 
 def own_file(principal: Principal, sha256: str) -> lms.File:
     """Raises LmsError NO_SUCH_FILE, WRONG_ROLE."""
-    for model, rows in _own_rows(principal):
-        if any(rows.where(column == sha256).exists() for column in file_columns(model)):
+    for _, rows, _ in _own_rows(principal):
+        if any(rows.where(column == sha256).exists() for column in file_columns(rows.model)):
             return lms.File(sha256=sha256, name=sha256, size=StoredFile.get_by_id(sha256).size)
     raise lms_error("NO_SUCH_FILE", item=principal.username)
 
 
-def _own_rows(principal: Principal) -> Iterator[tuple[type[BaseModel], ModelSelect[Any]]]:
+def _own_rows(principal: Principal) -> Iterator[_Table]:
     if not principal.roles & EVERYONE:
         raise wrong_role(EVERYONE, "KIND_USER")
     visible = _visible()
+    for name, rows, columns in _tables_of(principal.username):
+        yield name, rows.where(visible[rows.model]) if rows.model in visible else rows, columns
+
+
+def _tables_of(username: str) -> Iterator[_Table]:
+    """Programs read the export, so threads keep the tables of the releases."""
     for model, owned in owned_models():
-        if owned.exported:
-            rows = model.select().where(belongs_to(model, [principal.username]))
-            yield model, rows.where(visible[model]) if model in visible else rows
+        if owned.exported and model not in covered_models():
+            rows = (
+                model.select().where(belongs_to(model, [username])).order_by(*model._meta.get_primary_keys())
+            )
+            fields = [field for field in model._meta.sorted_fields if content_of(field) is not Content.SECRET]
+            yield model._meta.table_name, rows, [Column(field.name, field, field) for field in fields]
+    for table in released_tables():
+        if table.owner is not None:
+            yield table.name, table.rows.where(table.owner == username), table.columns
 
 
 def _visible() -> Mapping[type[BaseModel], Expression]:
@@ -134,7 +150,7 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
         Submission: (Submission.was_handed_in() & is_returned)
         | Submission.number.in_(released.select(GradeVersion.submission)),
         GradeVersion: is_released,
-        Answer: Answer.state != lms.POST_STATE_HIDDEN,
+        Post: ~IS_ANSWER | (Post.state != lms.POST_STATE_HIDDEN),
         **{
             part: Tuple(part.submission, part.version).in_(released)
             for part in (RubricScore, FeedbackFile, GradeMark, MissedInTests)
@@ -142,10 +158,11 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
     }
 
 
-def _items(column: Field, value: Any, names: Mapping[str, str]) -> Iterator[tuple[str, object]]:
+def _items(exported: Column, stored: Any, names: Mapping[str, str]) -> Iterator[tuple[str, object]]:
     """Yields the JSON members for one cell, with ids, times and names as in the chat. `names` maps usernames
     to what is shown for them."""
-    name = column.name
+    name, column = exported.name, exported.field
+    value = column.python_value(stored)
     target = column.rel_model if isinstance(column, ForeignKeyField) else None
     if name.endswith("_ms"):
         time = (_EPOCH + timedelta(milliseconds=value)).isoformat(timespec="seconds") if value else None
@@ -161,7 +178,7 @@ def _items(column: Field, value: Any, names: Mapping[str, str]) -> Iterator[tupl
         yield name, _IDS[target].id(value)
     elif name == "number" and column.model in _IDS:
         yield "id", _IDS[column.model].id(value)
-    elif column is TimeRequest.replaces or column is Query.merged_into:
+    elif column is TimeRequest.replaces or column is Thread.merged_into:
         yield name, ids.QUERY.id(value) if value else None
     elif message := message_in(column):
         yield name, MessageToDict(message.FromString(value), preserving_proto_field_name=True)

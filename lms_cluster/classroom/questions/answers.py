@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from peewee import Field, fn
+from peewee import JOIN, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -29,10 +29,23 @@ from lms_cluster.classroom.questions.outdated_answers import (
     require_current,
     reword_citations,
 )
-from lms_cluster.classroom.questions.questions import faq_item, question_item, threads_of
+from lms_cluster.classroom.questions.posts import add_reply, add_to_each, change_post, posts_of
+from lms_cluster.classroom.questions.query_items import (
+    answers_by_post,
+    faq_item,
+    question_item,
+    tutor_answers,
+)
 from lms_cluster.classroom.questions.quote_marks import stored_marks
 from lms_cluster.classroom.questions.short_answers import add_slots
-from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_answer, tutor_policy
+from lms_cluster.classroom.questions.turns import (
+    change_turn,
+    study_request_of,
+    text_for_tutor,
+    turn_of,
+    tutor_answer,
+)
+from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_policy
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
     faq_question,
@@ -58,16 +71,18 @@ from protos.shared.typed_text import ends_with_question_mark
 from protos.texts import search_words
 from protos.tutor_index import INDEXED_CHARS_MAX
 from storage.state.events import Audience
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.people import User
-from storage.state.models.questions import (
-    Answer,
-    AnswerCitation,
-    AnswerPart,
-    Endorsement,
-    FollowUp,
-    KnownAnswer,
-    Query,
+from storage.state.models.threads import (
+    ANSWER_KINDS,
+    IS_ANSWER,
+    IS_FOR_CLASS,
+    STAFF_KINDS,
+    Post,
+    PostKind,
+    Thread,
 )
+from storage.state.models.tutor import AnswerCitation, AnswerPart, Endorsement, TutorAnswer, TutorTurn
 from storage.state.search import (
     delete_known_answer,
     is_narrower,
@@ -75,7 +90,7 @@ from storage.state.search import (
     search_known_answers,
     store_known_answer,
 )
-from storage.state.sets import among, insert_rows, tuples, values
+from storage.state.sets import among, tuples, values
 
 CITATIONS_MAX = 20
 PARTS_MAX = 10
@@ -95,86 +110,80 @@ FAQ_MATCHES_MAX = 100
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """An instructor's answer. Without a text, publishes the newest answer of an instructor."""
     stays_in_thread = not (data.publish or data.same_query_ids or data.wording)
-    query = (readable_question if stays_in_thread else shared_question)(data.query_id, context.author)
+    thread = (readable_question if stays_in_thread else shared_question)(data.query_id, context.author)
     if data.same_query_ids or data.wording:
-        return _answer_gap(query, data, context)
-    if data.publish and query.private:
-        raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
+        return _answer_gap(thread, data, context)
+    if data.publish and thread.private:
+        raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(thread.number))
     if data.publish and not (data.text.strip() or data.files):
-        return _publish_newest(query, context)
-    given = _new_answer(query, data, context)
+        return _publish_newest(thread, context)
+    given = _new_answer(thread, data, context)
     if data.publish:
-        _add_to_faq(query, given, context, published=True)
-    return _mark_answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+        _add_to_faq(thread, given, context, published=True)
+    return _mark_answered(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
 
 
-def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
-    """Gives the same answer to several questions. Only `query` is added to the FAQ."""
-    others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
+def _answer_gap(thread: Thread, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
+    """Gives the same answer to several questions. Only `thread` is added to the FAQ."""
+    others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != thread]
     require_text("wording", data.wording, first_post_max(context.version), optional=not data.wording)
-    given = _new_answer(query, data, context)
+    given = _new_answer(thread, data, context)
     if data.publish:
-        if query.private and not data.wording:
-            raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
-        wording = data.wording or query.wording or query.text
-        _require_public(wording, [query, *others])
-        _set_wording(query, wording, context)
-        _add_to_faq(query, given, context, published=True)
+        if thread.private and not data.wording:
+            raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(thread.number))
+        wording = data.wording or thread.faq_wording
+        _require_public(wording, [thread, *others])
+        _set_wording(thread, wording, context)
+        _add_to_faq(thread, given, context, published=True)
     _answer_all(others, data.text, context)
     context.detail = ", ".join(ids.QUERY.id(other.number) for other in others)
-    return _mark_answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+    return _mark_answered(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
 
 
-def _answer_all(queries: Sequence[Query], text: str, context: ApplyContext) -> None:
+def _answer_all(threads: Sequence[Thread], text: str, context: ApplyContext) -> None:
     """Adds the same answer to each question. The caller has validated `text`. Raises LmsError
     TOO_MANY_ANSWERS."""
-    numbers = [query.number for query in queries]
-    given = Answer.select(Answer.query, fn.COUNT(Answer.place)).where(among(Answer.query, numbers))
-    places = dict.fromkeys(numbers, 0) | dict(tuples(given.group_by(Answer.query)))
-    for number, place in places.items():
-        if place >= ANSWERS_MAX:
-            raise lms_error("TOO_MANY_ANSWERS", question=ids.QUERY.id(number), max=ANSWERS_MAX)
-    same: dict[Field, object] = {
-        Answer.text: text,
-        Answer.author: context.author.username,
-        Answer.model: "",
-        Answer.abstained: False,
-        Answer.generated: False,
-        Answer.answered_ms: context.now_ms,
-    }
-    insert_rows((Answer.query, Answer.place, *same), ((*key, *same.values()) for key in places.items()))
-    Query.update(answered=True).where(among(Query.number, numbers)).execute()
-    events = [(ids.QUERY.id(query.number), query.asker_id) for query in queries]
+    numbers = [thread.number for thread in threads]
+    counts = Post.select(Post.thread, fn.COUNT(Post.number), fn.SUM(IS_ANSWER)).where(
+        among(Post.thread, numbers)
+    )
+    keys = []
+    for number, posts, answers in tuples(counts.group_by(Post.thread).order_by(Post.thread)):
+        _require_room(number, answers)
+        keys.append((number, posts))
+    add_to_each(keys, PostKind.STAFF, text, context)
+    Thread.update(answered=True).where(among(Thread.number, numbers)).execute()
+    events = [(ids.QUERY.id(thread.number), thread.asker_id) for thread in threads]
     context.notify_each(lms.EVENT_KIND_QUERY_ANSWERED, events)
 
 
-def _set_wording(query: Query, wording: str, context: ApplyContext) -> None:
-    before = query.wording or query.text
+def _set_wording(thread: Thread, wording: str, context: ApplyContext) -> None:
+    before = thread.faq_wording
     if wording != before:
-        replace_text(ids.QUERY.id(query.number), ITEM, before, wording, context)
-        query.wording = wording
-        _reword_copies(query, context, is_in_faq=True)
+        replace_text(ids.QUERY.id(thread.number), ITEM, before, wording, context)
+        thread.wording = wording
+        _reword_copies(thread, context, is_in_faq=True)
 
 
-def _reword_copies(query: Query, context: ApplyContext, *, is_in_faq: bool) -> None:
+def _reword_copies(thread: Thread, context: ApplyContext, *, is_in_faq: bool) -> None:
     if context.version >= PRIVATE_QUESTIONS_VERSION:
-        replace_copies({query.number: query.wording}, context)
+        replace_copies({thread.number: thread.wording}, context)
     elif is_in_faq:
-        reword_citations(query.number, query.wording)
+        reword_citations(thread.number, thread.wording)
 
 
-def _require_public(wording: str, queries: Sequence[Query]) -> None:
+def _require_public(wording: str, threads: Sequence[Thread]) -> None:
     """Raises LmsError PRIVATE_WORDING if only private ones of the questions have this wording."""
     words = search_words(wording)
-    with_wording = [each for each in queries if words in map(search_words, _wordings(each))]
+    with_wording = [each for each in threads if words in map(search_words, _wordings(each))]
     if with_wording and all(each.private for each in with_wording):
         raise lms_error("PRIVATE_WORDING", question=ids.QUERY.id(with_wording[0].number))
 
 
-def _wordings(query: Query) -> list[str]:
+def _wordings(thread: Thread) -> list[str]:
     """The message as typed and as corrected, and each question in it."""
-    parts = AnswerPart.select().where(AnswerPart.query == query)
-    return [query.text, query.text_for_tutor, *(part.question for part in parts)]
+    parts = AnswerPart.select().where(AnswerPart.thread == thread)
+    return [thread.question.text, text_for_tutor(thread), *(part.question for part in parts)]
 
 
 @command(
@@ -186,10 +195,10 @@ def _wordings(query: Query) -> list[str]:
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
-    query = faq_question(data.query_id, context.author)
-    if not delete_known_answer(query.number):
-        raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(query.number))
-    return context.accepted(question_item(query))
+    thread = faq_question(data.query_id, context.author)
+    if not delete_known_answer(thread.number):
+        raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(thread.number))
+    return context.accepted(question_item(thread))
 
 
 @command(
@@ -202,25 +211,24 @@ def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
     """An answer that quotes an outdated source counts as current again when the quote is gone."""
-    query = readable_question(data.query_id, context.author)
-    id_ = ids.QUERY.id(query.number)
-    this = (Answer.query == query) & (Answer.place == data.answer)
-    given = Answer.get_or_none(this & Answer.author.is_null(False))
+    thread = readable_question(data.query_id, context.author)
+    id_ = ids.QUERY.id(thread.number)
+    given = staff_answer_at(thread, data.answer)
     if given is None:
         raise lms_error("NOT_AN_INSTRUCTORS_ANSWER", question=id_)
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
-    replace_text(id_, given.place, given.text, data.text, context, data.edits)
-    outdated = given.outdated if is_outdated(query.number, data.text) else 0
-    Answer.update(text=data.text, outdated=outdated).where(this).execute()
-    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
-    if known is not None and known.answer_place == given.place:
+    replace_text(id_, data.answer, given.text, data.text, context, data.edits)
+    outdated = given.outdated if is_outdated(thread.number, data.text) else 0
+    change_post(given, text=data.text, outdated=outdated)
+    known = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
+    if known is not None and known.post == given.number:
         store_known_answer(
-            query.number, known.question, data.text, given.place, known.published, known.known_ms
+            thread.number, known.question, data.text, given.number, known.published, known.known_ms
         )
         mark_replaced(id_, data.text)
     if not data.silent:
-        return _notify_asker(query, context, lms.EVENT_KIND_ANSWER_EDITED)
-    return context.accepted(question_item(query))
+        return _notify_asker(thread, context, lms.EVENT_KIND_ANSWER_EDITED)
+    return context.accepted(question_item(thread))
 
 
 @command(
@@ -234,45 +242,45 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""
-    query = faq_question(data.query_id, context.author)
-    id_ = ids.QUERY.id(query.number)
+    thread = faq_question(data.query_id, context.author)
+    id_ = ids.QUERY.id(thread.number)
     if data.of_answer:
-        return _reword_answer(query, data.text, context)
+        return _reword_answer(thread, data.text, context)
     # A private question has a wording only if an instructor wrote one for the FAQ.
-    if query.private and (data.publish or not query.wording):
+    if thread.private and (data.publish or not thread.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
     require_text("text", data.text, first_post_max(context.version))
-    _require_public(data.text, [query])
-    replace_text(id_, ITEM, text_to_reword(query, data), data.text, context)
-    query.wording = data.text
-    query.save()
-    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    _require_public(data.text, [thread])
+    replace_text(id_, ITEM, text_to_reword(thread, data), data.text, context)
+    thread.wording = data.text
+    thread.save()
+    known = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
     if known is not None:
         store_known_answer(
-            query.number, data.text, known.answer, known.answer_place, known.published, known.known_ms
+            thread.number, data.text, known.answer, known.post, known.published, known.known_ms
         )
-    _reword_copies(query, context, is_in_faq=known is not None)
+    _reword_copies(thread, context, is_in_faq=known is not None)
     if known is None and data.publish:
-        return _publish_newest(query, context)
-    return context.accepted(question_item(query))
+        return _publish_newest(thread, context)
+    return context.accepted(question_item(thread))
 
 
-def text_to_reword(query: Query, data: lms.NewWording) -> str:
-    if not query.for_class:
-        return str(query.wording or query.text)
-    entry = KnownAnswer.get_by_id(query.number)
+def text_to_reword(thread: Thread, data: lms.NewWording) -> str:
+    if not thread.for_class:
+        return str(thread.faq_wording)
+    entry = KnownAnswer.get_by_id(thread.number)
     return str(entry.answer if data.of_answer else entry.question)
 
 
-def _reword_answer(query: Query, text: str, context: ApplyContext) -> lms.PostResponse:
-    if not query.for_class:
-        raise lms_error("NO_CLASS_THREAD", question=ids.QUERY.id(query.number))
+def _reword_answer(thread: Thread, text: str, context: ApplyContext) -> lms.PostResponse:
+    if not thread.for_class:
+        raise lms_error("NO_CLASS_THREAD", question=ids.QUERY.id(thread.number))
     require_text("text", text, TEXT_CHARACTERS_MAX)
-    entry = KnownAnswer.get_by_id(query.number)
-    question = question_of_entry(entry.question if query.wording or query.text else "", text)
-    store_known_answer(query.number, question, text, entry.answer_place, True, entry.known_ms)
-    retract_quotes(query.number, question, text, context)
-    return context.accepted(question_item(query))
+    entry = KnownAnswer.get_by_id(thread.number)
+    question = question_of_entry(entry.question if thread.faq_wording else "", text)
+    store_known_answer(thread.number, question, text, entry.post, True, entry.known_ms)
+    retract_quotes(thread.number, question, text, context)
+    return context.accepted(question_item(thread))
 
 
 @command(
@@ -285,30 +293,28 @@ def _reword_answer(query: Query, text: str, context: ApplyContext) -> lms.PostRe
 def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse:
     """An endorsement also answers a question that was handed over without a message. Follow-ups with a text
     still need an answer."""
-    query = shared_question(data.query_id, context.author)
-    endorsed = tutor_answer(query)
-    id_ = ids.QUERY.id(query.number)
+    thread = shared_question(data.query_id, context.author)
+    endorsed = tutor_answer(thread)
+    id_ = ids.QUERY.id(thread.number)
     if endorsed is None or endorsed.abstained or endorsed.hint:
         raise lms_error("NOTHING_TO_ENDORSE", question=id_)
-    if AnswerPart.select().where((AnswerPart.query == query) & AnswerPart.abstained).exists():
+    if AnswerPart.select().where((AnswerPart.thread == thread) & AnswerPart.abstained).exists():
         raise lms_error("PARTLY_ANSWERED", question=id_)
-    if endorsed.outdated:
+    if endorsed.post.outdated:
         raise lms_error("ANSWER_OUTDATED")
-    if Answer.select().where((Answer.query == query) & Answer.correction).exists():
+    if posts_of(thread, PostKind.CORRECTION):
         raise lms_error("ANSWER_CORRECTED", question=id_)
-    earlier = Endorsement.select(Endorsement, User).join(User).where(Endorsement.query == query).first()
+    earlier = Endorsement.select(Endorsement, User).join(User).where(Endorsement.thread == thread).first()
     if earlier is not None:
         raise lms_error("ALREADY_ENDORSED", instructor=shown_name(earlier.author), question=id_)
-    Endorsement.create(query=query, author=context.author.username, endorsed_ms=context.now_ms)
+    Endorsement.create(thread=thread, author=context.author.username, endorsed_ms=context.now_ms)
     # An instructor's own answer is kept as the known answer.
-    if not query.private and not KnownAnswer.select().where(KnownAnswer.query == query).exists():
-        _add_to_faq(query, endorsed, context, published=False)
-    unanswered = FollowUp.select().where(
-        (FollowUp.query == query) & (FollowUp.text != "") & (FollowUp.after_answers >= _answer_count(query))
-    )
-    if unanswered.exists():
-        return _notify_asker(query, context, lms.EVENT_KIND_ANSWER_REVIEWED)
-    return _mark_answered(query, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+    if not thread.private and not KnownAnswer.select().where(KnownAnswer.thread == thread).exists():
+        _add_to_faq(thread, endorsed.post, context, published=False)
+    last_answer = posts_of(thread, *ANSWER_KINDS)[-1]
+    if any(post.text and post.number > last_answer.number for post in posts_of(thread, PostKind.STUDENT)):
+        return _notify_asker(thread, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+    return _mark_answered(thread, context, lms.EVENT_KIND_ANSWER_REVIEWED)
 
 
 @command(
@@ -321,14 +327,14 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     """Replaces an endorsement. The newest correction is the known answer."""
-    query = shared_question(data.query_id, context.author)
-    if tutor_answer(query) is None:
-        raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(query.number))
-    correction = _new_answer(query, data, context)
-    Endorsement.delete().where(Endorsement.query == query).execute()
-    if not query.private:
-        _add_to_faq(query, correction, context, published=False)
-    return _mark_answered(query, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+    thread = shared_question(data.query_id, context.author)
+    if tutor_answer(thread) is None:
+        raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(thread.number))
+    correction = _new_answer(thread, data, context)
+    Endorsement.delete().where(Endorsement.thread == thread).execute()
+    if not thread.private:
+        _add_to_faq(thread, correction, context, published=False)
+    return _mark_answered(thread, context, lms.EVENT_KIND_ANSWER_REVIEWED)
 
 
 @command(
@@ -355,40 +361,60 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
 def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.PostResponse:
     """Records the first answer only, and none after an instructor's. Long answers are cut: refusing them
     would leave the question pending for ever."""
-    query = existing_question(data.query_id)
-    _require_for_tutor(query)
+    thread = existing_question(data.query_id)
+    _require_for_tutor(thread)
     _require_policy(data.answer, context)
-    if tutor_answer(query) is not None:
+    if tutor_answer(thread) is not None:
         raise lms_error("TUTOR_ANSWER_EXISTS", question=data.query_id)
-    if _answer_count(query):
+    if posts_of(thread, *STAFF_KINDS):
         raise lms_error("INSTRUCTOR_ANSWER_EXISTS", question=data.query_id)
     require_current(data.answer)
-    if data.about_opened and not query.opened_id:
+    turn = turn_of(thread)
+    if data.about_opened and not turn.opened_id:
         raise lms_error("ANSWER_OUTDATED")  # it was passed to the instructors while the tutor read feedback
-    if data.explained and data.continues and query.new_subject:
+    if data.explained and data.continues and turn.new_subject:
         raise lms_error("ANSWER_OUTDATED")  # it has left its conversation, which the model's text may repeat
     if context.version >= PRIVATE_QUESTIONS_VERSION:
         require_current_wording(data.answer, context)
-    place = _next_place(query)
-    Answer.create(
-        query=query,
-        place=place,
-        text=data.answer.text[:TEXT_CHARACTERS_MAX],
-        author=None,
+    _store_tutor_answer(thread, turn, data, context)
+    if (
+        data.explained
+        or study_request_of(thread).study in ABOUT_ITEMS
+        or (data.continues and context.version >= PRIVATE_TURNS_VERSION)
+    ):
+        thread.private = True
+    if data.continues:
+        continue_conversation(thread, is_with_instructors=_is_handed_over(thread))
+    elif data.about_opened or turn.quotes_grade:
+        thread.private = True
+    else:
+        if turn.opened_id:
+            change_turn(thread, opened_id="")
+        show_to_staff(thread)
+    thread.save()
+    if _is_handed_over(thread):
+        return _notify_asker(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
+    return _mark_answered(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+def _store_tutor_answer(
+    thread: Thread, turn: TutorTurn, data: RecordTutorAnswer, context: ApplyContext
+) -> None:
+    add_reply(thread, PostKind.TUTOR, data.answer.text[:TEXT_CHARACTERS_MAX], context)
+    TutorAnswer.create(
+        thread=thread,
         model=data.answer.model[:TEXT_CHARACTERS_MAX],
         abstained=data.answer.abstained,
         generated=data.answer.generated,
-        answered_ms=context.now_ms,
         hint=data.answer.hint,
         study=data.answer.study if data.answer.study in REPLIES else 0,
-        **step_columns(() if data.about_opened or query.quotes_grade else data.next_steps),
+        **step_columns(() if data.about_opened or turn.quotes_grade else data.next_steps),
     )
     quote_max = INDEXED_CHARS_MAX if context.version >= MARKED_QUOTES_VERSION else QUOTE_MAX
     for order, citation in enumerate(data.answer.citations[:CITATIONS_MAX]):
         quote = citation.quote[:quote_max]
         AnswerCitation.create(
-            query=query,
-            answer_place=place,
+            thread=thread,
             place=order,
             material_id=citation.material_id[:QUOTE_MAX],
             material_title=citation.material_title[:QUOTE_MAX],
@@ -401,7 +427,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
         )
     for order, part in enumerate(data.answer.parts[:PARTS_MAX]):
         AnswerPart.create(
-            query=query,
+            thread=thread,
             place=order,
             question=part.question[:QUESTION_CHARACTERS_MAX],
             abstained=part.abstained,
@@ -409,24 +435,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             short_answer=part.short_answer[:QUOTE_MAX],
             citation_count=part.citation_count,
         )
-    add_slots(query, data.slots)
-    if (
-        data.explained
-        or query.study in ABOUT_ITEMS
-        or (data.continues and context.version >= PRIVATE_TURNS_VERSION)
-    ):
-        query.private = True
-    if data.continues:
-        continue_conversation(query, is_with_instructors=_is_handed_over(query))
-    elif data.about_opened or query.quotes_grade:
-        query.private = True
-    else:
-        query.opened_id = ""
-        show_to_staff(query)
-    query.save()
-    if _is_handed_over(query):
-        return _notify_asker(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
-    return _mark_answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+    add_slots(thread, data.slots)
 
 
 @command(
@@ -438,69 +447,64 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
 )
 def report_tutor_delay(data: ReportTutorDelay, context: ApplyContext) -> lms.PostResponse:
     """Notifies the asker once, if only the tutor can answer."""
-    query = existing_question(data.query_id)
-    _require_for_tutor(query)
-    if query.answered or query.resolved or query.delay_reported or _is_handed_over(query):
+    thread = existing_question(data.query_id)
+    _require_for_tutor(thread)
+    if thread.answered or thread.resolved or turn_of(thread).delay_reported or _is_handed_over(thread):
         raise lms_error("NO_TUTOR_DELAY", question=data.query_id)
-    query.delay_reported = True
-    query.save()
-    context.notify(lms.EVENT_KIND_TUTOR_DELAYED, ids.QUERY.id(query.number), Audience.PERSON, query.asker_id)
-    return context.accepted(question_item(query, lms.Query()))
+    change_turn(thread, delay_reported=True)
+    context.notify(
+        lms.EVENT_KIND_TUTOR_DELAYED, ids.QUERY.id(thread.number), Audience.PERSON, thread.asker_id
+    )
+    return context.accepted(question_item(thread))
 
 
-def _new_answer(query: Query, data: lms.NewAnswer | lms.NewCorrection, context: ApplyContext) -> Answer:
+def _new_answer(thread: Thread, data: lms.NewAnswer | lms.NewCorrection, context: ApplyContext) -> Post:
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
-    place = _next_place(query)
-    attach(query, data.files, context, answer_place=place)
-    return Answer.create(
-        query=query,
-        place=place,
-        text=data.text,
-        author=context.author.username,
-        model="",
-        abstained=False,
-        generated=False,
-        answered_ms=context.now_ms,
-        correction=isinstance(data, lms.NewCorrection),
-    )
+    _require_room(thread.number, len(posts_of(thread, *ANSWER_KINDS)))
+    kind = PostKind.CORRECTION if isinstance(data, lms.NewCorrection) else PostKind.STAFF
+    post = add_reply(thread, kind, data.text, context)
+    attach(thread, post, data.files, context)
+    return post
 
 
-def _publish_newest(query: Query, context: ApplyContext) -> lms.PostResponse:
-    newest = (
-        Answer.select()
-        .where((Answer.query == query) & Answer.author.is_null(False))
-        .order_by(Answer.place.desc())
-        .first()
-    )
+def _require_room(number: int, answers: int) -> None:
+    if answers >= ANSWERS_MAX:
+        raise lms_error("TOO_MANY_ANSWERS", question=ids.QUERY.id(number), max=ANSWERS_MAX)
+
+
+def staff_answer_at(thread: Thread, place: int) -> Post | None:
+    """Returns the post that has this index in `Query.answers`, unless it is the tutor's."""
+    answers = posts_of(thread, *ANSWER_KINDS)
+    return answers[place] if 0 <= place < len(answers) and answers[place].is_staff_reply else None
+
+
+def _publish_newest(thread: Thread, context: ApplyContext) -> lms.PostResponse:
+    newest = next(reversed(posts_of(thread, *STAFF_KINDS)), None)
     if newest is None:
-        raise lms_error("NOTHING_TO_PUBLISH", question=ids.QUERY.id(query.number))
+        raise lms_error("NOTHING_TO_PUBLISH", question=ids.QUERY.id(thread.number))
     if newest.outdated:
         raise lms_error("ANSWER_OUTDATED")
-    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
-    if known is not None and known.answer_place == newest.place and known.published:
-        raise lms_error("ALREADY_PUBLISHED", question=ids.QUERY.id(query.number))
-    _add_to_faq(query, newest, context, published=True)
-    return context.accepted(question_item(query))
+    known = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
+    if known is not None and known.post == newest.number and known.published:
+        raise lms_error("ALREADY_PUBLISHED", question=ids.QUERY.id(thread.number))
+    _add_to_faq(thread, newest, context, published=True)
+    return context.accepted(question_item(thread))
 
 
-def _add_to_faq(query: Query, given: Answer, context: ApplyContext, *, published: bool) -> None:
-    question, text = query.wording or query.text, given.text
+def _add_to_faq(thread: Thread, given: Post, context: ApplyContext, *, published: bool) -> None:
+    question, text = thread.faq_wording, given.text
     if given.author_id is None and context.version >= PRIVATE_QUESTIONS_VERSION:
-        text = quotable_text(question_item(query).query.answers[given.place])
-    store_known_answer(query.number, question, text, given.place, published, context.now_ms)
+        text = quotable_text(tutor_answers([thread.number])[thread.number])
+    store_known_answer(thread.number, question, text, given.number, published, context.now_ms)
 
 
-def _answer_count(query: Query) -> int:
-    return int(Answer.select().where(Answer.query == query).count())
+def _is_handed_over(thread: Thread) -> bool:
+    return bool(posts_of(thread, PostKind.STUDENT))
 
 
-def _is_handed_over(query: Query) -> bool:
-    return bool(FollowUp.select().where(FollowUp.query == query).exists())
-
-
-def _require_for_tutor(query: Query) -> None:
-    if query.recipient != lms.RECIPIENT_TUTOR:
-        raise lms_error("NOT_ASKED_OF_TUTOR", question=ids.QUERY.id(query.number))
+def _require_for_tutor(thread: Thread) -> None:
+    if thread.recipient != lms.RECIPIENT_TUTOR:
+        raise lms_error("NOT_ASKED_OF_TUTOR", question=ids.QUERY.id(thread.number))
 
 
 def _require_policy(given: lms.Answer, context: ApplyContext) -> None:
@@ -514,48 +518,39 @@ def _require_policy(given: lms.Answer, context: ApplyContext) -> None:
         raise lms_error("TUTOR_HINTS_ONLY")
 
 
-def _next_place(query: Query) -> int:
-    place = _answer_count(query)
-    if place >= ANSWERS_MAX:
-        raise lms_error("TOO_MANY_ANSWERS", question=ids.QUERY.id(query.number), max=ANSWERS_MAX)
-    return place
+def _mark_answered(thread: Thread, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
+    thread.answered = True
+    thread.save()
+    return _notify_asker(thread, context, kind)
 
 
-def _mark_answered(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
-    query.answered = True
-    query.save()
-    return _notify_asker(query, context, kind)
-
-
-def _notify_asker(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
+def _notify_asker(thread: Thread, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
     """Returns the response of the command, which has the whole thread."""
-    context.notify(kind, ids.QUERY.id(query.number), Audience.PERSON, query.asker_id)
-    return context.accepted(question_item(query))
+    context.notify(kind, ids.QUERY.id(thread.number), Audience.PERSON, thread.asker_id)
+    return context.accepted(question_item(thread))
 
 
 @collection(lms.KIND_FAQ, ids=ids.QUERY, see_all=READERS, filters=["since", "words"], windows=True)
 def find_faq(search: Search) -> list[lms.Item]:
     """The filter `words` selects similar questions, best match first."""
     rows = _matching_faq(search) if search.filter.words else _faq_page(search)
-    questions = Query.select(Query.number).where(among(Query.number, [row.query_id for row in rows]))
-    threads = threads_of(values(questions.where(~Query.for_class)))
-    items = [
-        faq_item(
-            row,
-            threads[row.query_id].answers[row.answer_place] if row.query_id in threads else _nameless(row),
-        )
-        for row in rows
-    ]
+    questions = Thread.select(Thread.number).where(among(Thread.number, [row.thread_id for row in rows]))
+    answers = answers_by_post(values(questions.where(~IS_FOR_CLASS)))
+    items = [faq_item(row, answers.get((row.thread_id, row.post)) or _nameless(row)) for row in rows]
     from_classroom = LogisticsAnswers(search.now_ms, search.principal)
-    as_asked = among(Query.number, [row.query_id for row in rows]) & (Query.wording == "")
-    corrected = dict(tuples(Query.select(Query.number, Query.corrected).where(as_asked)))
+    as_asked = among(Thread.number, [row.thread_id for row in rows]) & (Thread.wording == "")
+    corrected = dict(
+        tuples(
+            Thread.select(Thread.number, TutorTurn.corrected).join(TutorTurn, JOIN.LEFT_OUTER).where(as_asked)
+        )
+    )
     for row, item in zip(rows, items, strict=True):
-        is_reworded = row.query_id not in corrected
+        is_reworded = row.thread_id not in corrected
         if is_reworded:
             (given,) = item.query.answers
             given.text = quotable_text(given)
             del given.parts[:]
-        from_classroom.refresh(item, corrected.get(row.query_id) or row.question)
+        from_classroom.refresh(item, corrected.get(row.thread_id) or row.question)
     return items
 
 
@@ -573,8 +568,10 @@ def _nameless(entry: KnownAnswer) -> lms.Answer:
 
 
 def _faq_page(search: Search) -> list[KnownAnswer]:
-    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms, reads_entry(search.principal))
-    return list(search.page(query, KnownAnswer.query))
+    entries = KnownAnswer.select().where(
+        KnownAnswer.known_ms >= search.since_ms, reads_entry(search.principal)
+    )
+    return list(search.page(entries, KnownAnswer.thread))
 
 
 def _matching_faq(search: Search) -> list[KnownAnswer]:
@@ -587,10 +584,10 @@ def _matching_faq(search: Search) -> list[KnownAnswer]:
         and not (is_question and is_narrower(words, row.question))
     ]
     by_meaning = faq_meant(words, search.meaning, newest_faq())
-    both = {row.query_id: row for row in (*by_meaning, *by_words)}
-    entries = KnownAnswer.select(KnownAnswer.query).where(among(KnownAnswer.query, both))
+    both = {row.thread_id: row for row in (*by_meaning, *by_words)}
+    entries = KnownAnswer.select(KnownAnswer.thread).where(among(KnownAnswer.thread, both))
     readable = set(values(entries.where(reads_entry(search.principal))))
-    found = [row for row in both.values() if row.known_ms >= search.since_ms and row.query_id in readable]
-    places = {row.query_id: place for place, row in enumerate(found)}
+    found = [row for row in both.values() if row.known_ms >= search.since_ms and row.thread_id in readable]
+    places = {row.thread_id: place for place, row in enumerate(found)}
     after = places.get(search.after, -1) if isinstance(search.after, int) else -1
     return found[after + 1 :][: search.limit]

@@ -1,20 +1,23 @@
-"""The files of questions, follow-ups and answers. They never leave their thread: even an instructor's file
+"""The files of posts. They never leave their thread: even an instructor's file
 may be the student's photo with remarks."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from peewee import fn
 
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.files import all_attached
+from lms_cluster.classroom.files import all_attached, file_message
 from lms_cluster.classroom.operations import ItemFiles
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from storage.state.models.questions import Query, QuestionFile
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.models.files import StoredFile
+from storage.state.models.threads import IS_ANSWER, Post, PostFile, Thread
+from storage.state.sets import grouped
 
 THREAD_FILES_MAX = 20
 """Each student may attach so many files to one thread, and the staff as many."""
@@ -28,42 +31,43 @@ _EXTENSION = re.compile(
 )
 """A neutral name keeps only the extensions of known formats: any other may be a name, as in "hw.amara". Apply
 depends on this list."""
+_files = CompiledSelect(
+    PostFile.select(PostFile, StoredFile)
+    .join(StoredFile)
+    .where(PostFile.thread.in_(LIST_PARAMETER))
+    .order_by(PostFile.thread, PostFile.place)
+)
 
 
-def attach(
-    query: Query,
-    files: Sequence[lms.File],
-    context: ApplyContext,
-    *,
-    follow_up_place: int | None = None,
-    answer_place: int | None = None,
-    shows_name: bool | None = None,
-) -> None:
-    """Without a place, the files belong to the question itself. `shows_name` is by default the asker's
-    choice. Raises LmsError INVALID_FIELD, TOO_MANY_QUESTION_FILES."""
+def attach(thread: Thread, post: Post, files: Sequence[lms.File], context: ApplyContext) -> None:
+    """Raises LmsError INVALID_FIELD, TOO_MANY_QUESTION_FILES."""
     if not files:
         return
     checked = all_attached(files, context, Fields())
-    by_student = answer_place is None
-    earlier = QuestionFile.select().where(QuestionFile.query == query)
-    author = context.author.username if query.for_class else None
-    own = earlier.where(QuestionFile.answer_place.is_null(by_student), QuestionFile.author == author)
+    earlier = PostFile.select().where(PostFile.thread == thread)
+    author = context.author.username if thread.for_class else None
+    of_side = Post.select(Post.number).where(
+        Post.thread == thread, IS_ANSWER if post.is_answer else ~IS_ANSWER
+    )
+    own = earlier.where(PostFile.post.in_(of_side), PostFile.author == author)
     if own.count() + len(files) > THREAD_FILES_MAX:
         raise lms_error("TOO_MANY_QUESTION_FILES", max=THREAD_FILES_MAX)
-    if shows_name is None:
-        shows_name = query.named or query.shows_name
-    first = earlier.select(fn.MAX(QuestionFile.place) + 1).scalar() or 0
+    first = earlier.select(fn.MAX(PostFile.place) + 1).scalar() or 0
     for place, file in enumerate(checked, start=first):
-        QuestionFile.create(
-            query=query,
+        PostFile.create(
+            thread=thread,
             place=place,
-            follow_up_place=follow_up_place,
-            answer_place=answer_place,
+            post=post.number,
             file=file.sha256,
-            name=_neutral_name(file.name, place) if by_student and not shows_name else file.name,
+            name=file.name if post.shows_name else _neutral_name(file.name, place),
             author=author,
             media_type=file.media_type,
         )
+
+
+def files_by_post(threads: Sequence[int]) -> Mapping[tuple[int, int], list[lms.File]]:
+    """The keys have the numbers of a thread and a post."""
+    return grouped(((row.thread_id, row.post), file_message(row)) for row in _files.rows(list(threads)))
 
 
 def _neutral_name(name: str, place: int) -> str:

@@ -21,8 +21,9 @@ from protos.tutor_index import QUERY_CHARS_MAX
 from protos.tutor_pb2 import Exchange, Explaining
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
-from storage.state.models.questions import Answer, AnswerCitation, Query, Tutoring
 from storage.state.models.syllabus import ExtraLateDays
+from storage.state.models.threads import Post, Thread
+from storage.state.models.tutor import IS_TUTORS_POST, AnswerCitation, TutorAnswer, Tutoring
 from storage.state.sets import among
 
 _protected_assignments = CompiledSelect(
@@ -41,17 +42,17 @@ those of `before_last_deadline`."""
 
 
 def explaining_for(query_id: str, now_ms: int) -> Explaining:
-    query = Query.get_by_id(ids.QUERY.number(query_id))
+    thread = Thread.get_by_id(ids.QUERY.number(query_id))
     explaining = Explaining(
-        message=query.text,
+        message=thread.question.text,
         hints_only=_is_work_open(now_ms),
-        with_opened=not is_about_feedback(query),
+        with_opened=not is_about_feedback(thread),
     )
-    if (previous := previous_turn(query)) is not None:
+    if (previous := previous_turn(thread)) is not None:
         turns = turns_until(previous)
         written = _explanations([each.number for each in turns], now_ms)
         explaining.earlier.extend(
-            Exchange(message=each.text, explanation=written.get(each.number, "")) for each in turns
+            Exchange(message=each.question.text, explanation=written.get(each.number, "")) for each in turns
         )
     return explaining
 
@@ -77,17 +78,21 @@ def _is_work_open(now_ms: int) -> bool:
     )
 
 
-def _explanations(queries: Collection[int], now_ms: int) -> dict[int, str]:
+def _explanations(threads: Collection[int], now_ms: int) -> dict[int, str]:
     """Returns the explanations that a model has written, by question number. Leaves out those with a source
     that the tutor may no longer use."""
     unquotable = map(ids.MATERIAL.id, unquotable_materials(now_ms))
-    barred = AnswerCitation.select(AnswerCitation.query).where(
-        among(AnswerCitation.query, queries), among(AnswerCitation.material_id, unquotable)
+    barred = AnswerCitation.select(AnswerCitation.thread).where(
+        among(AnswerCitation.thread, threads), among(AnswerCitation.material_id, unquotable)
     )
-    written = Answer.select().where(
-        among(Answer.query, queries),
-        Answer.generated & ~Answer.abstained,
-        Answer.outdated == 0,
-        Answer.query.not_in(barred),
+    written = (
+        Post.select()
+        .join(TutorAnswer, on=IS_TUTORS_POST)
+        .where(
+            among(Post.thread, threads),
+            TutorAnswer.generated & ~TutorAnswer.abstained,
+            Post.outdated == 0,
+            Post.thread.not_in(barred),
+        )
     )
-    return {each.query_id: each.text[:QUERY_CHARS_MAX] for each in written}
+    return {each.thread_id: each.text[:QUERY_CHARS_MAX] for each in written}

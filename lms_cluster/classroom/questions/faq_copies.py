@@ -14,7 +14,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.questions.outdated_answers import find_quote, mark_replaced
-from lms_cluster.classroom.questions.questions import threads_of
+from lms_cluster.classroom.questions.query_items import tutor_answers
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
 from lms_cluster.classroom.rules_versions import RETRACTED_QUOTES_VERSION
 from lms_cluster.classroom.text_versions import ITEM
@@ -22,15 +22,10 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Outcome
 from storage.state.models.course import TextVersion
+from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.log import StoredOutcome
-from storage.state.models.questions import (
-    Answer,
-    AnswerCitation,
-    AnswerPart,
-    KnownAnswer,
-    Query,
-    ShortAnswerSlot,
-)
+from storage.state.models.threads import IS_ANSWER, IS_BY_TUTOR, IS_FOR_CLASS, Post, PostKind, Thread
+from storage.state.models.tutor import AnswerCitation, AnswerPart, ShortAnswerSlot, TutorAnswer
 from storage.state.search import rebuild_known_answer_index, store_known_answer
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
@@ -54,27 +49,27 @@ def require_current_wording(answer: lms.Answer, context: ApplyContext) -> None:
     ANSWER_OUTDATED."""
     for citation in answer.citations:
         number = ids.QUERY.number(citation.material_id)
-        cited = None if number is None else Query.get_or_none(Query.number == number)
+        cited = None if number is None else Thread.get_or_none(Thread.number == number)
         if cited is None:
             continue
-        entry = KnownAnswer.get_or_none(KnownAnswer.query == number) if cited.for_class else None
-        if citation.heading not in ("", entry.question if entry else cited.wording or cited.text):
+        entry = KnownAnswer.get_or_none(KnownAnswer.thread == number) if cited.for_class else None
+        if citation.heading not in ("", entry.question if entry else cited.faq_wording):
             raise lms_error("ANSWER_OUTDATED")
         if context.version >= RETRACTED_QUOTES_VERSION and _has_lost(cited, citation.quote):
             raise lms_error("ANSWER_OUTDATED")
 
 
-def _has_lost(cited: Query, quote: str) -> bool:
+def _has_lost(cited: Thread, quote: str) -> bool:
     """A retracted quote leaves no earlier text by which it could be recognised as outdated."""
-    if AnswerCitation.get_or_none(query=cited, quote=ERASED) is None:
+    if AnswerCitation.get_or_none(thread=cited, quote=ERASED) is None:
         return False
-    entry = KnownAnswer.get_or_none(query=cited)
+    entry = KnownAnswer.get_or_none(thread=cited)
     return entry is None or not find_quote(entry.answer, quote)
 
 
 def remove_copies_of_earlier_rules(context: ApplyContext) -> None:
     """Runs once, after the upgrade from release 0.3.0 or earlier."""
-    reworded = Query.select(Query.number, Query.wording).where(Query.wording != "")
+    reworded = Thread.select(Thread.number, Thread.wording).where(Thread.wording != "")
     if wordings := dict(tuples(reworded)):
         replace_copies(wordings, context)
         rebuild_known_answer_index()
@@ -83,12 +78,12 @@ def remove_copies_of_earlier_rules(context: ApplyContext) -> None:
 def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
     """Replaces the copies of questions by `wordings`, which has the new text by question number."""
     by_id = {ids.QUERY.id(number): wording for number, wording in wordings.items()}
-    cited = AnswerCitation.select(AnswerCitation.query).where(among(AnswerCitation.material_id, by_id))
+    cited = AnswerCitation.select(AnswerCitation.thread).where(among(AnswerCitation.material_id, by_id))
     citing = sorted(set(values(cited)))
     _reduce_to_quotes([*wordings, *citing])
     earlier = _earlier_wordings(by_id)
     texts, headings = [], []
-    for number, answer in _tutor_answers(citing).items():
+    for number, answer in tutor_answers(citing).items():
         text = _without_short_answers(answer)
         for place, citation in enumerate(answer.citations):
             if citation.material_id in by_id and citation.heading:
@@ -96,10 +91,10 @@ def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
                 headings.append((wording, number, place))
                 for old in (citation.heading, *earlier.get(citation.material_id, ())):
                     text = text.replace(f"“{old}”", f"“{wording}”")
-        texts.append((text, number, 0))
-    update_rows([Answer.text], (Answer.query, Answer.place), texts)
-    update_rows([AnswerCitation.heading], (AnswerCitation.query, AnswerCitation.place), headings)
-    AnswerPart.update(short_answer="").where(among(AnswerPart.query, citing)).execute()
+        texts.append((text, number, PostKind.TUTOR))
+    update_rows([Post.text], (Post.thread, Post.kind), texts)
+    update_rows([AnswerCitation.heading], (AnswerCitation.thread, AnswerCitation.place), headings)
+    AnswerPart.update(short_answer="").where(among(AnswerPart.thread, citing)).execute()
     _cancel_short_answers(citing, context)
     _refresh_outcomes(citing)
     _clear_erased_threads(wordings)
@@ -115,18 +110,18 @@ def retract_quotes(number: int, question: str, replies: str, context: ApplyConte
             among(AnswerCitation.material_id, changed)
         )
         for id_ in sorted(set(values(cited))):
-            row = ids.QUERY.existing(Query, id_)
-            texts = values(Answer.select(Answer.text).where(Answer.query == row).order_by(Answer.place))
-            sources.append((row.number, row.wording or row.text, "\n\n".join(texts)))
+            row = ids.QUERY.existing(Thread, id_)
+            texts = values(Post.select(Post.text).where(Post.thread == row, IS_ANSWER).order_by(Post.number))
+            sources.append((row.number, row.faq_wording, "\n\n".join(texts)))
 
 
 def _retract_direct_quotes(number: int, question: str, replies: str, context: ApplyContext) -> list[int]:
     """Returns the questions whose answers have lost a quote."""
     id_ = ids.QUERY.id(number)
-    cited = AnswerCitation.select(AnswerCitation.query, AnswerCitation.heading, AnswerCitation.quote)
+    cited = AnswerCitation.select(AnswerCitation.thread, AnswerCitation.heading, AnswerCitation.quote)
     copies = tuples(cited.where(AnswerCitation.material_id == id_))
     is_same_question = all(heading in ("", question) for _, heading, _ in copies)
-    changed = [query for query, _, quote in copies if quote != ERASED and not find_quote(replies, quote)]
+    changed = [thread for thread, _, quote in copies if quote != ERASED and not find_quote(replies, quote)]
     if changed or not is_same_question:
         mark_replaced(id_, replies)
         _erase_lost_quotes(id_, "\n".join(quote for *_, quote in copies), replies)
@@ -134,21 +129,13 @@ def _retract_direct_quotes(number: int, question: str, replies: str, context: Ap
     return changed
 
 
-def _clear_erased_threads(queries: Iterable[int]) -> None:
+def _clear_erased_threads(threads: Iterable[int]) -> None:
     """An entry of the FAQ keeps its answer when the asker is erased, but only with the text of the entry."""
-    erased = Query.select(Query.number).where(
-        among(Query.number, queries), Query.asker.in_(erased_usernames()), ~Query.for_class
+    erased = Thread.select(Thread.number).where(
+        among(Thread.number, threads), Thread.asker.in_(erased_usernames()), ~IS_FOR_CLASS
     )
-    entry = KnownAnswer.select(KnownAnswer.answer).where(
-        KnownAnswer.query == Answer.query, KnownAnswer.answer_place == Answer.place
-    )
-    Answer.update(text=entry).where(Answer.query.in_(erased), fn.EXISTS(entry)).execute()
-
-
-def _tutor_answers(queries: Sequence[int]) -> dict[int, lms.Answer]:
-    """Returns the answers by question number. The tutor's answer is always the first of its thread."""
-    threads = threads_of(queries)
-    return {number: each for number in queries for each in threads[number].answers[:1] if each.by_tutor}
+    entry = KnownAnswer.select(KnownAnswer.answer).where(IS_ENTRYS_POST)
+    Post.update(text=entry).where(Post.thread.in_(erased), fn.EXISTS(entry)).execute()
 
 
 def _earlier_wordings(item_ids: Iterable[str]) -> dict[str, list[str]]:
@@ -167,27 +154,29 @@ def _without_short_answers(answer: lms.Answer) -> str:
     return text
 
 
-def _cancel_short_answers(queries: Sequence[int], context: ApplyContext) -> None:
+def _cancel_short_answers(threads: Sequence[int], context: ApplyContext) -> None:
     """Tells the askers' clients that none will follow."""
-    slots = among(ShortAnswerSlot.query, queries)
-    waiting = Query.select(Query.number, Query.asker).order_by(Query.number)
-    waiting = waiting.where(Query.number.in_(ShortAnswerSlot.select(ShortAnswerSlot.query).where(slots)))
+    slots = among(ShortAnswerSlot.thread, threads)
+    waiting = Thread.select(Thread.number, Thread.asker).order_by(Thread.number)
+    waiting = waiting.where(Thread.number.in_(ShortAnswerSlot.select(ShortAnswerSlot.thread).where(slots)))
     events = [(ids.QUERY.id(number), asker) for number, asker in tuples(waiting)]
     context.notify_each(lms.EVENT_KIND_ANSWER_COMPLETED, events)
     ShortAnswerSlot.delete().where(slots).execute()
 
 
-def _reduce_to_quotes(queries: Sequence[int]) -> None:
+def _reduce_to_quotes(threads: Sequence[int]) -> None:
     """Cuts these entries of the FAQ down to the tutor's quotes. Up to release 0.3.0, an entry of the FAQ had
     the tutor's whole answer, and the tutor quoted from all of it."""
-    first_answers = KnownAnswer.select().where(
-        among(KnownAnswer.query, queries), KnownAnswer.answer_place == 0
+    by_tutor = (
+        KnownAnswer.select()
+        .join(Post, on=IS_ENTRYS_POST)
+        .where(among(KnownAnswer.thread, threads), IS_BY_TUTOR)
     )
-    entries = {row.query_id: row for row in records(first_answers)}
-    for number, answer in _tutor_answers(sorted(entries)).items():
+    entries = {row.thread_id: row for row in records(by_tutor)}
+    for number, answer in tutor_answers(sorted(entries)).items():
         entry, text = entries[number], quotable_text(answer)
-        if text.split() != entry.answer.split() and KnownAnswer.get_or_none(KnownAnswer.query == number):
-            store_known_answer(number, entry.question, text, 0, entry.published, entry.known_ms)
+        if text.split() != entry.answer.split() and KnownAnswer.get_or_none(KnownAnswer.thread == number):
+            store_known_answer(number, entry.question, text, entry.post, entry.published, entry.known_ms)
             mark_replaced(ids.QUERY.id(number), text)
             _erase_lost_quotes(ids.QUERY.id(number), entry.answer, text)
 
@@ -197,17 +186,18 @@ def _erase_lost_quotes(item_id: str, before: str, after: str) -> None:
     for quote in sorted(set(values(AnswerCitation.select(AnswerCitation.quote).where(of_item)))):
         if quote in before and not find_quote(after, quote):
             lost = of_item & (AnswerCitation.quote == quote)
-            quoting = Answer.query.in_(AnswerCitation.select(AnswerCitation.query).where(lost))
-            without = fn.REPLACE(Answer.text, quote, ERASED)
-            Answer.update(text=without, next_term="").where(quoting, Answer.author.is_null()).execute()
+            quoting = AnswerCitation.select(AnswerCitation.thread).where(lost)
+            without = fn.REPLACE(Post.text, quote, ERASED)
+            Post.update(text=without).where(Post.thread.in_(quoting), IS_BY_TUTOR).execute()
+            TutorAnswer.update(next_term="").where(TutorAnswer.thread.in_(quoting)).execute()
             AnswerCitation.update(quote=ERASED).where(lost).execute()
 
 
 def _refresh_outcomes(citing: Sequence[int]) -> None:
     """A classmate who repeats a request, such as a rating, gets the answer in its stored outcome."""
-    answers = {ids.QUERY.id(number): answer for number, answer in _tutor_answers(citing).items()}
+    answers = {ids.QUERY.id(number): answer for number, answer in tutor_answers(citing).items()}
     keys = StoredOutcome.request_id, StoredOutcome.username
-    of_askers = StoredOutcome.username.in_(Query.select(Query.asker).where(among(Query.number, citing)))
+    of_askers = StoredOutcome.username.in_(Thread.select(Thread.asker).where(among(Thread.number, citing)))
     refreshed = []
     for stored, *key in tuples(StoredOutcome.select(StoredOutcome.outcome, *keys).where(of_askers)):
         outcome = Outcome.FromString(stored)

@@ -19,17 +19,18 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.tutor_index import QUESTIONS_MAX
-from storage.state.models.questions import (
-    NO_TERM,
-    Answer,
+from storage.state.models.threads import IS_STAFF_REPLY, NO_TERM, Post, Thread, has_post, of_question
+from storage.state.models.tutor import (
     AnswerCitation,
     AnswerPart,
     AnswerRating,
+    DismissedGap,
     Endorsement,
-    Query,
+    TutorAnswer,
+    TutorTurn,
 )
 from storage.state.search import Wording
-from storage.state.sets import grouped, tuples
+from storage.state.sets import among, grouped, insert_rows, tuples
 
 EXAMPLES_MAX = 5
 
@@ -48,23 +49,27 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     of the question."""
     past_term = search.past_term
     if search.keys is not None:
-        past_term = Query.select(Query.past_term).where(Query.number.in_(search.keys)).scalar() or 0
-    wrong = Query.number.in_(
-        AnswerRating.select(AnswerRating.query).where(AnswerRating.rating == lms.RATING_WRONG)
+        past_term = Thread.select(Thread.past_term).where(Thread.number.in_(search.keys)).scalar() or 0
+    wrong = Thread.number.in_(
+        AnswerRating.select(AnswerRating.thread).where(AnswerRating.rating == lms.RATING_WRONG)
     )
     # "There is no assignment A9" is a sure answer.
-    unsure = Answer.select(Answer.query).where(Answer.abstained & (Answer.model != LOGISTICS_MODEL))
+    unsure = TutorAnswer.select(TutorAnswer.thread).where(
+        TutorAnswer.abstained & (TutorAnswer.model != LOGISTICS_MODEL)
+    )
     # A belief has its sentences, and "I don't understand" names no subject.
-    is_cited = Answer.query.in_(AnswerCitation.select(AnswerCitation.query))
-    unsure = unsure.where(Answer.study != lms.STUDY_UNCLEAR, ~((Answer.study == lms.STUDY_BELIEF) & is_cited))
-    partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)
+    is_cited = TutorAnswer.thread.in_(AnswerCitation.select(AnswerCitation.thread))
+    unsure = unsure.where(
+        TutorAnswer.study != lms.STUDY_UNCLEAR, ~((TutorAnswer.study == lms.STUDY_BELIEF) & is_cited)
+    )
+    partly = AnswerPart.select(AnswerPart.thread).where(AnswerPart.abstained)
     rows = tuples(
-        Query.select(Query.number, Query.text, Query.private, wrong)
-        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed & is_shared())
-        .where(wrong | Query.number.in_(unsure) | Query.number.in_(partly))
-        .where(Query.number.not_in(Answer.select(Answer.query).where(Answer.author.is_null(False))))
-        .where(Query.number.not_in(Endorsement.select(Endorsement.query)))
-        .order_by(Query.number.desc())
+        Thread.select(Thread.number, of_question(Post.text), Thread.private, wrong)
+        .where((Thread.past_term == past_term) & ~Thread.resolved & is_shared())
+        .where(wrong | Thread.number.in_(unsure) | Thread.number.in_(partly))
+        .where(~has_post(IS_STAFF_REPLY), Thread.number.not_in(DismissedGap.select(DismissedGap.thread)))
+        .where(Thread.number.not_in(Endorsement.select(Endorsement.thread)))
+        .order_by(Thread.number.desc())
         .limit(QUESTIONS_MAX)
     )
     unanswered = _unanswered_parts([number for number, _, _, rated_wrong in rows if not rated_wrong])
@@ -74,12 +79,16 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     ]
 
 
-def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
+def _unanswered_parts(threads: Sequence[int]) -> Mapping[int, str]:
     """Returns the unanswered parts of each message, by its number. Messages with corrected spelling are left
     out, because their parts are not the typed words."""
-    parts = AnswerPart.select().join(Query).order_by(AnswerPart.query, AnswerPart.place)
-    parts = parts.where(Query.corrected == "", AnswerPart.query.in_(queries) & AnswerPart.abstained)
-    found = grouped((row.query_id, row.question) for row in parts)
+    parts = (
+        AnswerPart.select()
+        .join(TutorTurn, on=TutorTurn.thread == AnswerPart.thread)
+        .order_by(AnswerPart.thread, AnswerPart.place)
+    )
+    parts = parts.where(TutorTurn.corrected == "", AnswerPart.thread.in_(threads) & AnswerPart.abstained)
+    found = grouped((row.thread_id, row.question) for row in parts)
     return {number: " ".join(questions)[:QUESTION_CHARACTERS_MAX] for number, questions in found.items()}
 
 
@@ -147,18 +156,19 @@ def dismiss(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     if data.query_id:
         raise invalid_field("query_id", "NOT_WITH_DISMISSED")
     numbers = [each.number for each in named_questions("dismissed_ids", data.dismissed_ids)]
-    Query.update(dismissed=True).where(Query.number.in_(numbers)).execute()
+    DismissedGap.delete().where(among(DismissedGap.thread, numbers)).execute()
+    insert_rows([DismissedGap.thread], [(number,) for number in numbers])
     context.detail = ", ".join(map(ids.QUERY.id, numbers))
     return context.accepted()
 
 
-def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
+def named_questions(field: str, query_ids: Sequence[str]) -> list[Thread]:
     """Returns each question once, ordered by number. Raises LmsError INVALID_FIELD, NO_SUCH_ITEM."""
     if len(query_ids) > QUESTIONS_MAX:
         raise invalid_field(field, "TOO_MANY", max=QUESTIONS_MAX, sent=len(query_ids))
     numbers = [ids.QUERY.number(each) for each in query_ids]
-    readable = (Query.past_term != NO_TERM) & is_shared()
-    rows = list(Query.select().where(Query.number.in_(numbers) & readable).order_by(Query.number))
+    readable = (Thread.past_term != NO_TERM) & is_shared()
+    rows = list(Thread.select().where(Thread.number.in_(numbers) & readable).order_by(Thread.number))
     known = {row.number for row in rows}
     for id_, number in zip(query_ids, numbers, strict=True):
         if number not in known:

@@ -46,10 +46,11 @@ from protos.shared.names import Form, Item
 from protos.shared.names_nouns import NOUNS
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import Announcement
-from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.quizzes import Quiz
 from storage.state.models.sections import is_for_class
 from storage.state.models.submissions import Submission
+from storage.state.models.threads import Thread
 from storage.state.search import is_in_materials
 from storage.state.sets import values
 
@@ -242,13 +243,13 @@ class LogisticsAnswers:
             (Announcement.past_term == self._past_term) & is_for_class()
         )
         announcements = announcements.order_by(Announcement.number.desc()).limit(STATEMENTS_MAX)
-        known = KnownAnswer.select().join(Query).where(Query.past_term == self._past_term)
-        known = known.where(KnownAnswer.query.not_in(logistics_faq()))
+        known = KnownAnswer.select().join(Thread).where(Thread.past_term == self._past_term)
+        known = known.where(KnownAnswer.thread.not_in(logistics_faq()))
         statements = [
             Statement(ids.ANNOUNCEMENT.id(row.number), row.text, row.announced_ms) for row in announcements
         ]
         statements += [
-            Statement(ids.QUERY.id(row.query_id), row.answer, row.known_ms, row.question)
+            Statement(ids.QUERY.id(row.thread_id), row.answer, row.known_ms, row.question)
             for row in known.order_by(KnownAnswer.known_ms.desc()).limit(STATEMENTS_MAX)
         ]
         return sorted(statements, key=lambda each: each.made_ms, reverse=True)

@@ -11,13 +11,14 @@ from collections.abc import Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import STUDENT, current_rights
 from lms_cluster.classroom.queries import get
+from lms_cluster.classroom.questions.turns import text_for_tutor, turn_of
 from lms_cluster.classroom.questions.tutoring import material_passage, unquotable_materials
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.tutor_index import OPENED_PASSAGES_MAX
 from protos.tutor_pb2 import Passage
 from storage.state.models.materials import Material
-from storage.state.models.questions import Query
+from storage.state.models.threads import Thread
 from storage.state.search import first_passages, search_passages, split_passages
 
 _KINDS = (
@@ -28,18 +29,18 @@ _KINDS = (
 
 
 def has_opened_item(query_id: str) -> bool:
-    return bool(Query.get_by_id(ids.QUERY.number(query_id)).opened_id)
+    return bool(turn_of(Thread.get_by_id(ids.QUERY.number(query_id))).opened_id)
 
 
 def opened_passages(query_id: str, now_ms: int, found: Sequence[Passage]) -> list[Passage]:
     """Returns passages of the opened item in reading order. `found` is the result of the search in the whole
     course. A question that quotes a grade gets none, because the tutor would only quote it back."""
-    query = Query.get_by_id(ids.QUERY.number(query_id))
-    item = None if query.quotes_grade else _as_asker_reads_it(query, now_ms)
+    thread = Thread.get_by_id(ids.QUERY.number(query_id))
+    item = None if turn_of(thread).quotes_grade else _as_asker_reads_it(thread, now_ms)
     if item is None:
         return []
     if item.HasField("material"):
-        return _of_material(item.id, query.text_for_tutor, now_ms, found)
+        return _of_material(item.id, text_for_tutor(thread), now_ms, found)
     if item.HasField("grade"):
         title, text = item.grade.assignment_title, item.grade.feedback
     else:
@@ -54,13 +55,14 @@ def opened_passages(query_id: str, now_ms: int, found: Sequence[Passage]) -> lis
     ]
 
 
-def _as_asker_reads_it(query: Query, now_ms: int) -> lms.Item | None:
-    kind = next((kind for id_kind, kind in _KINDS if id_kind.number(query.opened_id)), None)
-    if kind is None or query.asker.role not in STUDENT:
+def _as_asker_reads_it(thread: Thread, now_ms: int) -> lms.Item | None:
+    opened_id = turn_of(thread).opened_id
+    kind = next((kind for id_kind, kind in _KINDS if id_kind.number(opened_id)), None)
+    if kind is None or thread.asker.role not in STUDENT:
         return None
-    request = lms.GetRequest(kind=kind, id=query.opened_id)
+    request = lms.GetRequest(kind=kind, id=opened_id)
     try:
-        return get(request, current_rights(query.asker), now_ms).items[0]
+        return get(request, current_rights(thread.asker), now_ms).items[0]
     except LmsError:
         return None
 

@@ -10,8 +10,10 @@ from lms_cluster.classroom.questions.quote_marks import marks_of
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.course import Announcement, TextVersion
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.materials import Material, MaterialText, MaterialVersion
-from storage.state.models.questions import Answer, AnswerCitation, KnownAnswer, Query
+from storage.state.models.threads import IS_ANSWER, Post, PostKind, Thread
+from storage.state.models.tutor import AnswerCitation, TutorAnswer
 from storage.state.search import PassagePlaces, delete_known_answers
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
@@ -32,16 +34,16 @@ def mark_replaced(item_id: str, text: str) -> None:
     material = ids.MATERIAL.number(item_id)
     places = None if material is None else PassagePlaces(material)
     # A model can write an answer from the material without quoting it.
-    written = Answer.select(Answer.query, Answer.place).where(Answer.generated & ~Answer.abstained)
-    without_quote = {each.query_id for each in citations if not each.quote}
-    generated = set(tuples(written.where(among(Answer.query, without_quote))))
+    written = TutorAnswer.select(TutorAnswer.thread).where(TutorAnswer.generated & ~TutorAnswer.abstained)
+    without_quote = {each.thread_id for each in citations if not each.quote}
+    generated = set(values(written.where(among(TutorAnswer.thread, without_quote))))
     moved, lost = [], []
     for row in citations:
         place = row.material_place, row.heading
         if (span := spans.get(row.quote)) is not None:
             start, end = span
             moved.append((row, text[start:end], start, end, *(place if places is None else places.at(start))))
-        elif row.quote or (row.query_id, row.answer_place) in generated:
+        elif row.quote or row.thread_id in generated:
             lost.append(row)
         else:
             # It names a section, whose position is unknown now.
@@ -60,8 +62,8 @@ def store_citations(moved: Iterable[tuple[AnswerCitation, str, int, int, str, st
             AnswerCitation.material_place,
             AnswerCitation.heading,
         ),
-        (AnswerCitation.query, AnswerCitation.answer_place, AnswerCitation.place),
-        [(*new, row.query_id, row.answer_place, row.place) for row, *new in moved],
+        (AnswerCitation.thread, AnswerCitation.place),
+        [(*new, row.thread_id, row.place) for row, *new in moved],
     )
 
 
@@ -71,9 +73,9 @@ def require_current(answer: lms.Answer) -> None:
         raise lms_error("ANSWER_OUTDATED")
 
 
-def is_outdated(query: int, text: str) -> bool:
+def is_outdated(thread: int, text: str) -> bool:
     """Whether an instructor's answer to the question still has a quote of an outdated source."""
-    cited = AnswerCitation.select().where((AnswerCitation.query == query) & (AnswerCitation.quote != ""))
+    cited = AnswerCitation.select().where((AnswerCitation.thread == thread) & (AnswerCitation.quote != ""))
     return any(
         find_quote(text, quote) and _is_outdated(lms.Citation(material_id=row.material_id, quote=quote))
         for row in cited
@@ -81,10 +83,10 @@ def is_outdated(query: int, text: str) -> bool:
     )
 
 
-def reword_citations(query: int, question: str) -> None:
+def reword_citations(thread: int, question: str) -> None:
     """Answers that quote the question's answer in the FAQ show the question as well. For entries of rules
     up to 9; `faq_copies` has the current rule."""
-    quoted = (AnswerCitation.material_id == ids.QUERY.id(query)) & (AnswerCitation.heading != "")
+    quoted = (AnswerCitation.material_id == ids.QUERY.id(thread)) & (AnswerCitation.heading != "")
     AnswerCitation.update(heading=question).where(quoted).execute()
 
 
@@ -103,11 +105,11 @@ def _mark(citations: Sequence[AnswerCitation], reason: lms.Outdated.ValueType, n
     the same question, and answers that quote them from the FAQ."""
     while citations:
         marked = _answers_with(citations, new_text)
-        update_rows([Answer.outdated], (Answer.query, Answer.place), [(reason, *key) for key in marked])
-        texts = grouped((ids.QUERY.id(query), text) for (query, _), text in marked.items())
-        known = KnownAnswer.select(KnownAnswer.query, KnownAnswer.answer_place)
-        known = known.where(among(KnownAnswer.query, (query for query, _ in marked)))
-        delete_known_answers([query for query, place in tuples(known) if (query, place) in marked])
+        update_rows([Post.outdated], (Post.thread, Post.number), [(reason, *key) for key in marked])
+        texts = grouped((ids.QUERY.id(thread), text) for (thread, _), text in marked.items())
+        known = KnownAnswer.select(KnownAnswer.thread, KnownAnswer.post)
+        known = known.where(among(KnownAnswer.thread, (thread for thread, _ in marked)))
+        delete_known_answers([thread for thread, post in tuples(known) if (thread, post) in marked])
         citations = [
             row
             for row in _citations_of(texts)
@@ -116,14 +118,14 @@ def _mark(citations: Sequence[AnswerCitation], reason: lms.Outdated.ValueType, n
 
 
 def _answers_with(citations: Sequence[AnswerCitation], new_text: str) -> dict[tuple[int, int], str]:
-    """Returns the unmarked answers with these citations or their quotes, as texts by question and place."""
-    by_query = grouped((row.query_id, row) for row in citations)
-    answers = Answer.select(Answer.query, Answer.place, Answer.text)
-    unmarked = answers.where(among(Answer.query, by_query) & (Answer.outdated == 0))
+    """Returns the unmarked answers with these citations or their quotes, as texts by thread and post."""
+    by_thread = grouped((row.thread_id, row) for row in citations)
+    answers = Post.select(Post.thread, Post.number, Post.kind, Post.text).where(IS_ANSWER)
+    unmarked = answers.where(among(Post.thread, by_thread) & (Post.outdated == 0))
     return {
-        (query, place): text
-        for query, place, text in tuples(unmarked)
-        if any(place == row.answer_place or _repeats(text, row, new_text) for row in by_query[query])
+        (thread, post): text
+        for thread, post, kind, text in tuples(unmarked)
+        if kind == PostKind.TUTOR or any(_repeats(text, row, new_text) for row in by_thread[thread])
     }
 
 
@@ -139,9 +141,9 @@ def _marked_texts(citation: AnswerCitation) -> list[str]:
 
 
 def _is_outdated(citation: lms.Citation) -> bool:
-    query = ids.QUERY.number(citation.material_id)
-    if query is not None:
-        return _left_faq(query, citation.quote)
+    thread = ids.QUERY.number(citation.material_id)
+    if thread is not None:
+        return _left_faq(thread, citation.quote)
     announcement = ids.ANNOUNCEMENT.number(citation.material_id)
     if announcement is not None:
         text = Announcement.select(Announcement.text).where(Announcement.number == announcement).scalar()
@@ -156,14 +158,14 @@ def _is_outdated(citation: lms.Citation) -> bool:
     return any(find_quote(text, citation.quote) for text in values(earlier))
 
 
-def _left_faq(query: int, quote: str) -> bool:
+def _left_faq(thread: int, quote: str) -> bool:
     """Whether the quote is from an outdated answer that was in the FAQ, or was corrected there."""
-    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
-    if (thread := Query.get_or_none(Query.number == query)) is not None and thread.for_class:
+    known = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
+    if (row := Thread.get_or_none(Thread.number == thread)) is not None and row.for_class:
         return known is None or not find_quote(known.answer, quote)
     if known is not None:
-        return _was_corrected(ids.QUERY.id(query), known.answer, quote)
-    outdated = Answer.select(Answer.text).where((Answer.query == query) & (Answer.outdated != 0))
+        return _was_corrected(ids.QUERY.id(thread), known.answer, quote)
+    outdated = Post.select(Post.text).where((Post.thread == thread) & (Post.outdated != 0))
     return any(find_quote(text, quote) for text in values(outdated))
 
 

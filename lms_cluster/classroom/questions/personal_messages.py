@@ -11,19 +11,16 @@ from lms_cluster.classroom.deadlines.time_requests import WAITING, close_request
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
-from lms_cluster.classroom.questions.questions import (
-    notify_instructors,
-    question_item,
-    require_below_limit,
-    store_question,
-)
+from lms_cluster.classroom.questions.query_items import question_item
+from lms_cluster.classroom.questions.questions import notify_instructors, require_below_limit, store_question
 from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import Fields, first_post_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.personal_messages import TimeRequest
+from storage.state.models.threads import ShownAs, Thread
 
 GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLINED
 
@@ -42,15 +39,17 @@ def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -
     asks_for_time = bool(data.assignment_id) or data.HasField("due")
     require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
     require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
-    query = store_question(data, context, private=True, named=True)
+    thread = store_question(
+        data, context, audience=lms.THREAD_AUDIENCE_INSTRUCTORS, private=True, shown_as=ShownAs.IMPLIED_NAME
+    )
     if asks_for_time:
-        add_time_request(query, data, context)
-    notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
-    return context.accepted(question_item(query, own=True))
+        add_time_request(thread, data, context)
+    notify_instructors(lms.EVENT_KIND_QUERY_ASKED, thread, context)
+    return context.accepted(question_item(thread, own=True))
 
 
 def add_time_request(
-    query: Query, data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
+    thread: Thread, data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
 ) -> None:
     """A request never changes, so that staff decide on the date that they have read. A new one replaces the
     one that waits."""
@@ -59,16 +58,16 @@ def add_time_request(
     fields = Fields()
     due_ms = fields.future("due", data.due, context.now_ms)
     fields.done()
-    _require_later(due_ms or 0, due_ms_for(assignment, query.asker_id))
-    earlier = waiting_request(assignment.number, query.asker_id)
+    _require_later(due_ms or 0, due_ms_for(assignment, thread.asker_id))
+    earlier = waiting_request(assignment.number, thread.asker_id)
     if earlier is not None:
-        close_request(earlier.query_id, lms.TIME_REQUEST_STATE_REPLACED)
+        close_request(earlier.thread_id, lms.TIME_REQUEST_STATE_REPLACED)
     TimeRequest.create(
-        query=query,
+        thread=thread,
         assignment=assignment,
         requested_due_ms=due_ms,
         state=WAITING,
-        replaces=0 if earlier is None else earlier.query_id,
+        replaces=0 if earlier is None else earlier.thread_id,
     )
 
 
@@ -84,31 +83,31 @@ def add_time_request(
 def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms.PostResponse:
     """Granting makes an ordinary extension, and never takes time away: a student who has got the requested
     date or a later one in the meantime keeps it."""
-    query = readable_question(data.query_id, context.author)
-    request = undecided_request(query)
+    thread = readable_question(data.query_id, context.author)
+    request = undecided_request(thread)
     require_changeable(request.assignment)
-    own_ms = due_ms_for(request.assignment, query.asker_id)
+    own_ms = due_ms_for(request.assignment, thread.asker_id)
     due_ms = _other_date(data, own_ms) if data.HasField("due") else request.requested_due_ms
     if data.grant:
-        close_request(query.number, GRANTED, context.author.username, max(due_ms, own_ms))
+        close_request(thread.number, GRANTED, context.author.username, max(due_ms, own_ms))
     else:
-        close_request(query.number, DECLINED, context.author.username)
+        close_request(thread.number, DECLINED, context.author.username)
     extensions = []
     if data.grant and due_ms > own_ms:
         assignment_id = ids.ASSIGNMENT.id(request.assignment_id)
-        new = lms.NewExtension(assignment_id=assignment_id, student=query.asker_id, due=timestamp(due_ms))
+        new = lms.NewExtension(assignment_id=assignment_id, student=thread.asker_id, due=timestamp(due_ms))
         extensions.append(grant_extension(new, context).item)
     else:
-        id_ = ids.QUERY.id(query.number)
-        context.notify(lms.EVENT_KIND_TIME_REQUEST_DECIDED, id_, Audience.PERSON, query.asker_id)
+        id_ = ids.QUERY.id(thread.number)
+        context.notify(lms.EVENT_KIND_TIME_REQUEST_DECIDED, id_, Audience.PERSON, thread.asker_id)
     # Administrators read the audit log, and must not learn from it what was decided.
     context.detail = ""
-    return context.accepted(question_item(Query.get_by_id(query.number)), items=extensions)
+    return context.accepted(question_item(Thread.get_by_id(thread.number)), items=extensions)
 
 
-def undecided_request(query: Query) -> TimeRequest:
+def undecided_request(thread: Thread) -> TimeRequest:
     """Raises LmsError NO_TIME_REQUEST, or what has closed the request."""
-    request: TimeRequest | None = TimeRequest.get_or_none(TimeRequest.query == query)
+    request: TimeRequest | None = TimeRequest.get_or_none(TimeRequest.thread == thread)
     if request is None:
         raise lms_error("NO_TIME_REQUEST")
     decided_by = "" if request.decided_by is None else shown_name(request.decided_by)

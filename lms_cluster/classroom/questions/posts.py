@@ -1,20 +1,24 @@
-"""Reads a question, the students' replies and the answers of staff and tutor as one list of posts.
+"""Loads threads with their posts, and adds posts.
 
 These have their real authors. Only `visibility` turns them into something that leaves the node.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Final, NamedTuple
+from typing import Final
+
+from peewee import Field, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.past_terms import last_ended_term
 from protos import lms_pb2 as lms
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
-from storage.state.models.threads import HiddenEntry
-from storage.state.sets import grouped
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.faq import HiddenEntry, KnownAnswer
+from storage.state.models.threads import Post, PostKind, ShownAs, Thread
+from storage.state.sets import grouped, insert_rows, next_number
 
 SHOWN: Final = lms.POST_STATE_SHOWN
 HELD: Final = lms.POST_STATE_HELD
@@ -23,67 +27,20 @@ PRIVATE: Final = lms.POST_STATE_PRIVATE
 REMOVED: Final = lms.POST_STATE_UNSPECIFIED
 """A deleted or erased reply, which nobody sees."""
 
-_follow_ups = CompiledSelect(
-    FollowUp.select(
-        FollowUp.query,
-        FollowUp.after_answers,
-        FollowUp.place,
-        FollowUp.author,
-        FollowUp.shows_name,
-        FollowUp.text,
-        FollowUp.state,
-        FollowUp.asked_ms,
-        FollowUp.edited_ms,
-    ).where(FollowUp.query.in_(LIST_PARAMETER))
+_posts = CompiledSelect(
+    Post.select().where(Post.thread.in_(LIST_PARAMETER)).order_by(Post.thread, Post.number)
 )
-_answers = CompiledSelect(
-    Answer.select(
-        Answer.query,
-        Answer.place,
-        Answer.author,
-        Answer.text,
-        Answer.state,
-        Answer.answered_ms,
-        Answer.edited_ms,
-    ).where(Answer.query.in_(LIST_PARAMETER))
-)
+_questions = CompiledSelect(Post.select().where(Post.thread.in_(LIST_PARAMETER), Post.number == 0))
+_post_count = CompiledSelect(Post.select(fn.COUNT(Post.number)).where(Post.thread == PARAMETER))
 _endorsed = CompiledSelect(
-    KnownAnswer.select().where(KnownAnswer.query.in_(LIST_PARAMETER), ~KnownAnswer.provisional)
+    KnownAnswer.select().where(KnownAnswer.thread.in_(LIST_PARAMETER), ~KnownAnswer.provisional)
 )
-_hidden = CompiledSelect(HiddenEntry.select().where(HiddenEntry.query.in_(LIST_PARAMETER)))
-
-
-class Post(NamedTuple):
-    number: int
-    table: type[Query | FollowUp | Answer]
-    place: int
-    """Within its table."""
-    author: str | None
-    """None for the tutor."""
-    shows_name: bool
-    text: str
-    state: lms.PostState.ValueType
-    posted_ms: int
-    edited_ms: int
-
-    @property
-    def is_staff_reply(self) -> bool:
-        return self.table is Answer and self.author is not None
-
-    @property
-    def answer_place(self) -> int:
-        """The value of KnownAnswer.answer_place for this reply."""
-        return self.place if self.table is Answer else -1 - self.place
-
-    @property
-    def file_places(self) -> tuple[int | None, int | None]:
-        """The values of QuestionFile.follow_up_place and answer_place for its files."""
-        return self.place if self.table is FollowUp else None, self.place if self.table is Answer else None
+_hidden = CompiledSelect(HiddenEntry.select().where(HiddenEntry.thread.in_(LIST_PARAMETER)))
 
 
 @dataclass(frozen=True, slots=True)
-class Thread:
-    row: Query
+class LoadedThread:
+    row: Thread
     posts: Sequence[Post]
     entry: KnownAnswer | None
     """Its entry in the FAQ."""
@@ -95,7 +52,7 @@ class Thread:
 
     @property
     def is_public(self) -> bool:
-        return self.row.for_class and self.row.state == SHOWN
+        return self.row.for_class and self.row.question.state == SHOWN
 
     @property
     def is_locked(self) -> bool:
@@ -109,58 +66,129 @@ class Thread:
     def is_endorsed(self, post: Post) -> bool:
         """An endorsement also holds while the class cannot read the reply."""
         entry = self.entry or self.hidden_entry
-        return post.number > 0 and entry is not None and entry.answer_place == post.answer_place
+        return entry is not None and entry.post == post.number
 
     def first_post_of(self, student: str | None) -> Post | None:
-        return next(
-            (post for post in self.posts if post.author == student and post.table is not Answer), None
-        )
+        return next((post for post in self.posts if post.author_id == student and not post.is_answer), None)
 
-    def count(self, table: type[FollowUp | Answer]) -> int:
-        return sum(post.table is table for post in self.posts)
-
-    def change(self, post: Post, **columns: object) -> None:
-        """Updates the post's row. This object keeps the earlier values."""
-        table: Any = post.table
-        if table is Query:
-            Query.update(**columns).where(Query.number == self.row.number).execute()
-        else:
-            table.update(**columns).where(table.query == self.row.number, table.place == post.place).execute()
+    def change(self, **columns: object) -> None:
+        """Updates the thread's row. This object keeps the earlier values."""
+        Thread.update(**columns).where(Thread.number == self.row.number).execute()
 
 
-def load_threads(rows: Sequence[Query]) -> list[Thread]:
+def load_threads(rows: Sequence[Thread]) -> list[LoadedThread]:
     numbers = [row.number for row in rows]
-    follow_ups = grouped((each[0], each[1:]) for each in _follow_ups.tuples(numbers))
-    answers = grouped((each[0], each[1:]) for each in _answers.tuples(numbers))
-    entries = {entry.query_id: entry for entry in _endorsed.rows(numbers)}
-    hidden = {entry.query_id: entry for entry in _hidden.rows(numbers)}
+    posts = posts_by_thread(numbers)
+    entries = {entry.thread_id: entry for entry in _endorsed.rows(numbers)}
+    hidden = {entry.thread_id: entry for entry in _hidden.rows(numbers)}
+    for row in rows:
+        row.question = posts[row.number][0]
     return [
-        Thread(
-            row,
-            _posts(row, follow_ups[row.number], answers[row.number]),
-            entries.get(row.number),
-            hidden.get(row.number),
-        )
-        for row in rows
+        LoadedThread(row, posts[row.number], entries.get(row.number), hidden.get(row.number)) for row in rows
     ]
 
 
-def load_thread(number: int) -> Thread:
-    return load_threads([Query.get_by_id(number)])[0]
+def load_thread(number: int) -> LoadedThread:
+    return load_threads([Thread.get_by_id(number)])[0]
 
 
-def first_post(row: Query) -> Post:
-    shows_name, state = row.named or row.shows_name, lms.PostState.ValueType(row.state)
-    return Post(0, Query, 0, row.asker_id, shows_name, row.text, state, row.asked_ms, row.edited_ms)
+def with_questions(threads: Iterable[Thread]) -> list[Thread]:
+    """Reads `question` of all the threads with one statement."""
+    rows = {row.number: row for row in threads}
+    for post in _questions.rows(list(rows)):
+        rows[post.thread_id].question = post
+    return list(rows.values())
 
 
-def _posts(row: Query, follow_ups: Sequence[Any], answers: Sequence[Any]) -> list[Post]:
-    question = first_post(row)
-    asker = question.author, question.shows_name
-    ordered: dict[tuple[int, ...], tuple[Any, ...]] = {(): question[1:]}
-    for after_answers, place, author, shows_name, *rest in follow_ups:
-        writer = asker if author is None else (author, bool(shows_name))
-        ordered[after_answers, 0, place] = FollowUp, place, *writer, *rest
-    for place, author, *rest in answers:
-        ordered[place, 1] = Answer, place, author, True, *rest
-    return [Post(number, *ordered[key]) for number, key in enumerate(sorted(ordered))]
+def posts_by_thread(numbers: Iterable[int]) -> Mapping[int, list[Post]]:
+    return grouped((post.thread_id, post) for post in _posts.rows(list(numbers)))
+
+
+def posts_of(thread: Thread, *kinds: PostKind) -> list[Post]:
+    """Returns the thread's posts of these kinds, oldest first."""
+    return [post for post in _posts.rows([thread.number]) if post.kind in kinds]
+
+
+def answer_place(post: Post, posts: Sequence[Post]) -> int:
+    """Returns the index of a post among the answers of its thread. Its earlier texts are stored by that."""
+    return sum(earlier.is_answer and earlier.number < post.number for earlier in posts)
+
+
+def create_thread(
+    asker: str,
+    text: str,
+    now_ms: int,
+    *,
+    shown_as: ShownAs = ShownAs.PSEUDONYM,
+    state: int = SHOWN,
+    **columns: object,
+) -> Thread:
+    """Stores a thread with its first post."""
+    thread = Thread.create(asker=asker, **columns)
+    thread.question = Post.create(
+        thread=thread.number,
+        number=0,
+        kind=PostKind.FIRST,
+        author=asker,
+        shown_as=shown_as,
+        state=state,
+        posted_ms=now_ms,
+        text=text,
+    )
+    return thread
+
+
+def start_private_threads(
+    students: Sequence[str], text: str, audience: int, context: ApplyContext, subject_id: str = ""
+) -> list[int]:
+    """Stores a thread for each student, with a first post of the command's author. Returns their numbers."""
+    askers = list(enumerate(students, start=next_number(Thread)))
+    thread: dict[Field, object] = {
+        Thread.audience: audience,
+        Thread.subject_id: subject_id,
+        Thread.answered: True,
+        Thread.private: True,
+        Thread.after_term: last_ended_term(context),
+    }
+    insert_rows((Thread.number, Thread.asker, *thread), ((*key, *thread.values()) for key in askers))
+    add_to_each([(number, 0) for number, _ in askers], PostKind.FIRST, text, context)
+    return [number for number, _ in askers]
+
+
+def add_to_each(keys: Iterable[tuple[int, int]], kind: PostKind, text: str, context: ApplyContext) -> None:
+    """Stores the same named post in many threads. Each key has the numbers of a thread and its new post."""
+    post: dict[Field, object] = {
+        Post.kind: kind,
+        Post.author: context.author.username,
+        Post.shown_as: ShownAs.NAME,
+        Post.posted_ms: context.now_ms,
+        Post.text: text,
+    }
+    insert_rows((Post.thread, Post.number, *post), ((*key, *post.values()) for key in keys))
+
+
+def add_reply(
+    thread: Thread,
+    kind: PostKind,
+    text: str,
+    context: ApplyContext,
+    *,
+    shows_name: bool = True,
+    state: int = SHOWN,
+) -> Post:
+    ((number,),) = _post_count.tuples(thread.number)
+    return Post.create(
+        thread=thread.number,
+        number=number,
+        kind=kind,
+        author=None if kind == PostKind.TUTOR else context.author.username,
+        shown_as=ShownAs.NAME if shows_name else ShownAs.PSEUDONYM,
+        state=state,
+        posted_ms=context.now_ms,
+        text=text,
+    )
+
+
+def change_post(post: Post, **columns: object) -> None:
+    """Updates the post's row. The object keeps the earlier values."""
+    Post.update(**columns).where(Post.thread == post.thread_id, Post.number == post.number).execute()

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from itertools import islice
 
 from protos import lms_pb2 as lms
-from storage.state.models.questions import AnswerCitation
+from storage.state.models.tutor import AnswerCitation
 
 MARKS_MAX = 20
 """The limit for one quote, and for one turn of a conversation."""

@@ -15,6 +15,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.questions.posts import change_post, posts_of
 from lms_cluster.classroom.questions.tutoring import tutor_policy
 from lms_cluster.classroom.rules_versions import SHORT_ANSWERS_LATER_VERSION
 from protos import lms_pb2 as lms
@@ -23,7 +24,8 @@ from protos.command_pb2 import RecordShortAnswers
 from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
-from storage.state.models.questions import Answer, AnswerPart, Endorsement, Query, ShortAnswerSlot
+from storage.state.models.threads import IS_BY_TUTOR, STAFF_KINDS, Post, Thread
+from storage.state.models.tutor import AnswerPart, Endorsement, ShortAnswerSlot, TutorAnswer
 
 SLOTS_MAX = 10
 SLOT_BYTES_MAX = 32 * 1024
@@ -39,18 +41,20 @@ class Unwritten:
     bases: Sequence[tutor.ShortAnswerBasis]
 
 
-def add_slots(query: Query, slots: Sequence[tutor.ShortAnswerSlot]) -> None:
+def add_slots(thread: Thread, slots: Sequence[tutor.ShortAnswerSlot]) -> None:
     for place, slot in enumerate(slots[:SLOTS_MAX]):
         if slot.ByteSize() <= SLOT_BYTES_MAX:
-            ShortAnswerSlot.create(query=query, place=place, slot=slot.SerializeToString(deterministic=True))
+            ShortAnswerSlot.create(
+                thread=thread, place=place, slot=slot.SerializeToString(deterministic=True)
+            )
 
 
-_oldest_queries = ShortAnswerSlot.select(ShortAnswerSlot.query).distinct().order_by(ShortAnswerSlot.query)
+_oldest_threads = ShortAnswerSlot.select(ShortAnswerSlot.thread).distinct().order_by(ShortAnswerSlot.thread)
 _oldest_slots = CompiledSelect(
-    ShortAnswerSlot.select(ShortAnswerSlot, Answer.answered_ms)
-    .join(Answer, on=(Answer.query == ShortAnswerSlot.query) & Answer.author.is_null())
-    .where(ShortAnswerSlot.query.in_(_oldest_queries.limit(PARAMETER)))
-    .order_by(ShortAnswerSlot.query, ShortAnswerSlot.place)
+    ShortAnswerSlot.select(ShortAnswerSlot, Post.posted_ms)
+    .join(Post, on=(Post.thread == ShortAnswerSlot.thread) & IS_BY_TUTOR)
+    .where(ShortAnswerSlot.thread.in_(_oldest_threads.limit(PARAMETER)))
+    .order_by(ShortAnswerSlot.thread, ShortAnswerSlot.place)
     .objects()
 )
 
@@ -59,8 +63,8 @@ def unwritten_short_answers(limit: int) -> list[Unwritten]:
     """Returns the missing short answers of at most `limit` questions, oldest first."""
     rows = _oldest_slots.rows(limit)
     return [
-        Unwritten(ids.QUERY.id(query), answered_ms, [_slot(row).basis for row in slots])
-        for (query, answered_ms), slots in groupby(rows, key=attrgetter("query_id", "answered_ms"))
+        Unwritten(ids.QUERY.id(thread), answered_ms, [_slot(row).basis for row in slots])
+        for (thread, answered_ms), slots in groupby(rows, key=attrgetter("thread_id", "posted_ms"))
     ]
 
 
@@ -79,39 +83,41 @@ def _slot(row: ShortAnswerSlot) -> tutor.ShortAnswerSlot:
 def record_short_answers(data: RecordShortAnswers, context: ApplyContext) -> lms.PostResponse:
     """Removes the slots, so a repetition has no effect."""
     number = ids.QUERY.number(data.query_id)
-    of_query = ShortAnswerSlot.query == number
-    slots = list(map(_slot, ShortAnswerSlot.select().where(of_query).order_by(ShortAnswerSlot.place)))
+    of_thread = ShortAnswerSlot.thread == number
+    slots = list(map(_slot, ShortAnswerSlot.select().where(of_thread).order_by(ShortAnswerSlot.place)))
     if not slots:
         return context.accepted()
-    ShortAnswerSlot.delete().where(of_query).execute()
-    query = Query.get_by_id(number)
-    answer = _answer_to_complete(query)
+    ShortAnswerSlot.delete().where(of_thread).execute()
+    thread = Thread.get_by_id(number)
+    answer = _answer_to_complete(thread)
     if answer is not None and len(data.short_answers) == len(slots):
-        text = answer.text
+        text = answer.post.text
         for slot, short in reversed(list(zip(slots, data.short_answers, strict=True))):
-            text = _insert_short_answer(query, slot, " ".join(short.split()), text)
+            text = _insert_short_answer(thread, slot, " ".join(short.split()), text)
         model = ", ".join(filter(None, (answer.model, data.model)))[:TEXT_CHARACTERS_MAX]
-        this = (Answer.query == query) & (Answer.place == answer.place)
-        Answer.update(text=text, model=model).where(this).execute()
-    context.notify(lms.EVENT_KIND_ANSWER_COMPLETED, data.query_id, Audience.PERSON, query.asker_id)
+        change_post(answer.post, text=text)
+        TutorAnswer.update(model=model).where(TutorAnswer.thread == thread).execute()
+    context.notify(lms.EVENT_KIND_ANSWER_COMPLETED, data.query_id, Audience.PERSON, thread.asker_id)
     return context.accepted()
 
 
-def _answer_to_complete(query: Query) -> Answer | None:
+def _answer_to_complete(thread: Thread) -> TutorAnswer | None:
     """The tutor's answer, unless it has to stay as it is: it is outdated, the tutor may no longer quote, or
     an instructor has judged it without the short answers."""
-    answer, *others = Answer.select().where(Answer.query == query).order_by(Answer.place)
-    is_judged = others or Endorsement.select().where(Endorsement.query == query).exists()
-    return None if is_judged or answer.outdated or tutor_policy() != lms.TUTOR_POLICY_QUOTE else answer
+    answer = TutorAnswer.get_by_id(thread.number)
+    is_judged = (
+        posts_of(thread, *STAFF_KINDS) or Endorsement.select().where(Endorsement.thread == thread).exists()
+    )
+    return None if is_judged or answer.post.outdated or tutor_policy() != lms.TUTOR_POLICY_QUOTE else answer
 
 
-def _insert_short_answer(query: Query, slot: tutor.ShortAnswerSlot, short: str, text: str) -> str:
+def _insert_short_answer(thread: Thread, slot: tutor.ShortAnswerSlot, short: str, text: str) -> str:
     """Returns `text` with the short answer in its slot, and stores the short answer with its part."""
     if not 0 < len(short) <= min(SHORT_ANSWER_CHARACTERS_MAX, TEXT_CHARACTERS_MAX - len(text) - 2):
         return text
     before, after = text[: slot.offset], text[slot.offset :]
     if before:
-        this = (AnswerPart.query == query) & (AnswerPart.place == slot.part)
+        this = (AnswerPart.thread == thread) & (AnswerPart.place == slot.part)
         part = AnswerPart.get_or_none(this)
         # An erasure may have replaced a name in the text, and moved what follows it.
         if part is None or not before.endswith(f"{part.question}\n\n"):

@@ -8,11 +8,13 @@ from itertools import groupby
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.conversations import previous_turn
 from lms_cluster.classroom.questions.next_steps import chosen_step
+from lms_cluster.classroom.questions.turns import study_request_of
 from lms_cluster.classroom.questions.tutoring import material_passage, unquotable_materials
 from protos import tutor_pb2 as tutor
 from protos.tutor_index import MATCHES_MAX
 from storage.state.models.materials import Passage
-from storage.state.models.questions import AnswerCitation, Query
+from storage.state.models.threads import Thread
+from storage.state.models.tutor import AnswerCitation
 from storage.state.search import PassageMatch, numbered_passages, passages_around, search_passages
 from storage.state.sets import tuples
 
@@ -28,12 +30,11 @@ def study_request(
     query_id: str, now_ms: int, found: Sequence[tutor.Passage]
 ) -> tuple[tutor.Step, list[tutor.Passage]]:
     """Returns what the message asks for, and its passages. `found` is the result of the usual search."""
-    query, unquotable = Query.get_by_id(ids.QUERY.number(query_id)), unquotable_materials(now_ms)
-    step = chosen_step(query)
+    thread, unquotable = Thread.get_by_id(ids.QUERY.number(query_id)), unquotable_materials(now_ms)
+    step = chosen_step(thread)
     if step.study == tutor.STUDY_OUTLINE:
-        materials = [*filter(None, map(ids.MATERIAL.number, query.study_ids.split()))][
-            :OUTLINED_MATERIALS_MAX
-        ]
+        item_ids = study_request_of(thread).item_ids.split()
+        materials = [*filter(None, map(ids.MATERIAL.number, item_ids))][:OUTLINED_MATERIALS_MAX]
         numbers = [number for each in materials for number in _spread(each, MATCHES_MAX // len(materials))]
         return step, [*map(material_passage, numbered_passages(numbers, unquotable))]
     added: list[PassageMatch] = []
@@ -43,7 +44,7 @@ def study_request(
         rules = search_passages(HANDING_IN_WORDS, PASSAGES_OF_TERMS, unquotable)
         added += numbered_passages([each.number for each in rules], unquotable)
     elif step.study not in (tutor.STUDY_TASK, tutor.STUDY_BELIEF, tutor.STUDY_EXAM):
-        added += _around_last_quote(query, unquotable)
+        added += _around_last_quote(thread, unquotable)
     passages = {(each.material_id, each.offset): each for each in (*map(material_passage, added), *found)}
     return step, list(passages.values())[:MATCHES_MAX]
 
@@ -65,9 +66,9 @@ def _spread(material: int, limit: int) -> list[int]:
     return sorted(each[-1] for each in ranked[:limit])
 
 
-def _around_last_quote(query: Query, unquotable: Sequence[int]) -> list[PassageMatch]:
-    previous = previous_turn(query)
-    cited = previous and AnswerCitation.get_or_none(query=previous, place=0)
+def _around_last_quote(thread: Thread, unquotable: Sequence[int]) -> list[PassageMatch]:
+    previous = previous_turn(thread)
+    cited = previous and AnswerCitation.get_or_none(thread=previous, place=0)
     if not cited or (material := ids.MATERIAL.number(cited.material_id)) is None:
         return []
     around = passages_around(material, cited.quote_start, PASSAGES_BEFORE, PASSAGES_AFTER, unquotable)

@@ -27,9 +27,11 @@ from protos.tutor_pb2 import Passage
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension
 from storage.state.models.course import Announcement
+from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.materials import Material
-from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query, Tutoring
 from storage.state.models.sections import SectionDue, is_for_class
+from storage.state.models.threads import IS_ANSWER, IS_STUDENT_REPLY, Post, Thread, has_post, of_question
+from storage.state.models.tutor import IS_TUTORS_POST, StudyRequest, TutorAnswer, Tutoring, TutorTurn
 from storage.state.search import (
     PassageMatch,
     Wording,
@@ -68,10 +70,6 @@ _policy = CompiledSelect(Tutoring.select(Tutoring.policy))
 def tutor_policy() -> lms.TutorPolicy.ValueType:
     (policy,) = _policy.first() or (lms.TUTOR_POLICY_QUOTE,)
     return lms.TutorPolicy.ValueType(policy)
-
-
-def tutor_answer(query: Query) -> Answer | None:
-    return Answer.get_or_none((Answer.query == query) & Answer.author.is_null())
 
 
 def unquotable_materials(now_ms: int) -> list[int]:
@@ -120,8 +118,8 @@ def set_tutoring(data: lms.NewTutoring, context: ApplyContext) -> lms.PostRespon
         id=1, policy=policy, author=context.author.username, set_ms=context.now_ms, **switches
     )
     if turned_off:
-        waiting = Query.select().where(_pending() & ~handed_over()).order_by(Query.number)
-        events = [(ids.QUERY.id(query.number), query.asker_id) for query in waiting]
+        waiting = Thread.select().where(_pending() & ~handed_over()).order_by(Thread.number)
+        events = [(ids.QUERY.id(thread.number), thread.asker_id) for thread in waiting]
         context.notify_each(lms.EVENT_KIND_TUTOR_OFF, events)
     changes = [f"{SWITCHES[switch]}={'off' if is_off else 'on'}" for switch, is_off in switched.items()]
     context.detail = " ".join([POLICIES[policy], *changes])
@@ -165,16 +163,24 @@ def pending_tutor_queries() -> list[PendingQuery]:
 
 
 @cache
-def _pending_queries() -> CompiledSelect[Query]:
-    no_report = Query.delay_reported | handed_over()
-    text = fn.COALESCE(fn.NULLIF(Query.corrected, ""), Query.text)
-    pending = Query.select(Query.number, text, Query.asked_ms, no_report, Query.asker, Query.study)
-    return CompiledSelect(pending.where(_pending()).order_by(Query.number))
+def _pending_queries() -> CompiledSelect[Thread]:
+    no_report = TutorTurn.delay_reported | handed_over()
+    text = fn.COALESCE(fn.NULLIF(TutorTurn.corrected, ""), of_question(Post.text))
+    pending = Thread.select(
+        Thread.number,
+        text,
+        of_question(Post.posted_ms),
+        no_report,
+        Thread.asker,
+        fn.COALESCE(StudyRequest.study, 0),
+    )
+    pending = pending.left_outer_join(TutorTurn).switch().left_outer_join(StudyRequest)
+    return CompiledSelect(pending.where(_pending()).order_by(Thread.number))
 
 
 def handed_over() -> Expression:
-    """A condition on Query: handed to the instructors."""
-    return Query.number.in_(FollowUp.select(FollowUp.query))
+    """A condition on Thread: handed to the instructors."""
+    return has_post(IS_STUDENT_REPLY)
 
 
 def count_pending_tutor_queries() -> int:
@@ -182,17 +188,17 @@ def count_pending_tutor_queries() -> int:
     return int(count)
 
 
-def ahead_of(query: Query) -> int:
+def ahead_of(thread: Thread) -> int:
     """The number of earlier questions that wait for the tutor; 0 if this one does not."""
-    if not Query.select().where(_pending() & (Query.number == query.number)).exists():
+    if not Thread.select().where(_pending() & (Thread.number == thread.number)).exists():
         return 0
-    return int(Query.select().where(_pending() & (Query.number < query.number)).count())
+    return int(Thread.select().where(_pending() & (Thread.number < thread.number)).count())
 
 
 def _pending() -> Expression:
-    unanswered = (Query.recipient == lms.RECIPIENT_TUTOR) & (Query.answered == 0) & (Query.resolved == 0)
-    unanswered &= Query.past_term == 0
-    without_answer: Expression = ~fn.EXISTS(Answer.select().where(Answer.query == Query.number))
+    unanswered = (Thread.recipient == lms.RECIPIENT_TUTOR) & (Thread.answered == 0) & (Thread.resolved == 0)
+    unanswered &= Thread.past_term == 0
+    without_answer: Expression = ~has_post(IS_ANSWER)
     return unanswered & without_answer
 
 
@@ -253,21 +259,21 @@ def passages_meant(meaning: Meaning, without: Sequence[int]) -> list[PassageMatc
 def _faq_passages(question: str, score: float, meaning: Meaning) -> list[Passage]:
     out_of_date = {number for (number,) in _logistics_faq.tuples()}
     by_words = {
-        row.query_id: row
+        row.thread_id: row
         for row in search_known_answers(question, KNOWN_ANSWERS_MAX)
-        if row.query_id not in out_of_date and is_similar(question, row.question)
+        if row.thread_id not in out_of_date and is_similar(question, row.question)
     }
     by_meaning = faq_meant(question, meaning, quotable_faq())[:KNOWN_ANSWERS_MAX]
     return [
         Passage(
-            material_id=ids.QUERY.id(row.query_id),
+            material_id=ids.QUERY.id(row.thread_id),
             material_title=KNOWN_ANSWERS_TITLE,
             heading=row.question,
             text=row.answer,
-            score=score if row.query_id in by_words else 0.0,
+            score=score if row.thread_id in by_words else 0.0,
             endorsed=True,
         )
-        for row in ({row.query_id: row for row in by_meaning} | by_words).values()
+        for row in ({row.thread_id: row for row in by_meaning} | by_words).values()
     ]
 
 
@@ -287,7 +293,7 @@ def faq_meant(question: str, meaning: Meaning, entries: Iterable[KnownAnswer]) -
 
 def newest_faq() -> ModelSelect[KnownAnswer]:
     """Selects the entries that are searched by meaning."""
-    return KnownAnswer.select().order_by(KnownAnswer.query.desc()).limit(QUESTIONS_MAX)
+    return KnownAnswer.select().order_by(KnownAnswer.thread.desc()).limit(QUESTIONS_MAX)
 
 
 def quotable_faq() -> Iterator[KnownAnswer]:
@@ -322,13 +328,13 @@ def announced_passages() -> Iterator[tuple[Announcement, int, str]]:
 
 def logistics_faq() -> ModelSelect[KnownAnswer]:
     """Selects the questions of FAQ entries whose answers are about logistics."""
-    given = (Answer.query == KnownAnswer.query) & (Answer.place == KnownAnswer.answer_place)
-    return KnownAnswer.select(KnownAnswer.query).join(Answer, on=given).where(Answer.model == LOGISTICS_MODEL)
+    entries = KnownAnswer.select(KnownAnswer.thread).join(Post, on=IS_ENTRYS_POST)
+    return entries.join(TutorAnswer, on=IS_TUTORS_POST).where(TutorAnswer.model == LOGISTICS_MODEL)
 
 
-_pending_count = CompiledSelect(Query.select(fn.COUNT(Query.number)).where(_pending()))
+_pending_count = CompiledSelect(Thread.select(fn.COUNT(Thread.number)).where(_pending()))
 _logistics_faq = CompiledSelect(logistics_faq())
-_quotable_faq = CompiledSelect(newest_faq().where(KnownAnswer.query.not_in(logistics_faq())))
+_quotable_faq = CompiledSelect(newest_faq().where(KnownAnswer.thread.not_in(logistics_faq())))
 _newest_announcements = CompiledSelect(
     Announcement.select()
     .where((Announcement.past_term == 0) & is_for_class())

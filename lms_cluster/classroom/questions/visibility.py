@@ -20,20 +20,22 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.past_terms import faq_existed_in
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
-from lms_cluster.classroom.questions.posts import (
-    PRIVATE,
-    REMOVED,
-    SHOWN,
-    Post,
-    Thread,
-    first_post,
-    load_threads,
-)
+from lms_cluster.classroom.questions.posts import PRIVATE, REMOVED, SHOWN, LoadedThread, load_threads
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
+from lms_cluster.classroom.questions.turns import turn_of
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.questions import NO_TERM, KnownAnswer, Query, TimeRequest
+from storage.state.models.faq import KnownAnswer
+from storage.state.models.personal_messages import TimeRequest
+from storage.state.models.threads import (
+    IS_FOR_CLASS,
+    IS_PERSONAL,
+    NO_TERM,
+    Post,
+    Thread,
+    has_post,
+)
 
 CLASSMATE: Final = Principal("", "", lms.ROLE_STUDENT)
 """A student who has written nothing."""
@@ -47,66 +49,70 @@ class SeenPost(NamedTuple):
 
 
 def is_anonymous() -> Expression:
-    """A condition on Query: it is neither a personal message nor a thread for the class."""
-    return (Query.named == 0) & (Query.for_class == 0)
+    """A condition on Thread: it is neither a personal message nor a thread for the class."""
+    return Thread.audience.in_((lms.THREAD_AUDIENCE_STAFF, lms.THREAD_AUDIENCE_ASKER))
 
 
 def is_shared() -> Expression:
-    """A condition on Query: all staff read it, and may use it outside its thread."""
-    return is_anonymous() & (Query.asker_only == 0)
+    """A condition on Thread: all staff read it, and may use it outside its thread."""
+    return Thread.audience == lms.THREAD_AUDIENCE_STAFF
 
 
-def is_about_feedback(query: Query) -> bool:
-    return query.quotes_grade or ids.SUBMISSION.number(query.opened_id) is not None
+def is_about_feedback(thread: Thread) -> bool:
+    if thread.recipient != lms.RECIPIENT_TUTOR:
+        return False
+    turn = turn_of(thread)
+    return turn.quotes_grade or ids.SUBMISSION.number(turn.opened_id) is not None
 
 
-def show_to_staff(query: Query) -> None:
+def show_to_staff(thread: Thread) -> None:
     """The only way in which a question to the tutor reaches the staff. The caller saves it. Raises LmsError
     ABOUT_FEEDBACK."""
-    if is_about_feedback(query):
+    if is_about_feedback(thread):
         raise lms_error("ABOUT_FEEDBACK")
-    query.asker_only = False
+    if thread.audience == lms.THREAD_AUDIENCE_ASKER:
+        thread.audience = lms.THREAD_AUDIENCE_STAFF
 
 
-def staff_audience(query: Query) -> Audience:
+def staff_audience(thread: Thread) -> Audience:
     """The staff who are notified of the question. They must be those that `reads_thread` allows."""
-    if not query.named:
+    if not thread.is_personal:
         return Audience.INSTRUCTORS
-    asks_for_time = TimeRequest.select().where(TimeRequest.query == query).exists()
+    asks_for_time = TimeRequest.select().where(TimeRequest.thread == thread).exists()
     return Audience.MAY_EXTEND if asks_for_time else Audience.INSTRUCTORS_ONLY
 
 
-def existing_question(query_id: str) -> Query:
+def existing_question(query_id: str) -> Thread:
     """Raises LmsError NO_SUCH_ITEM."""
-    query = ids.QUERY.existing(Query, query_id)
-    if query.past_term == NO_TERM:
+    thread = ids.QUERY.existing(Thread, query_id)
+    if thread.past_term == NO_TERM:
         raise ids.QUERY.unknown(query_id)
-    return query
+    return thread
 
 
-def require_anonymous(query: Query) -> None:
+def require_anonymous(thread: Thread) -> None:
     """Raises LmsError PERSONAL_MESSAGE."""
-    if query.named:
+    if thread.is_personal:
         raise lms_error("PERSONAL_MESSAGE")
 
 
 def is_public() -> Expression:
-    """A condition on Query: the class of its term reads it."""
-    return Query.for_class & (Query.state == SHOWN)
+    """A condition on Thread: the class of its term reads it."""
+    return IS_FOR_CLASS & has_post(Post.number == 0, Post.state == SHOWN)
 
 
 def reads_thread(reader: Principal, *, of_class: bool = True) -> Expression:
-    """A condition on Query. The caller restricts the term. The calls for questions promise their writers a
+    """A condition on Thread. The caller restricts the term. The calls for questions promise their writers a
     private thread, so they leave out those `of_class`."""
     if not reader.is_staff:
-        own: Expression = Query.asker == reader.username
-        return is_public() | own if of_class else own & ~Query.for_class
+        own: Expression = Thread.asker == reader.username
+        return is_public() | own if of_class else own & ~IS_FOR_CLASS
     readable = is_shared()
     if reader.role in INSTRUCTOR:
-        readable |= Query.named
+        readable |= IS_PERSONAL
     elif reader.may(lms.PERMISSION_EXTENSIONS):
-        readable |= Query.number.in_(TimeRequest.select(TimeRequest.query))
-    return readable | Query.for_class if of_class else readable
+        readable |= Thread.number.in_(TimeRequest.select(TimeRequest.thread))
+    return readable | IS_FOR_CLASS if of_class else readable
 
 
 def reads_entry(reader: Principal) -> Expression:
@@ -115,7 +121,7 @@ def reads_entry(reader: Principal) -> Expression:
     return endorsed & faq_existed_in(reader.left_term) if reader.left_term else endorsed
 
 
-def seen_posts(thread: Thread, reader: Principal) -> list[SeenPost]:
+def seen_posts(thread: LoadedThread, reader: Principal) -> list[SeenPost]:
     """The posts that a reader of the thread sees. A pseudonym hides its author from the staff too."""
     asker = thread.row.asker_id
     if not (thread.is_public or reader.is_staff or reader.username == asker):
@@ -123,28 +129,28 @@ def seen_posts(thread: Thread, reader: Principal) -> list[SeenPost]:
     seen = []
     first_posts: dict[str | None, int] = {}
     for post in thread.posts:
-        first = first_posts.setdefault(post.author, post.number)
-        is_addressed = reader.username == (asker if post.state == PRIVATE else post.author)
+        first = first_posts.setdefault(post.author_id, post.number)
+        is_addressed = reader.username == (asker if post.state == PRIVATE else post.author_id)
         if post.state == SHOWN or (post.state != REMOVED and (reader.is_staff or is_addressed)):
             name = "" if post.shows_name else pseudonym(thread.row.number, first)
             seen.append(SeenPost(post, name))
     return seen
 
 
-def asker_pseudonym(row: Query) -> str:
+def asker_pseudonym(row: Thread) -> str:
     """Returns what `seen_posts` shows every reader of the question: empty for the asker's own name."""
-    seen = seen_posts(Thread(row, [first_post(row)], None), _STAFF)
+    seen = seen_posts(LoadedThread(row, [row.question], None), _STAFF)
     return seen[0].pseudonym if seen else pseudonym(row.number)
 
 
-def _readable_row(thread_id: str, reader: Principal) -> Query:
+def _readable_row(thread_id: str, reader: Principal) -> Thread:
     row = existing_question(thread_id)
-    if not Query.select().where(Query.number == row.number, reads_thread(reader)).exists():
+    if not Thread.select().where(Thread.number == row.number, reads_thread(reader)).exists():
         raise ids.QUERY.unknown(thread_id)
     return row
 
 
-def readable_thread(thread_id: str, context: ApplyContext) -> Thread:
+def readable_thread(thread_id: str, context: ApplyContext) -> LoadedThread:
     """Returns a thread for a write. Students get only those of this term. Raises LmsError NO_SUCH_ITEM."""
     row = _readable_row(thread_id, context.author)
     if row.past_term and not context.author.is_staff:
@@ -152,7 +158,7 @@ def readable_thread(thread_id: str, context: ApplyContext) -> Thread:
     return load_threads([row])[0]
 
 
-def readable_question(query_id: str, reader: Principal) -> Query:
+def readable_question(query_id: str, reader: Principal) -> Thread:
     """Returns the row for a call for questions that stays within the thread, such as an answer. Raises
     LmsError NO_SUCH_ITEM, CLASS_THREAD."""
     row = _readable_row(query_id, reader)
@@ -163,23 +169,23 @@ def readable_question(query_id: str, reader: Principal) -> Query:
     return row
 
 
-def shared_question(query_id: str, staff: Principal) -> Query:
+def shared_question(query_id: str, staff: Principal) -> Thread:
     """Returns the question for any other action of staff, such as publishing it. Raises LmsError
     NO_SUCH_ITEM, PERSONAL_MESSAGE."""
-    query = readable_question(query_id, staff)
-    require_anonymous(query)
-    return query
+    thread = readable_question(query_id, staff)
+    require_anonymous(thread)
+    return thread
 
 
-def faq_question(query_id: str, staff: Principal) -> Query:
+def faq_question(query_id: str, staff: Principal) -> Thread:
     """Returns a `shared_question`, or a thread for the class that is in the FAQ."""
-    query = existing_question(query_id)
-    if query.for_class and KnownAnswer.get_or_none(query=query, provisional=False):
-        return query
+    thread = existing_question(query_id)
+    if thread.for_class and KnownAnswer.get_or_none(thread=thread, provisional=False):
+        return thread
     return shared_question(query_id, staff)
 
 
-def readable_post(thread: Thread, number: int, reader: Principal) -> Post:
+def readable_post(thread: LoadedThread, number: int, reader: Principal) -> Post:
     """Raises LmsError NO_SUCH_POST."""
     for seen in seen_posts(thread, reader):
         if seen.post.number == number:
@@ -187,7 +193,7 @@ def readable_post(thread: Thread, number: int, reader: Principal) -> Post:
     raise lms_error("NO_SUCH_POST", question=thread.id)
 
 
-def require_class_thread(thread: Thread) -> None:
+def require_class_thread(thread: LoadedThread) -> None:
     """Raises LmsError NO_CLASS_THREAD."""
     if not thread.row.for_class:
         raise lms_error("NO_CLASS_THREAD", question=thread.id)

@@ -48,9 +48,10 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import LateAnswer
 from storage.state.models.grading import FeedbackFile, GradeVersion
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission
+from storage.state.models.threads import Thread
 from storage.state.sets import among, delete_rows, insert_rows, tuples, update_rows, values
 
 DELAYED_NOTE = "[Arrived after the attempt had ended.]"
@@ -242,8 +243,8 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
         score = (
             earned - penalties.of(assignment, sheet.student, attempt.submitted_ms, earned).deducted_hundredths
         )
-        messages = Query.select().where(
-            Query.asker == sheet.student, Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number))
+        messages = Thread.select().where(
+            Thread.asker == sheet.student, with_unmatched_answers(assignment.number)
         )
         unmatched = LateAnswer.select().join(Submission).where(own, LateAnswer.is_unmatched)
         may_cost = (

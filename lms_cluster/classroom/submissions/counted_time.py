@@ -20,15 +20,15 @@ from protos.shared.deadlines import first_ms, last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion, Extension
 from storage.state.models.course import Announcement, TextVersion
+from storage.state.models.faq import KnownAnswer
+from storage.state.models.forum import Forum
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import KnownAnswer
 from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
-from storage.state.models.threads import Forum
 from storage.state.sets import tuples, values
 
 _last_material = CompiledSelect(Material.select(fn.MAX(Material.published_ms)))
@@ -40,7 +40,7 @@ _last_post = CompiledSelect(Forum.select(Forum.disclosed_ms))
 _last_correction = CompiledSelect(
     TextVersion.select(fn.MAX(TextVersion.replaced_ms)).where(
         TextVersion.item_id.startswith(ids.ANNOUNCEMENT.letter)
-        | TextVersion.item_id.in_(KnownAnswer.select(Value(ids.QUERY.letter).concat(KnownAnswer.query)))
+        | TextVersion.item_id.in_(KnownAnswer.select(Value(ids.QUERY.letter).concat(KnownAnswer.thread)))
     )
 )
 _last_change = CompiledSelect(

@@ -12,103 +12,94 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.questions.faq_copies import question_of_entry, retract_quotes
-from lms_cluster.classroom.questions.posts import (
-    HIDDEN,
-    PRIVATE,
-    SHOWN,
-    Post,
-    Thread,
-    load_thread,
-)
+from lms_cluster.classroom.questions.posts import HIDDEN, PRIVATE, SHOWN, LoadedThread, load_thread
 from lms_cluster.classroom.questions.visibility import CLASSMATE, seen_posts
 from lms_cluster.classroom.threads.typed_names import TypedNames
 from protos.limits import TEXT_CHARACTERS_MAX
-from storage.state.models.questions import KnownAnswer, Query
-from storage.state.models.threads import HiddenEntry
+from storage.state.models.faq import HiddenEntry, KnownAnswer
+from storage.state.models.threads import Post, Thread
 from storage.state.search import delete_known_answer, delete_known_answers, store_known_answer
 from storage.state.sets import among, values
 
 
-def public_replies(thread: Thread) -> list[Post]:
+def public_replies(thread: LoadedThread) -> list[Post]:
     return [seen.post for seen in seen_posts(thread, CLASSMATE)[1:]]
 
 
-def endorse_reply(thread: Thread, post: Post, context: ApplyContext) -> None:
+def endorse_reply(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     """The entry of a class thread has no names from the start, so staff see what later classes get."""
-    row, question, answer = thread.row, thread.row.text, post.text
+    row, question, answer = thread.row, thread.row.question.text, post.text
     if row.for_class:
         question, answer = map(TypedNames(row.past_term).removed_from, (question, answer))
     question = question_of_entry(row.wording or question, answer)
     end_endorsements([row.number])
-    store_known_answer(row.number, question, answer, post.answer_place, True, context.now_ms)
+    store_known_answer(row.number, question, answer, post.number, True, context.now_ms)
 
 
 def end_endorsements(numbers: Sequence[int]) -> None:
     delete_known_answers(numbers)
-    HiddenEntry.delete().where(among(HiddenEntry.query, numbers)).execute()
+    HiddenEntry.delete().where(among(HiddenEntry.thread, numbers)).execute()
 
 
-def restore_entry(thread: Thread, context: ApplyContext) -> None:
+def restore_entry(thread: LoadedThread, context: ApplyContext) -> None:
     """Puts a hidden entry back into the FAQ as staff have left it, if the class reads its posts again."""
     if (entry := thread.hidden_entry) and thread.endorsed in public_replies(thread):
-        end_endorsements([entry.query_id])
-        store_known_answer(
-            entry.query_id, entry.question, entry.answer, entry.answer_place, True, context.now_ms
-        )
+        end_endorsements([entry.thread_id])
+        store_known_answer(entry.thread_id, entry.question, entry.answer, entry.post, True, context.now_ms)
 
 
 def delete_provisional_answers() -> None:
     """When a term ends, only the endorsed answers of its class threads stay with the tutor."""
-    delete_known_answers(values(KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.provisional)))
+    delete_known_answers(values(KnownAnswer.select(KnownAnswer.thread).where(KnownAnswer.provisional)))
 
 
-def update_answer(number: int) -> Thread:
+def update_answer(number: int) -> LoadedThread:
     """Call it after each change of a class thread. Returns the thread as it is stored."""
     thread = load_thread(number)
     row, replies, endorsed = thread.row, public_replies(thread), thread.endorsed
     if endorsed is None or endorsed not in replies:
         if entry := thread.entry:
             hidden = HiddenEntry.create(
-                query=number, question=entry.question, answer=entry.answer, answer_place=entry.answer_place
+                thread=number, question=entry.question, answer=entry.answer, post=entry.post
             )
             thread = replace(thread, entry=None, hidden_entry=hidden)
         # After an edit of the question, an earlier "Yes" may mean something else.
         _quote_staff(
-            row, [each for each in replies if each.is_staff_reply and each.posted_ms > row.edited_ms]
+            row, [each for each in replies if each.is_staff_reply and each.posted_ms > row.question.edited_ms]
         )
-    thread.change(thread.posts[0], answered=is_answered(thread, is_by_staff=row.asker.role in STAFF))
+    thread.change(answered=is_answered(thread, is_by_staff=row.asker.role in STAFF))
     return load_thread(number)
 
 
-def is_answered(thread: Thread, *, is_by_staff: bool) -> bool:
+def is_answered(thread: LoadedThread, *, is_by_staff: bool) -> bool:
     row, replies = thread.row, public_replies(thread)
-    if thread.entry is not None or not row.text or (row.shows_name and is_by_staff):
+    if thread.entry is not None or not row.question.text or (row.question.shows_name and is_by_staff):
         return True
-    if row.state == HIDDEN:
+    if row.question.state == HIDDEN:
         # The asker still reads an endorsed reply, so only a private post after it can wait for the staff.
         read = [post for post in thread.posts if post.state in (SHOWN, PRIVATE)]
         deciding = [post for post in read if post.state == PRIVATE or thread.is_endorsed(post)]
         return any(post.is_staff_reply for post in read[-1:]) or any(map(thread.is_endorsed, deciding[-1:]))
     # Staff who have replied follow the thread. Otherwise only this tells them that a classmate did not help.
     return any(post.is_staff_reply for post in replies) or any(
-        post.author != row.asker_id for post in replies[-1:]
+        post.author_id != row.asker_id for post in replies[-1:]
     )
 
 
-def _quote_staff(row: Query, replies: list[Post]) -> None:
+def _quote_staff(row: Thread, replies: list[Post]) -> None:
     delete_known_answer(row.number)
-    if replies and not row.past_term and row.text:
+    if replies and not row.past_term and row.question.text:
         text = "\n\n".join(post.text for post in reversed(replies))[:TEXT_CHARACTERS_MAX]
         newest = replies[-1]
-        store_known_answer(row.number, row.wording or row.text, text, newest.place, False, newest.posted_ms)
-        KnownAnswer.update(provisional=True).where(KnownAnswer.query == row.number).execute()
+        store_known_answer(row.number, row.faq_wording, text, newest.number, False, newest.posted_ms)
+        KnownAnswer.update(provisional=True).where(KnownAnswer.thread == row.number).execute()
 
 
-def remove_lost_quotes(thread: Thread, context: ApplyContext) -> None:
+def remove_lost_quotes(thread: LoadedThread, context: ApplyContext) -> None:
     """Removes from the tutor's earlier answers what the class can no longer read in the thread."""
     row, entry = thread.row, thread.entry
     is_read = thread.is_public and not row.past_term  # a later class reads only the entry
-    question = entry.question if entry else row.wording or row.text if is_read else ""
+    question = entry.question if entry else row.faq_wording if is_read else ""
     texts = [post.text for post in reversed(public_replies(thread)) if is_read]
     retract_quotes(
         row.number, question or ERASED, "\n\n".join([entry.answer, *texts] if entry else texts), context

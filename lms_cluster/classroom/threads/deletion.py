@@ -24,24 +24,28 @@ from lms_cluster.classroom.threads.forum import is_reported
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.course import TextVersion
+from storage.state.models.faq import HiddenEntry, KnownAnswer
+from storage.state.models.forum import PostReport, ThreadMark
 from storage.state.models.log import Event
 from storage.state.models.people import User
-from storage.state.models.questions import (
+from storage.state.models.threads import (
+    IS_FOR_CLASS,
+    IS_STAFF_REPLY,
+    IS_STUDENT_REPLY,
     NO_TERM,
-    Answer,
-    AnswerCitation,
-    FollowUp,
-    KnownAnswer,
-    Query,
-    QuestionFile,
+    Post,
+    PostFile,
+    Thread,
+    has_post,
+    of_question,
 )
-from storage.state.models.threads import HiddenEntry, PostReport, ThreadMark
+from storage.state.models.tutor import AnswerCitation
 from storage.state.search import delete_known_answers, store_known_answer
 from storage.state.sets import among, delete_rows, records, rows_by_key, tuples, update_rows, values
 
 
-def class_threads() -> ModelSelect[Query]:
-    return Query.select(Query.number).where(Query.for_class)
+def class_threads() -> ModelSelect[Thread]:
+    return Thread.select(Thread.number).where(IS_FOR_CLASS)
 
 
 @command(
@@ -57,96 +61,92 @@ def delete_posts(data: lms.NewPostDeletion, context: ApplyContext) -> lms.PostRe
     thread, author = readable_thread(data.thread_id, context), context.author.username
     require_class_thread(thread)
     number, seen = thread.row.number, [each.post for each in seen_posts(thread, context.author)]
-    own = [post.number for post in seen if post.author == author and post.text]
+    own = [post.number for post in seen if post.author_id == author and post.text]
     if not own:
         raise lms_error("NO_SUCH_POST", question=thread.id)
     if any(post.state in (HIDDEN, PRIVATE) for post in seen) or is_reported(thread, own):
         raise lms_error("POSTS_WITH_STAFF")
     remove_posts([author], [number], context)
     ThreadMark.update(follows=False, me_too=False).where(
-        ThreadMark.user == author, ThreadMark.query == number
+        ThreadMark.user == author, ThreadMark.thread == number
     ).execute()
     return context.accepted(lms.Item(id=thread.id))
 
 
 def remove_posts(authors: Any, threads: Any, context: ApplyContext) -> None:
-    """Takes lists or queries of usernames and of the numbers of class threads. A post keeps its row, so that
+    """Takes lists or threads of usernames and of the numbers of class threads. A post keeps its row, so that
     the later ones keep their numbers. A thread without posts disappears."""
-    asked = class_threads().where(Query.number.in_(threads), Query.asker.in_(authors))
-    questions = sorted(values(asked.where(Query.text != "")))
-    own = FollowUp.query.in_(threads) & FollowUp.author.in_(authors) & (FollowUp.state != REMOVED)
-    changed = sorted({*questions, *values(FollowUp.select(FollowUp.query).where(own))})
+    asked = class_threads().where(Thread.number.in_(threads), Thread.asker.in_(authors))
+    questions = sorted(values(asked.where(of_question(Post.text) != "")))
+    own = IS_STUDENT_REPLY & Post.thread.in_(threads) & Post.author.in_(authors) & (Post.state != REMOVED)
+    changed = sorted({*questions, *values(Post.select(Post.thread).where(own))})
     for entry in (KnownAnswer, HiddenEntry):
-        is_endorsed = (entry.query == FollowUp.query) & (entry.answer_place == -1 - FollowUp.place)
-        end_endorsements(values(FollowUp.select(FollowUp.query).join(entry, on=is_endorsed).where(own)))
-    FollowUp.update(text=ERASED, state=REMOVED).where(own).execute()
-    QuestionFile.delete().where(QuestionFile.query.in_(threads), QuestionFile.author.in_(authors)).execute()
+        is_endorsed = (entry.thread == Post.thread) & (entry.post == Post.number)
+        end_endorsements(values(Post.select(Post.thread).join(entry, on=is_endorsed).where(own)))
+    Post.update(text=ERASED, state=REMOVED).where(own).execute()
+    PostFile.delete().where(PostFile.thread.in_(threads), PostFile.author.in_(authors)).execute()
     _remove_private_answers(asked)
     if questions:
         _remove_questions(questions, context)
     _update_threads(changed, context)
-    without_replies = [
-        ~fn.EXISTS(table.select().where(table.query == Query.number, table.state != REMOVED))
-        for table in (FollowUp, Answer)
-    ]
-    Query.update(past_term=NO_TERM).where(
-        Query.number.in_(threads), Query.text == "", *without_replies
-    ).execute()
+    is_empty = (of_question(Post.text) == "") & ~has_post(Post.number > 0, Post.state != REMOVED)
+    Thread.update(past_term=NO_TERM).where(Thread.number.in_(threads), is_empty).execute()
 
 
-def _remove_private_answers(asked: ModelSelect[Query]) -> None:
+def _remove_private_answers(asked: ModelSelect[Thread]) -> None:
     """What the staff wrote in private to an asker is that person's data."""
-    is_private = Answer.query.in_(asked) & (Answer.state == PRIVATE)
-    has_file = (Answer.query == QuestionFile.query) & (Answer.place == QuestionFile.answer_place)
-    QuestionFile.delete().where(fn.EXISTS(Answer.select().where(is_private, has_file))).execute()
-    Answer.update(text=ERASED, state=REMOVED).where(is_private).execute()
+    is_private = Post.thread.in_(asked) & IS_STAFF_REPLY & (Post.state == PRIVATE)
+    has_file = (Post.thread == PostFile.thread) & (Post.number == PostFile.post)
+    PostFile.delete().where(fn.EXISTS(Post.select().where(is_private, has_file))).execute()
+    Post.update(text=ERASED, state=REMOVED).where(is_private).execute()
 
 
 def _remove_questions(numbers: Sequence[int], context: ApplyContext) -> None:
     """An endorsed answer stays in the FAQ. It keeps its question only if staff have reworded that."""
-    own, item_ids = among(Query.number, numbers), list(map(ids.QUERY.id, numbers))
-    in_faq = KnownAnswer.select(KnownAnswer.query).where(~KnownAnswer.provisional)
-    not_endorsed = own & Query.number.not_in(in_faq + HiddenEntry.select(HiddenEntry.query))
-    Query.update(wording="").where(not_endorsed).execute()
-    wordings = dict(tuples(Query.select(Query.number, Query.wording).where(own)))
+    own, item_ids = among(Thread.number, numbers), list(map(ids.QUERY.id, numbers))
+    in_faq = KnownAnswer.select(KnownAnswer.thread).where(~KnownAnswer.provisional)
+    not_endorsed = own & Thread.number.not_in(in_faq + HiddenEntry.select(HiddenEntry.thread))
+    Thread.update(wording="").where(not_endorsed).execute()
+    wordings = dict(tuples(Thread.select(Thread.number, Thread.wording).where(own)))
     replace_copies({number: wordings[number] or ERASED for number in numbers}, context)
-    delete_known_answers(values(Query.select(Query.number).where(own, Query.number.not_in(in_faq))))
+    delete_known_answers(values(Thread.select(Thread.number).where(own, Thread.number.not_in(in_faq))))
     _keep_only_answers([number for number in numbers if not wordings[number]])
     Event.delete().where(among(Event.item_id, item_ids)).execute()
-    Query.update(text="").where(own).execute()
-    Query.update(state=HIDDEN).where(own, Query.state == HELD).execute()
+    is_question = among(Post.thread, numbers) & (Post.number == 0)
+    Post.update(text="").where(is_question).execute()
+    Post.update(state=HIDDEN).where(is_question, Post.state == HELD).execute()
 
 
 def _keep_only_answers(numbers: Sequence[int]) -> None:
-    for entry in records(KnownAnswer.select().where(among(KnownAnswer.query, numbers))):
+    for entry in records(KnownAnswer.select().where(among(KnownAnswer.thread, numbers))):
         question = question_of_entry("", entry.answer)
-        store_known_answer(entry.query_id, question, entry.answer, entry.answer_place, True, entry.known_ms)
-    hidden = HiddenEntry.select(HiddenEntry.query, HiddenEntry.answer).where(
-        among(HiddenEntry.query, numbers)
+        store_known_answer(entry.thread_id, question, entry.answer, entry.post, True, entry.known_ms)
+    hidden = HiddenEntry.select(HiddenEntry.thread, HiddenEntry.answer).where(
+        among(HiddenEntry.thread, numbers)
     )
     questions = [(question_of_entry("", answer), number) for number, answer in tuples(hidden)]
-    update_rows([HiddenEntry.question], [HiddenEntry.query], questions)
+    update_rows([HiddenEntry.question], [HiddenEntry.thread], questions)
 
 
 def _update_threads(numbers: Sequence[int], context: ApplyContext) -> None:
     cited = AnswerCitation.select(AnswerCitation.material_id).distinct()
     cited = cited.where(among(AnswerCitation.material_id, map(ids.QUERY.id, numbers)))
-    cited_ids, threads = set(values(cited)), load_threads(list(rows_by_key(Query, numbers).values()))
+    cited_ids, threads = set(values(cited)), load_threads(list(rows_by_key(Thread, numbers).values()))
     for thread in threads:
         if thread.id in cited_ids:
             remove_lost_quotes(thread, context)
     # An earlier wording can be the deleted question, or the reply that stood for it.
-    without_question = [each.id for each in threads if not each.row.text]
+    without_question = [each.id for each in threads if not each.row.question.text]
     TextVersion.delete().where(among(TextVersion.item_id, without_question)).execute()
     staff = set(values(User.select(User.username).where(User.role.in_(sorted(STAFF)))))
     answered = [
         (is_answered(each, is_by_staff=each.row.asker_id in staff), each.row.number) for each in threads
     ]
-    update_rows([Query.answered], [Query.number], answered)
+    update_rows([Thread.answered], [Thread.number], answered)
     removed = [
         (each.row.number, post.number)
         for each in threads
         for post in each.posts
         if post.state == REMOVED or not post.text
     ]
-    delete_rows((PostReport.query, PostReport.post), removed)
+    delete_rows((PostReport.thread, PostReport.post), removed)

@@ -7,13 +7,14 @@ from typing import Final
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
-from lms_cluster.classroom.questions.posts import HIDDEN, SHOWN, Post, Thread
+from lms_cluster.classroom.questions.posts import HIDDEN, SHOWN, LoadedThread
 from lms_cluster.classroom.questions.visibility import is_about_feedback
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
-from storage.state.models.questions import Query, TimeRequest
-from storage.state.models.threads import Forum, PostReport
+from storage.state.models.forum import Forum, PostReport
+from storage.state.models.personal_messages import TimeRequest, UnmatchedAnswer
+from storage.state.models.threads import Post
 from storage.state.sets import among
 
 FORUM_ID: Final = "forum"
@@ -47,33 +48,36 @@ def set_forum_mode(data: lms.NewForumMode, context: ApplyContext) -> lms.PostRes
     return context.accepted(lms.Item(id=FORUM_ID))
 
 
-def may_reply(thread: Thread, reader: Principal, mode: int) -> bool:
+def may_reply(thread: LoadedThread, reader: Principal, mode: int) -> bool:
     row = thread.row
     if reader.is_staff:
         return not (row.for_class and row.past_term)
     if row.past_term or is_about_feedback(row):
         return False
-    return not row.for_class or (not thread.is_locked and (mode != lms.FORUM_MODE_OFF or row.state == HIDDEN))
+    return not row.for_class or (
+        not thread.is_locked and (mode != lms.FORUM_MODE_OFF or row.question.state == HIDDEN)
+    )
 
 
-def is_reported(thread: Thread, posts: list[int]) -> bool:
+def is_reported(thread: LoadedThread, posts: list[int]) -> bool:
     """Whether staff have yet to decide on a report. Until then, a student cannot change the post."""
-    reports = PostReport.select().where(PostReport.query == thread.row.number, PostReport.is_open)
+    reports = PostReport.select().where(PostReport.thread == thread.row.number, PostReport.is_open)
     return bool(reports.where(among(PostReport.post, posts)).exists())
 
 
-def may_edit(thread: Thread, post: Post, reader: Principal, mode: int) -> bool:
+def may_edit(thread: LoadedThread, post: Post, reader: Principal, mode: int) -> bool:
     """An edit must not bring a text past the staff, nor change what they or the tutor have acted on."""
     row = thread.row
-    if post.author != reader.username or not post.text or (row.past_term and not reader.is_staff):
+    if post.author_id != reader.username or not post.text or (row.past_term and not reader.is_staff):
         return False
     if reader.is_staff:
         return post.shows_name
     if row.for_class:
         return post.state != SHOWN or (mode == lms.FORUM_MODE_OPEN and not thread.is_locked)
     is_answered = any(later.is_staff_reply for later in thread.posts[post.number :])
-    if is_answered or post.table is not Query:
+    if is_answered or post.number > 0:
         return not is_answered
-    if row.recipient == lms.RECIPIENT_TUTOR or row.opened_id or thread.entry is not None:
+    if row.recipient == lms.RECIPIENT_TUTOR or thread.entry is not None:
         return False
-    return not (row.named and TimeRequest.get_or_none(TimeRequest.query == row.number))
+    parts = (TimeRequest, UnmatchedAnswer) if row.is_personal else ()
+    return not any(part.get_or_none(part.thread == row.number) for part in parts)

@@ -13,11 +13,19 @@ from documents.formulas.latex import formula_as_text
 from documents.formulas.typed import typed_formulas
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
-from lms_cluster.classroom.files import file_message
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.permissions import STAFF, Principal
 from lms_cluster.classroom.questions.answers import find_faq
-from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, SHOWN, Thread, load_threads
+from lms_cluster.classroom.questions.attachments import files_by_post
+from lms_cluster.classroom.questions.posts import (
+    HELD,
+    HIDDEN,
+    PRIVATE,
+    SHOWN,
+    LoadedThread,
+    answer_place,
+    load_threads,
+)
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions
 from lms_cluster.classroom.questions.visibility import SeenPost, seen_posts
@@ -26,10 +34,10 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fences
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
-from storage.state.models.files import StoredFile
+from storage.state.models.faq import KnownAnswer
+from storage.state.models.forum import AllThreadsRead, ListedThread, PostReport, ThreadMark
 from storage.state.models.people import User
-from storage.state.models.questions import Answer, KnownAnswer, Query, QuestionFile
-from storage.state.models.threads import AllThreadsRead, ListedThread, PostReport, ThreadMark
+from storage.state.models.threads import Post, Thread
 from storage.state.sets import grouped, rows_by_key
 
 TITLE_CHARACTERS: Final = 120
@@ -38,34 +46,28 @@ REPORTS_SHOWN: Final = 5
 
 _INLINE_CODE = re.compile(r"`{1,3}([^`\n]+)`{1,3}")
 _marks = CompiledSelect(
-    ThreadMark.select(ThreadMark.query, ThreadMark.read_ms, ThreadMark.follows).where(
-        ThreadMark.user == PARAMETER, ThreadMark.query.in_(LIST_PARAMETER)
+    ThreadMark.select(ThreadMark.thread, ThreadMark.read_ms, ThreadMark.follows).where(
+        ThreadMark.user == PARAMETER, ThreadMark.thread.in_(LIST_PARAMETER)
     )
 )
 _me_too = CompiledSelect(
-    ThreadMark.select(ThreadMark.query, fn.COUNT(SQL("*")))
-    .where(ThreadMark.query.in_(LIST_PARAMETER), ThreadMark.me_too == 1)
-    .group_by(ThreadMark.query)
+    ThreadMark.select(ThreadMark.thread, fn.COUNT(SQL("*")))
+    .where(ThreadMark.thread.in_(LIST_PARAMETER), ThreadMark.me_too == 1)
+    .group_by(ThreadMark.thread)
 )
 _reports = CompiledSelect(
-    PostReport.select(PostReport.query, PostReport.post, PostReport.reason)
-    .where(PostReport.query.in_(LIST_PARAMETER), PostReport.is_open)
+    PostReport.select(PostReport.thread, PostReport.post, PostReport.reason)
+    .where(PostReport.thread.in_(LIST_PARAMETER), PostReport.is_open)
     .order_by(PostReport.reported_ms, PostReport.reason)
 )
 _waiting = CompiledSelect(
-    Query.select(Query.number).where(Query.number.in_(LIST_PARAMETER), awaits_instructors())
+    Thread.select(Thread.number).where(Thread.number.in_(LIST_PARAMETER), awaits_instructors())
 )
 _listed = CompiledSelect(
     ListedThread.select(ListedThread.number).where(ListedThread.number.in_(LIST_PARAMETER))
 )
 _staff = CompiledSelect(
     User.select(User.username).where(User.username.in_(LIST_PARAMETER), User.role.in_(sorted(STAFF)))
-)
-_files = CompiledSelect(
-    QuestionFile.select(QuestionFile, StoredFile)
-    .join(StoredFile)
-    .where(QuestionFile.query.in_(LIST_PARAMETER))
-    .order_by(QuestionFile.query, QuestionFile.place)
 )
 
 
@@ -90,7 +92,7 @@ def thread_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]:
     """The caller has selected the threads with `reads_thread`. Only a search by keys gets the replies."""
     if not numbers:
         return {}
-    threads = load_threads(list(rows_by_key(Query, numbers).values()))
+    threads = load_threads(list(rows_by_key(Thread, numbers).values()))
     page = _Page(threads, search)
     return {thread.row.number: lms.Item(id=thread.id, thread=page.thread(thread)) for thread in threads}
 
@@ -99,7 +101,7 @@ def excerpt_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]
     """Those of the threads that the reader finds in the FAQ, with nothing but their entries."""
     if not numbers:
         return {}
-    rows, items = rows_by_key(Query, numbers), {}
+    rows, items = rows_by_key(Thread, numbers), {}
     for entry in find_faq(_by_keys(search, numbers)):
         row, given = rows[ids.QUERY.number(entry.id) or 0], entry.query.answers[0]
         thread = lms.Thread(
@@ -114,7 +116,9 @@ def excerpt_items(numbers: Sequence[int], search: Search) -> dict[int, lms.Item]
         if search.keys is not None:
             reply = thread.posts.add(number=1, text=given.text, citations=given.citations, state=SHOWN)
             reply.endorsed, reply.by_tutor = True, given.by_tutor
-            reply.by_staff = not given.by_tutor and KnownAnswer.get_by_id(row.number).answer_place >= 0
+            reply.by_staff = Post.get(
+                thread=row, number=KnownAnswer.get_by_id(row.number).post
+            ).is_staff_reply
         items[row.number] = lms.Item(id=entry.id, thread=thread)
     return items
 
@@ -136,7 +140,7 @@ def _by_keys(search: Search, numbers: Sequence[int]) -> Search:
 class _Page:
     """Reads what several threads need with one statement for each table."""
 
-    def __init__(self, threads: Sequence[Thread], search: Search) -> None:
+    def __init__(self, threads: Sequence[LoadedThread], search: Search) -> None:
         numbers, reader = [thread.row.number for thread in threads], search.principal
         self._reader, self._is_whole, self._mode = reader, search.keys is not None, forum_mode()
         self._all_read_ms = all_read_ms(reader)
@@ -148,20 +152,17 @@ class _Page:
         self._reports = reports if reader.is_staff else {}
         self._with_staff = set() if reader.is_staff else set(reports)
         shown = (post for thread in threads for post in thread.posts)
-        named = [reader.username, *(post.author for post in shown if post.shows_name and post.author)]
+        named = [reader.username, *(post.author_id for post in shown if post.shows_name and post.author_id)]
         self._names = shown_names(named)
         self._staff = {username for (username,) in _staff.tuples(named)}
-        self._files = grouped(
-            ((row.query_id, row.follow_up_place, row.answer_place), file_message(row))
-            for row in _files.rows(numbers if self._is_whole else [])
-        )
+        self._files = files_by_post(numbers if self._is_whole else [])
         # The tutor's answers and requests for more time depend on the reader and on the present dates.
         private = [thread.row.number for thread in threads if not thread.row.for_class]
         self._questions = (
             {each.id: each.query for each in find_questions(_by_keys(search, private))} if private else {}
         )
 
-    def thread(self, thread: Thread) -> lms.Thread:
+    def thread(self, thread: LoadedThread) -> lms.Thread:
         row, reader = thread.row, self._reader
         seen = seen_posts(thread, reader)
         current = self._current(thread, seen)
@@ -205,12 +206,12 @@ class _Page:
         item.title = title_of(item.posts[0].text or next((each.post.text for each in current[1:]), "…"))
         return item
 
-    def _current(self, thread: Thread, seen: Sequence[SeenPost]) -> list[SeenPost]:
+    def _current(self, thread: LoadedThread, seen: Sequence[SeenPost]) -> list[SeenPost]:
         """The posts that count for the order of the list, as in `storage.state.thread_index`."""
-        states = (SHOWN, PRIVATE) if thread.row.state == HIDDEN else (SHOWN,)
-        return [seen[0], *(each for each in seen[1:] if each.post.state in states and each.post.author)]
+        states = (SHOWN, PRIVATE) if thread.row.question.state == HIDDEN else (SHOWN,)
+        return [seen[0], *(each for each in seen[1:] if each.post.state in states and each.post.author_id)]
 
-    def _unread(self, thread: Thread, current: Sequence[SeenPost]) -> set[int]:
+    def _unread(self, thread: LoadedThread, current: Sequence[SeenPost]) -> set[int]:
         """Matches the condition `lists.is_unread`."""
         row, reader = thread.row, self._reader
         is_readers_turn = not row.resolved and row.answered != reader.is_staff
@@ -219,45 +220,46 @@ class _Page:
         read_ms = max(self._all_read_ms, self._marks.get(row.number, (0, False))[0])
         new = [each.post for each in current if each.post.posted_ms > read_ms]
         # Staff can approve a post or decide on a request without writing anything.
-        return {post.number for post in [each for each in new if each.author != reader.username] or new[-1:]}
+        return {
+            post.number for post in [each for each in new if each.author_id != reader.username] or new[-1:]
+        }
 
-    def _post(self, thread: Thread, seen: SeenPost, unread: set[int]) -> lms.ThreadPost:
+    def _post(self, thread: LoadedThread, seen: SeenPost, unread: set[int]) -> lms.ThreadPost:
         post, number = seen.post, thread.row.number
         if thread.row.for_class and not post.text:
-            return lms.ThreadPost(state=post.state)  # a deleted or erased question
+            return lms.ThreadPost(state=lms.PostState.ValueType(post.state))  # a deleted or erased question
         item = lms.ThreadPost(
             number=post.number,
             text=post.text,
-            author=seen.pseudonym or self._names.get(post.author or "", ""),
+            author=seen.pseudonym or self._names.get(post.author_id or "", ""),
             anonymous=bool(seen.pseudonym),
             by_staff=post.is_staff_reply
-            or (thread.row.for_class and not seen.pseudonym and post.author in self._staff),
-            by_tutor=post.author is None,
-            own=post.author == self._reader.username,
+            or (post.number == 0 and post.author_id != thread.row.asker_id)
+            or (thread.row.for_class and not seen.pseudonym and post.author_id in self._staff),
+            by_tutor=post.author_id is None,
+            own=post.author_id == self._reader.username,
             posted_at=timestamp(post.posted_ms),
             edited=bool(post.edited_ms),
-            files=self._files.get((number, *post.file_places)),
+            files=self._files.get((number, post.number)),
             endorsed=thread.is_endorsed(post),
-            state=post.state,
+            state=lms.PostState.ValueType(post.state),
             unread=post.number in unread,
             reports=self._reports.get((number, post.number), [])[:REPORTS_SHOWN],
             may_edit=may_edit(thread, post, self._reader, self._mode)
             and (number, post.number) not in self._with_staff,
         )
         question = self._questions.get(thread.id)
-        if question is not None and post.table is Query:
+        if question is not None and post.number == 0:
             item.text = question.text
-        elif question is not None and post.table is Answer:
-            given = question.answers[post.place]
+        elif question is not None and post.is_answer:
+            given = question.answers[answer_place(post, thread.posts)]
             item.text, item.edited = given.text, bool(given.edits)
             item.endorsed |= bool(given.endorsed_by)
             item.citations.extend(given.citations)
         return item
 
 
-def _audience(row: Query) -> lms.ThreadAudience.ValueType:
-    if row.for_class and row.state != HIDDEN:
-        return lms.THREAD_AUDIENCE_CLASS
-    if row.named:
-        return lms.THREAD_AUDIENCE_INSTRUCTORS
-    return lms.THREAD_AUDIENCE_ASKER if row.asker_only else lms.THREAD_AUDIENCE_STAFF
+def _audience(row: Thread) -> lms.ThreadAudience.ValueType:
+    if row.question.state == HIDDEN:
+        return lms.THREAD_AUDIENCE_STAFF
+    return lms.ThreadAudience.ValueType(row.audience)

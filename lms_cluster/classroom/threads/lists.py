@@ -28,8 +28,9 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
-from storage.state.models.questions import FollowUp, KnownAnswer, KnownAnswerIndex, Query
-from storage.state.models.threads import ListedThread, PostReport, ThreadIndex, ThreadMark
+from storage.state.models.faq import KnownAnswer, KnownAnswerIndex
+from storage.state.models.forum import ListedThread, PostReport, ThreadIndex, ThreadMark
+from storage.state.models.threads import IS_FOR_CLASS, Post, Thread, of_question
 from storage.state.search import match_all
 from storage.state.sets import among, tuples, values
 
@@ -72,11 +73,11 @@ def find_threads(search: Search) -> list[lms.Item]:
         numbers = _window(search, search.window)
     else:
         numbers = _matches(search) if search.filter.words.strip() else _page(search)
-    whole = values(Query.select(Query.number).where(among(Query.number, numbers), _reads_whole(search)))
+    whole = values(Thread.select(Thread.number).where(among(Thread.number, numbers), _reads_whole(search)))
     items = thread_items(whole, search) | excerpt_items(sorted(set(numbers) - set(whole)), search)
     if _is_by_waiting(search):
         for number, since_ms in tuples(
-            Query.select(Query.number, waiting_since()).where(among(Query.number, whole))
+            Thread.select(Thread.number, waiting_since()).where(among(Thread.number, whole))
         ):
             items[number].thread.waiting_since.CopyFrom(timestamp(since_ms))
     return [items[number] for number in numbers if number in items]
@@ -86,8 +87,8 @@ def find_threads(search: Search) -> list[lms.Item]:
 @event_items(lms.EVENT_KIND_THREAD_CHANGED, of=lms.KIND_THREAD)
 def find_titles(search: Search) -> list[lms.Item]:
     """These items are the same for the whole class, so that they are read once for all its streams."""
-    rows = Query.select(Query.number, Query.text, Query.subject_id)
-    rows = rows.where(among(Query.number, search.keys or ()), is_public(), Query.past_term == 0)
+    rows = Thread.select(Thread.number, of_question(Post.text), Thread.subject_id)
+    rows = rows.where(among(Thread.number, search.keys or ()), is_public(), Thread.past_term == 0)
     items = []
     for number, text, subject_id in tuples(rows):
         thread = lms.Thread(title=title_of(text), subject_id=subject_id, started_for_class=True)
@@ -122,30 +123,30 @@ def _similar(search: Search) -> list[int]:
 
 
 def _reads_whole(search: Search) -> Expression:
-    return reads_thread(search.principal) & search.may_read(Query.past_term)
+    return reads_thread(search.principal) & search.may_read(Thread.past_term)
 
 
 def _listed() -> ModelSelect[Any]:
-    columns = Query.pinned, ListedThread.active_ms, ListedThread.number
-    return ListedThread.select(*columns).join(Query, on=Query.number == ListedThread.number)
+    columns = Thread.pinned, ListedThread.active_ms, ListedThread.number
+    return ListedThread.select(*columns).join(Thread, on=Thread.number == ListedThread.number)
 
 
 def _tutor_chats(search: Search) -> ModelSelect[Any]:
     """The questions that only the tutor has got. They are not in the index."""
-    return Query.select(0, Query.asked_ms, Query.number).where(
+    return Thread.select(0, of_question(Post.posted_ms), Thread.number).where(
         reads_thread(search.principal, of_class=False),
-        search.may_read(Query.past_term),
-        ~fn.EXISTS(ListedThread.select(1).where(ListedThread.number == Query.number)),
+        search.may_read(Thread.past_term),
+        ~fn.EXISTS(ListedThread.select(1).where(ListedThread.number == Thread.number)),
     )
 
 
 def _sources(search: Search) -> list[ModelSelect[Any]]:
     """Each selects a `_Place`. An excerpt has the time of its entry, which private replies do not change."""
     whole = _listed().where(_reads_whole(search))
-    excerpts = KnownAnswer.select(0, KnownAnswer.known_ms, KnownAnswer.query).join(Query)
+    excerpts = KnownAnswer.select(0, KnownAnswer.known_ms, KnownAnswer.thread).join(Thread)
     return [
-        whole.where(Query.pinned == 1),
-        whole.where(without_index(Query.pinned) == 0),
+        whole.where(Thread.pinned == 1),
+        whole.where(without_index(Thread.pinned) == 0),
         *([excerpts.where(_is_excerpt(search))] if _has_excerpts(search) else []),
         *([_tutor_chats(search)] if search.filter.threads in _WITH_TUTOR else []),
     ]
@@ -163,7 +164,7 @@ def _window(search: Search, window: lms.Window) -> list[int]:
         return _page(replace(search, limit=end))[window.skip :]
     numbers = (_matches if has_words else _page)(replace(search, limit=_ALL))
     if _is_by_waiting(search):
-        waiting = Query.select(waiting_since(), Query.number).where(among(Query.number, numbers))
+        waiting = Thread.select(waiting_since(), Thread.number).where(among(Thread.number, numbers))
         numbers = [number for _, number in sorted(tuples(waiting))]
     search.totals.append(len(numbers))
     return numbers[window.skip : end]
@@ -173,7 +174,7 @@ def _page(search: Search) -> list[int]:
     sources, selected = _sources(search), _selected(search)
     parts = [each.where(*selected) for each in sources]
     if search.after is not None:
-        last = [row for each in sources for row in tuples(each.where(Query.number == search.after))]
+        last = [row for each in sources for row in tuples(each.where(Thread.number == search.after))]
         if not last:
             raise invalid_field("page_token", "UNKNOWN_PAGE")
         parts = [part.where(Tuple(*part.selected_columns) < Tuple(*last[0])) for part in parts]
@@ -196,8 +197,8 @@ def _matches(search: Search) -> list[int]:
 def _with_words(search: Search, wildcard: str) -> list[int]:
     def found(index: Any, table: Any, key: Any, readable: Expression) -> list[int]:
         words = match_all(search.filter.words, spaced=index is ThreadIndex) + wildcard
-        rows = index.select(index.rowid).join(Query, JOIN.CROSS).join(table, JOIN.CROSS)
-        rows = rows.where(index.match(words), Query.number == index.rowid, key == Query.number)
+        rows = index.select(index.rowid).join(Thread, JOIN.CROSS).join(table, JOIN.CROSS)
+        rows = rows.where(index.match(words), Thread.number == index.rowid, key == Thread.number)
         rows = rows.where(readable, *_selected(search))
         if search.after is not None:
             rows = rows.where(index.rowid < search.after)
@@ -206,9 +207,9 @@ def _with_words(search: Search, wildcard: str) -> list[int]:
     numbers = found(ThreadIndex, ListedThread, ListedThread.number, _reads_whole(search))
     if _has_excerpts(search):
         readable = _is_excerpt(search) | (_reads_whole(search) & ~KnownAnswer.provisional)
-        numbers += found(KnownAnswerIndex, KnownAnswer, KnownAnswer.query, readable)
+        numbers += found(KnownAnswerIndex, KnownAnswer, KnownAnswer.thread, readable)
     recent = _listed().where(_reads_whole(search)).order_by(ListedThread.active_ms.desc()).limit(RECENT)
-    chats = _tutor_chats(search).order_by(Query.number.desc()).limit(RECENT_TO_TUTOR)
+    chats = _tutor_chats(search).order_by(Thread.number.desc()).limit(RECENT_TO_TUTOR)
     for rows in (recent, *([chats] if search.filter.threads in _WITH_TUTOR else [])):
         others = unindexed_matches(
             rows.where(*_selected(search)), search.filter.words, in_words=bool(wildcard)
@@ -227,16 +228,18 @@ def _has_excerpts(search: Search) -> bool:
 
 
 def _is_excerpt(search: Search) -> Expression:
-    """A condition on KnownAnswer and Query. The subject of a thread for the staff is not published."""
+    """A condition on KnownAnswer and Thread. The subject of a thread for the staff is not published."""
     condition: Expression = reads_entry(search.principal) & ~_reads_whole(search)
-    return condition & Query.for_class if search.filter.subject_id else condition
+    return condition & IS_FOR_CLASS if search.filter.subject_id else condition
 
 
 def _selected(search: Search) -> Sequence[Expression]:
-    """The filter as conditions on Query and ListedThread. Raises LmsError INVALID_FIELD."""
+    """The filter as conditions on Thread and ListedThread. Raises LmsError INVALID_FIELD."""
     reader, subject_id = search.principal, search.filter.subject_id
     conditions: list[Any] = (
-        [Query.subject_id == fixed_unicode.upper(subject_id)] if subject_id else [Query.number.is_null(False)]
+        [Thread.subject_id == fixed_unicode.upper(subject_id)]
+        if subject_id
+        else [Thread.number.is_null(False)]
     )
     match search.filter.threads:
         case lms.THREAD_SELECTION_UNANSWERED:
@@ -244,47 +247,43 @@ def _selected(search: Search) -> Sequence[Expression]:
         case lms.THREAD_SELECTION_UNREAD:
             conditions.append(is_unread(reader))
         case lms.THREAD_SELECTION_FOLLOWED:
-            followed = ThreadMark.select(ThreadMark.query).where(
+            followed = ThreadMark.select(ThreadMark.thread).where(
                 ThreadMark.user == reader.username, ThreadMark.follows
             )
-            conditions.append(Query.number.in_(followed) | (Query.asker == reader.username))
+            conditions.append(Thread.number.in_(followed) | (Thread.asker == reader.username))
         case lms.THREAD_SELECTION_ENDORSED:
             entry = KnownAnswer.alias()
             conditions.append(
-                fn.EXISTS(entry.select(1).where(entry.query == Query.number, ~entry.provisional))
+                fn.EXISTS(entry.select(1).where(entry.thread == Thread.number, ~entry.provisional))
             )
         case lms.THREAD_SELECTION_NEEDS_REVIEW:
             conditions.append(_needs_review(reader))
         case lms.THREAD_SELECTION_TUTOR:
-            conditions.append(Query.recipient == lms.RECIPIENT_TUTOR)
+            conditions.append(Thread.recipient == lms.RECIPIENT_TUTOR)
         case lms.THREAD_SELECTION_TIME_REQUESTS:
-            conditions.append(Query.number.in_(waiting_requests()))
+            conditions.append(Thread.number.in_(waiting_requests()))
         case lms.THREAD_SELECTION_OWN:
-            conditions.append((Query.asker == reader.username) & ~Query.for_class)
+            conditions.append((Thread.asker == reader.username) & ~IS_FOR_CLASS)
         case unknown if unknown not in (lms.THREAD_SELECTION_UNSPECIFIED, lms.THREAD_SELECTION_WITH_TUTOR):
             raise invalid_field("filter.threads", "UNKNOWN_THREAD_OPTION")
     return conditions
 
 
 def is_unread(reader: Principal) -> Expression:
-    """A condition on Query and ListedThread. A thread for the staff is unread only for the side whose turn it
+    """A condition on Thread and ListedThread. A private thread is unread only for the side whose turn it
     is, so that an answer of one assistant settles it for all."""
     read = ThreadMark.select(1).where(
         ThreadMark.user == reader.username,
-        ThreadMark.query == ListedThread.number,
+        ThreadMark.thread == ListedThread.number,
         ThreadMark.read_ms >= ListedThread.active_ms,
     )
-    is_readers_turn = ~Query.resolved & (Query.answered != reader.is_staff)
+    is_readers_turn = ~Thread.resolved & (Thread.answered != reader.is_staff)
     is_new: Expression = (ListedThread.active_ms > all_read_ms(reader)) & ~fn.EXISTS(read)
-    is_new &= (Query.past_term == 0) & (Query.for_class | is_readers_turn)
+    is_new &= (Thread.past_term == 0) & (IS_FOR_CLASS | is_readers_turn)
     return is_new
 
 
 def _needs_review(reader: Principal) -> Expression:
-    held = Query.alias()
-    numbers = (
-        held.select(held.number).where(held.state == HELD)
-        + FollowUp.select(FollowUp.query).where(FollowUp.state == HELD)
-        + PostReport.select(PostReport.query).where(PostReport.is_open)
-    )
-    return Query.number.in_(numbers if reader.is_staff else [])
+    held = Post.select(Post.thread).where(Post.state == HELD)
+    numbers = held + PostReport.select(PostReport.thread).where(PostReport.is_open)
+    return Thread.number.in_(numbers if reader.is_staff else [])

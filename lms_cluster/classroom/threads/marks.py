@@ -5,20 +5,21 @@ from __future__ import annotations
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
-from lms_cluster.classroom.questions.posts import HELD, SHOWN, Post, Thread
+from lms_cluster.classroom.questions.posts import HELD, SHOWN, LoadedThread
 from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
 from lms_cluster.classroom.threads.forum import change_forum
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
+from storage.state.models.forum import AllThreadsRead, ThreadMark
 from storage.state.models.people import User
-from storage.state.models.threads import AllThreadsRead, ThreadMark
+from storage.state.models.threads import Post
 from storage.state.sets import among, insert_rows, records, values
 
 
 def own_mark(number: int, context: ApplyContext) -> ThreadMark:
     """Returns the author's row for the thread, and creates it if necessary."""
-    key = {"user": context.author.username, "query": number}
+    key = {"user": context.author.username, "thread": number}
     return ThreadMark.get_or_none(**key) or ThreadMark.create(**key)
 
 
@@ -50,29 +51,29 @@ def mark_thread(data: lms.NewThreadMark, context: ApplyContext) -> lms.PostRespo
     return context.accepted(lms.Item(id=thread.id))
 
 
-def followers(thread: Thread) -> list[str]:
+def followers(thread: LoadedThread) -> list[str]:
     """Those who follow the thread and can read it."""
     if not thread.row.for_class:
         return [thread.row.asker_id] if thread.row.asker.role in STUDENT else []
     return _followers_who_see(thread, thread.posts[0])
 
 
-def _followers_who_see(thread: Thread, post: Post) -> list[str]:
+def _followers_who_see(thread: LoadedThread, post: Post) -> list[str]:
     following = User.select().join(ThreadMark).order_by(User.username)
-    following = following.where(ThreadMark.query == thread.row.number, ThreadMark.follows, ~User.disabled)
-    alone = Thread(thread.row, [post], None)
+    following = following.where(ThreadMark.thread == thread.row.number, ThreadMark.follows, ~User.disabled)
+    alone = LoadedThread(thread.row, [post], None)
     return [user.username for user in records(following) if seen_posts(alone, current_rights(user))]
 
 
 def add_followers(number: int, usernames: list[str]) -> None:
-    marked = (ThreadMark.query == number) & among(ThreadMark.user, usernames)
+    marked = (ThreadMark.thread == number) & among(ThreadMark.user, usernames)
     ThreadMark.update(follows=True).where(marked).execute()
     known = set(values(ThreadMark.select(ThreadMark.user).where(marked)))
-    columns = ThreadMark.user, ThreadMark.query, ThreadMark.follows
+    columns = ThreadMark.user, ThreadMark.thread, ThreadMark.follows
     insert_rows(columns, [(username, number, True) for username in usernames if username not in known])
 
 
-def announce_post(thread: Thread, post: Post, context: ApplyContext) -> None:
+def announce_post(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     """Adds the events for a post in a class thread that was just written or approved."""
     actor = context.author.username
     if post.state == HELD:
@@ -80,12 +81,12 @@ def announce_post(thread: Thread, post: Post, context: ApplyContext) -> None:
     elif post.number == 0:
         context.notify(lms.EVENT_KIND_THREAD_STARTED, thread.id, Audience.COURSE, actor)
     else:
-        others = [each for each in _followers_who_see(thread, post) if each not in (post.author, actor)]
+        others = [each for each in _followers_who_see(thread, post) if each not in (post.author_id, actor)]
         context.notify_privately(lms.EVENT_KIND_THREAD_REPLIED, thread.id, others)
     announce_text(thread, post, context)
 
 
-def announce_text(thread: Thread, post: Post, context: ApplyContext) -> None:
+def announce_text(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     """Tells open pages of a new or changed text."""
     is_public = thread.is_public and post.state == SHOWN
     announce_change(thread, context, to_class=is_public)
@@ -93,7 +94,7 @@ def announce_text(thread: Thread, post: Post, context: ApplyContext) -> None:
         change_forum(disclosed_ms=context.now_ms)
 
 
-def announce_change(thread: Thread, context: ApplyContext, *, to_class: bool) -> None:
+def announce_change(thread: LoadedThread, context: ApplyContext, *, to_class: bool) -> None:
     if thread.row.for_class:
         audience = Audience.COURSE if to_class else Audience.INSTRUCTORS
         context.notify(lms.EVENT_KIND_THREAD_CHANGED, thread.id, audience, context.author.username)

@@ -11,7 +11,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import endorse, withdraw
-from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, Post, Thread, load_thread
+from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, LoadedThread, change_post, load_thread
 from lms_cluster.classroom.questions.questions import resolve
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
@@ -42,9 +42,10 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import REPORT_REASON_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
 from storage.state.events import Audience
+from storage.state.models.forum import PostReport
 from storage.state.models.people import ErasedUser, User
-from storage.state.models.questions import Answer, Endorsement, Query
-from storage.state.models.threads import PostReport
+from storage.state.models.threads import Post, Thread
+from storage.state.models.tutor import Endorsement
 
 REPORTS_AN_HOUR: Final = 10
 
@@ -65,7 +66,7 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
     post = readable_post(thread, data.post, context.author)
     require_text("reason", data.reason, REPORT_REASON_CHARACTERS_MAX, optional=True)
     own = PostReport.select().where(PostReport.reporter == reporter)
-    of_post = (PostReport.query == thread.row.number) & (PostReport.post == post.number)
+    of_post = (PostReport.thread == thread.row.number) & (PostReport.post == post.number)
     if not own.where(of_post, PostReport.reported_ms >= post.edited_ms).exists():
         if own.where(PostReport.reported_ms > context.now_ms - HOUR_MS).count() >= REPORTS_AN_HOUR:
             raise lms_error("TOO_MANY_REPORTS", max=REPORTS_AN_HOUR)
@@ -73,7 +74,7 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
             context.notify(lms.EVENT_KIND_THREAD_NEEDS_REVIEW, thread.id, Audience.INSTRUCTORS, reporter)
         PostReport.delete().where(of_post, PostReport.reporter == reporter).execute()
         PostReport.create(
-            query=thread.row,
+            thread=thread.row,
             post=post.number,
             reporter=reporter,
             reason=data.reason,
@@ -92,25 +93,25 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
 )
 def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostResponse:
     thread = readable_thread(data.thread_id, context)
-    post, question = readable_post(thread, data.post, context.author), thread.posts[0]
+    post = readable_post(thread, data.post, context.author)
     is_approval = data.action in (lms.MODERATION_ENDORSE, lms.MODERATION_SHOW)
-    if is_approval and post.author is not None and data.text not in ("", post.text):
+    if is_approval and post.author_id is not None and data.text not in ("", post.text):
         raise lms_error("POST_CHANGED")
     match data.action:
         case lms.MODERATION_ENDORSE:
             _endorse(thread, post, context)
         case lms.MODERATION_UNENDORSE:
             end_endorsements([thread.row.number])
-            Endorsement.delete().where(Endorsement.query == thread.row).execute()
+            Endorsement.delete().where(Endorsement.thread == thread.row).execute()
         case lms.MODERATION_UNPUBLISH if context.version >= FAQ_MODERATION_VERSION:
             withdraw(lms.NewWithdrawal(query_id=thread.id), context)
         case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
             require_class_thread(thread)
-            thread.change(question, pinned=data.action == lms.MODERATION_PIN)
+            thread.change(pinned=data.action == lms.MODERATION_PIN)
         case lms.MODERATION_CLOSE:
             _close(thread, context)
         case lms.MODERATION_REOPEN:
-            thread.change(question, resolved=False, merged_into=0)
+            thread.change(resolved=False, merged_into=0)
         case lms.MODERATION_MERGE:
             _merge(thread, readable_thread(data.merge_into, context), context)
         case lms.MODERATION_HIDE:
@@ -127,30 +128,30 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
     return context.accepted(lms.Item(id=thread.id))
 
 
-def _endorse(thread: Thread, post: Post, context: ApplyContext) -> None:
+def _endorse(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     row = thread.row
-    if post.author is None:
+    if post.author_id is None:
         endorse(lms.NewEndorsement(query_id=thread.id), context)
         return
     if row.private:
         raise lms_error("QUESTION_PRIVATE", question=thread.id)
     if not (post in public_replies(thread) if row.for_class else post.is_staff_reply):
         raise lms_error("NOT_AN_ANSWER")
-    if post.is_staff_reply and Answer.get(query=row, place=post.place).outdated:
+    if post.outdated:
         raise lms_error("ANSWER_OUTDATED")
     if post != thread.endorsed:
         endorse_reply(thread, post, context)
         _tell_author(thread, post, context)
 
 
-def _close(thread: Thread, context: ApplyContext) -> None:
+def _close(thread: LoadedThread, context: ApplyContext) -> None:
     if thread.row.for_class or thread.row.resolved:
-        thread.change(thread.posts[0], resolved=True, closed_by_asker=False)
+        thread.change(resolved=True, closed_by_asker=False)
     else:
         resolve(lms.NewResolution(query_id=thread.id), context)
 
 
-def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:
+def _merge(thread: LoadedThread, target: LoadedThread, context: ApplyContext) -> None:
     """No post moves, and no count changes: either could link an anonymous author to a name."""
     require_anonymous(thread.row)
     is_live = target.is_public and target.row.past_term == thread.row.past_term
@@ -158,9 +159,7 @@ def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:
         raise lms_error("NO_CLASS_THREAD", question=target.id)
     if target.id == thread.id or target.row.merged_into:
         raise lms_error("MERGED_INTO_ITSELF")
-    thread.change(
-        thread.posts[0], resolved=True, closed_by_asker=False, pinned=False, merged_into=target.row.number
-    )
+    thread.change(resolved=True, closed_by_asker=False, pinned=False, merged_into=target.row.number)
     people = followers(thread)
     if is_live:
         add_followers(target.row.number, people)
@@ -168,38 +167,38 @@ def _merge(thread: Thread, target: Thread, context: ApplyContext) -> None:
     context.notify_privately(lms.EVENT_KIND_THREAD_MODERATED, thread.id, others)
 
 
-def _hide(thread: Thread, post: Post, context: ApplyContext) -> None:
+def _hide(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     _close_reports(thread, post)
     if post.state not in (SHOWN, HELD):
         return
-    thread.change(post, state=HIDDEN)
+    change_post(post, state=HIDDEN)
     remove_lost_quotes(update_answer(thread.row.number), context)
     _tell_author(thread, post, context)
     if post.number == 0:
         add_followers(thread.row.number, [context.author.username])
 
 
-def _show(thread: Thread, post: Post, context: ApplyContext) -> None:
+def _show(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     _close_reports(thread, post)
     if post.state not in (HELD, HIDDEN):
         return
-    thread.change(post, state=SHOWN, **({"asked_ms": context.now_ms} if post.state == HELD else {}))
+    change_post(post, state=SHOWN, **({"posted_ms": context.now_ms} if post.state == HELD else {}))
     shown = load_thread(thread.row.number)
     restore_entry(shown, context)
     (announce_post if post.state == HELD else announce_text)(shown, shown.posts[post.number], context)
     _tell_author(thread, post, context)
 
 
-def _close_reports(thread: Thread, post: Post) -> None:
+def _close_reports(thread: LoadedThread, post: Post) -> None:
     require_class_thread(thread)
     PostReport.update(is_open=False).where(
-        PostReport.query == thread.row, PostReport.post == post.number
+        PostReport.thread == thread.row, PostReport.post == post.number
     ).execute()
 
 
-def _tell_author(thread: Thread, post: Post, context: ApplyContext) -> None:
-    if thread.row.for_class and post.author is not None and post.author != context.author.username:
-        context.notify(lms.EVENT_KIND_THREAD_MODERATED, thread.id, Audience.PERSON, post.author)
+def _tell_author(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
+    if thread.row.for_class and post.author_id is not None and post.author_id != context.author.username:
+        context.notify(lms.EVENT_KIND_THREAD_MODERATED, thread.id, Audience.PERSON, post.author_id)
 
 
 @command(
@@ -213,14 +212,14 @@ def _tell_author(thread: Thread, post: Post, context: ApplyContext) -> None:
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     """Shows an administrator who wrote a post. The audit record has the question and the reason."""
     require_text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
-    query = ids.QUERY.existing(Query, data.query_id)
+    thread = ids.QUERY.existing(Thread, data.query_id)
     # An author does not escape by deleting a thread.
-    if not query.for_class or ErasedUser.get_or_none(ErasedUser.user == query.asker_id):
-        query = existing_question(data.query_id)
-    require_anonymous(query)
-    context.object = ids.QUERY.id(query.number)
+    if not thread.for_class or ErasedUser.get_or_none(ErasedUser.user == thread.asker_id):
+        thread = existing_question(data.query_id)
+    require_anonymous(thread)
+    context.object = ids.QUERY.id(thread.number)
     context.detail = f"#{data.post}: {data.reason}" if data.post else data.reason
-    authors = {post.number: post.author for post in load_thread(query.number).posts}
+    authors = {post.number: post.author_id for post in load_thread(thread.number).posts}
     if authors.get(data.post) is None:
         raise lms_error("NO_SUCH_POST", question=context.object)
     return context.accepted(user_item(User.get_by_id(authors[data.post])))

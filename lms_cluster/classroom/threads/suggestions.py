@@ -20,8 +20,9 @@ from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.tutor_index import RELATED_QUESTIONS_MAX
-from storage.state.models.questions import KnownAnswer, KnownAnswerIndex, Query
-from storage.state.models.threads import ThreadIndex
+from storage.state.models.faq import KnownAnswer, KnownAnswerIndex
+from storage.state.models.forum import ThreadIndex
+from storage.state.models.threads import Post, Thread, of_question
 from storage.state.search import SIMILAR_WORDS, Wording, match_any, terms_in_any_script
 from storage.state.sets import among, tuples
 
@@ -33,17 +34,22 @@ NEWEST: Final = 400
 
 def questions_after(number: int) -> dict[int, str]:
     """The next class threads of this term, by number."""
-    threads = Query.select(Query.number, Query.text).where(
-        is_public(), Query.past_term == 0, Query.text != ""
+    threads = Thread.select(Thread.number, of_question(Post.text)).where(
+        is_public(), Thread.past_term == 0, of_question(Post.text) != ""
     )
-    return dict(tuples(threads.where(Query.number > number).order_by(Query.number).limit(BY_WORDS)))
+    return dict(tuples(threads.where(Thread.number > number).order_by(Thread.number).limit(BY_WORDS)))
 
 
 def compared_questions(search: Search) -> dict[int, str]:
     """The questions by number: those with the most similar words, the best first, and then the newest."""
     sources: list[tuple[Any, ...]] = [
-        (ThreadIndex, Query.number, Query.text, is_public() & (Query.past_term == search.past_term)),
-        (KnownAnswerIndex, KnownAnswer.query, KnownAnswer.question, reads_entry(search.principal)),
+        (
+            ThreadIndex,
+            Thread.number,
+            of_question(Post.text),
+            is_public() & (Thread.past_term == search.past_term),
+        ),
+        (KnownAnswerIndex, KnownAnswer.thread, KnownAnswer.question, reads_entry(search.principal)),
     ]
     words = f"question : ({match_any(terms_in_any_script(search.filter.words) or [''])})"
     by_words, newest = [], []
@@ -69,8 +75,8 @@ def similar_threads(search: Search) -> list[int]:
         ranks = {text: rank for rank, text in enumerate(search.meaning.similar_to(search.filter.words))}
         found = [number for number, text in questions.items() if text in ranks]
         found.sort(key=lambda number: ranks[questions[number]])
-    merged = Query.select(Query.number, Query.merged_into).where(among(Query.number, found), is_public())
-    targets = dict(tuples(merged.where(Query.past_term == search.past_term)))
+    merged = Thread.select(Thread.number, Thread.merged_into).where(among(Thread.number, found), is_public())
+    targets = dict(tuples(merged.where(Thread.past_term == search.past_term)))
     return list(dict.fromkeys(targets.get(number) or number for number in found))[:SUGGESTIONS]
 
 

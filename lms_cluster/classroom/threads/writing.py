@@ -12,7 +12,17 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import answer, correct, edit_answer
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.personal_messages import add_time_request
-from lms_cluster.classroom.questions.posts import HELD, HIDDEN, PRIVATE, SHOWN, Post, Thread, load_thread
+from lms_cluster.classroom.questions.posts import (
+    HELD,
+    HIDDEN,
+    PRIVATE,
+    SHOWN,
+    LoadedThread,
+    add_reply,
+    answer_place,
+    change_post,
+    load_thread,
+)
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import (
     follow_up,
@@ -38,7 +48,7 @@ from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.materials import Material
-from storage.state.models.questions import Answer, FollowUp, Query, QuestionFile
+from storage.state.models.threads import IS_ANSWER, IS_FOR_CLASS, Post, PostFile, PostKind, ShownAs, Thread
 
 POSTS_AN_HOUR: Final = 30
 """Of one student to the class."""
@@ -74,9 +84,8 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
         data,
         context,
         private=for_staff and (shows_name or not data.publishable),
-        named=is_personal,
-        for_class=for_class,
-        shows_name=shows_name,
+        audience=data.audience,
+        shown_as=ShownAs.NAME if shows_name else ShownAs.PSEUDONYM,
         subject_id=_subject_id(data.subject_id, context),
         state=_admit(context, shows_name=shows_name, is_private=False) if for_class else SHOWN,
     )
@@ -110,13 +119,8 @@ def _admit(context: ApplyContext, *, shows_name: bool, is_private: bool) -> int:
         return PRIVATE if is_private else SHOWN
     # Named posts are counted apart: their number must not show who has written many anonymous ones.
     author, since_ms = context.author.username, context.now_ms - HOUR_MS
-    questions = Query.select().where(
-        Query.asker == author, Query.for_class, Query.shows_name == shows_name, Query.asked_ms > since_ms
-    )
-    replies = FollowUp.select().where(
-        FollowUp.author == author, FollowUp.shows_name == shows_name, FollowUp.asked_ms > since_ms
-    )
-    if questions.count() + replies.count() >= POSTS_AN_HOUR:
+    own = Post.select().join(Thread).where(Post.author == author, IS_FOR_CLASS, ~IS_ANSWER)
+    if own.where(Post.is_named() == shows_name, Post.posted_ms > since_ms).count() >= POSTS_AN_HOUR:
         raise lms_error("TOO_MANY_POSTS", max=POSTS_AN_HOUR)
     if is_private:
         return PRIVATE
@@ -125,7 +129,7 @@ def _admit(context: ApplyContext, *, shows_name: bool, is_private: bool) -> int:
     return HELD if mode == lms.FORUM_MODE_HELD else SHOWN
 
 
-def _follow(thread: Thread, context: ApplyContext) -> lms.PostResponse:
+def _follow(thread: LoadedThread, context: ApplyContext) -> lms.PostResponse:
     mark = own_mark(thread.row.number, context)
     mark.follows, mark.read_ms = True, context.now_ms
     mark.save()
@@ -183,7 +187,7 @@ def as_answer(data: lms.NewReply) -> lms.NewAnswer:
     )
 
 
-def _require_purpose(thread: Thread, data: lms.NewReply, *, is_staff: bool) -> None:
+def _require_purpose(thread: LoadedThread, data: lms.NewReply, *, is_staff: bool) -> None:
     """Raises LmsError CLASS_THREAD, INVALID_FIELD."""
     if (purpose := data.WhichOneof("purpose")) is None:
         return
@@ -194,7 +198,7 @@ def _require_purpose(thread: Thread, data: lms.NewReply, *, is_staff: bool) -> N
         raise invalid_field(purpose, "UNKNOWN_THREAD_OPTION")
 
 
-def _chosen_name(thread: Thread, data: lms.NewReply, context: ApplyContext) -> bool:
+def _chosen_name(thread: LoadedThread, data: lms.NewReply, context: ApplyContext) -> bool:
     """Whether the student's name is shown. Raises LmsError NAME_CHOSEN."""
     first = thread.first_post_of(context.author.username)
     if first is None:
@@ -205,32 +209,26 @@ def _chosen_name(thread: Thread, data: lms.NewReply, context: ApplyContext) -> b
     return first.shows_name
 
 
-def _add_class_reply(thread: Thread, data: lms.NewReply, context: ApplyContext, *, shows_name: bool) -> None:
+def _add_class_reply(
+    thread: LoadedThread, data: lms.NewReply, context: ApplyContext, *, shows_name: bool
+) -> None:
     row = thread.row
     if data.private and not (context.author.is_staff or context.author.username == row.asker_id):
         raise invalid_field("private", "UNKNOWN_THREAD_OPTION")
-    state = _admit(context, shows_name=shows_name, is_private=data.private or row.state == HIDDEN)
+    state = _admit(context, shows_name=shows_name, is_private=data.private or row.question.state == HIDDEN)
     if not may_reply(thread, context.author, forum_mode()):
         raise lms_error("THREAD_CLOSED", question=thread.id)
     _require_room(thread, posts=1, characters=len(data.text))
     is_seen_by_all = state == SHOWN or not thread.is_public
     if row.resolved and not thread.is_locked and context.author.username == row.asker_id and is_seen_by_all:
-        thread.change(thread.posts[0], resolved=False)
-    answers, follow_ups = thread.count(Answer), thread.count(FollowUp)
-    post = {"query": row, "author": context.author.username, "text": data.text, "state": state}
-    if context.author.is_staff:
-        Answer.create(
-            **post, place=answers, model="", abstained=False, generated=False, answered_ms=context.now_ms
-        )
-        attach(row, data.files, context, answer_place=answers)
-    else:
-        FollowUp.create(
-            **post, place=follow_ups, after_answers=answers, shows_name=shows_name, asked_ms=context.now_ms
-        )
-        attach(row, data.files, context, follow_up_place=follow_ups, shows_name=shows_name)
+        thread.change(resolved=False)
+    kind = PostKind.STAFF if context.author.is_staff else PostKind.STUDENT
+    attach(
+        row, add_reply(row, kind, data.text, context, shows_name=shows_name, state=state), data.files, context
+    )
 
 
-def _require_room(thread: Thread, *, posts: int, characters: int) -> None:
+def _require_room(thread: LoadedThread, *, posts: int, characters: int) -> None:
     characters += sum(len(post.text) for post in thread.posts)
     if len(thread.posts) + posts > POSTS_MAX or characters > THREAD_CHARACTERS_MAX:
         raise lms_error("THREAD_FULL", question=thread.id)
@@ -262,12 +260,7 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     mark.edits += 1
     mark.save()
     if data.remove_files:
-        follow_up_place, answer_place = post.file_places
-        QuestionFile.delete().where(
-            QuestionFile.query == number,
-            QuestionFile.follow_up_place == follow_up_place,
-            QuestionFile.answer_place == answer_place,
-        ).execute()
+        PostFile.delete().where(PostFile.thread == number, PostFile.post == post.number).execute()
     if post.is_staff_reply:
         context.action = "edit_answer"
     if data.text != post.text:
@@ -276,19 +269,20 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     return context.accepted(lms.Item(id=thread.id))
 
 
-def _replace_text(thread: Thread, post: Post, data: lms.NewPostEdit, context: ApplyContext) -> None:
+def _replace_text(thread: LoadedThread, post: Post, data: lms.NewPostEdit, context: ApplyContext) -> None:
     row, text = thread.row, data.text
     if post.is_staff_reply and not row.for_class:
-        stored = len(edits_of([thread.id]).get((thread.id, post.place), ()))
-        edit = lms.NewAnswerEdit(query_id=thread.id, answer=post.place, text=text, silent=data.silent)
+        place = answer_place(post, thread.posts)
+        stored = len(edits_of([thread.id]).get((thread.id, place), ()))
+        edit = lms.NewAnswerEdit(query_id=thread.id, answer=place, text=text, silent=data.silent)
         edit.edits = data.edits if data.HasField("edits") else stored
         edit_answer(edit, context)
-    thread.change(post, text=text, edited_ms=context.now_ms)
+    change_post(post, text=text, edited_ms=context.now_ms)
     if not row.for_class:
         return
     _require_room(thread, posts=0, characters=len(text) - len(post.text))
     if post.number == 0:
-        thread.change(post, wording="")
+        thread.change(wording="")
     if thread.endorsed is not None and post.number in (0, thread.endorsed.number):
         # Staff vouch only for the texts that they have read.
         end_endorsements([row.number])

@@ -1,108 +1,188 @@
-"""What people have marked in threads, and the index for lists. The posts are in `questions`."""
+"""Threads and their posts, with their real authors. `questions/visibility.py` decides what a reader gets."""
 
 from __future__ import annotations
 
-from peewee import BigIntegerField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
-from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
+from enum import IntEnum
+from functools import cached_property
+from typing import Any, Final, cast
+
+from peewee import (
+    AutoField,
+    BooleanField,
+    CompositeKey,
+    Expression,
+    Field,
+    ForeignKeyField,
+    IntegerField,
+    NodeList,
+    TextField,
+    fn,
+)
 
 from protos import lms_pb2 as lms
 from storage.state.columns import PastTimeField
-from storage.state.connection import BaseModel, current_database
+from storage.state.connection import PARAMETER, BaseModel, CompiledSelect
+from storage.state.models.files import StoredFile
 from storage.state.models.people import User
-from storage.state.models.questions import Query
-from storage.state.personal import SHARED, Fate, Owned, written
+from storage.state.personal import Fate, Owned, impersonal, written
+
+NO_TERM: Final = -1
+"""`Thread.past_term` of an erased thread, which nobody can read."""
 
 
-class Forum(BaseModel):
-    """One row, or none as long as it has the defaults."""
+class PostKind(IntEnum):
+    """A reply keeps its kind when its author gets another role."""
 
-    id = IntegerField(primary_key=True)
-    mode = IntegerField(default=lms.FORUM_MODE_OPEN)
-    disclosed_ms = PastTimeField(default=0)
-    """When staff last showed a post to the class. It may have had a solution."""
+    FIRST = 0
+    STUDENT = 1
+    STAFF = 2
+    CORRECTION = 3
+    """A reply of staff that corrects the tutor."""
+    TUTOR = 4
+
+
+class ShownAs(IntEnum):
+    PSEUDONYM = 0
+    NAME = 1
+    IMPLIED_NAME = 2
+    """The call for personal messages has no choice of a name. Only the released rows tell it from NAME."""
+
+
+STAFF_KINDS: Final = (PostKind.STAFF, PostKind.CORRECTION)
+ANSWER_KINDS: Final = (*STAFF_KINDS, PostKind.TUTOR)
+
+
+class Thread(BaseModel):
+    number = AutoField()
+    asker = ForeignKeyField(User, column_name="asker")
+    asker_id: str
+    """The author of the first post, or the student with whom staff have begun a private thread."""
+    audience = IntegerField()
+    """lms.v1.ThreadAudience. It changes only between ASKER and STAFF, for a question to the tutor."""
+    recipient = IntegerField(default=lms.RECIPIENT_INSTRUCTOR)
+    """lms.v1.Recipient: who was asked first."""
+    subject_id = impersonal(TextField(default="", index=True))
+    answered = BooleanField(default=False)
+    resolved = BooleanField(default=False)
+    closed_by_asker = BooleanField(default=False)
+    """For a resolved class thread: it still takes replies, and one of the asker reopens it."""
+    pinned = BooleanField(default=False, index=True)
+    merged_into = IntegerField(default=0)
+    private = BooleanField(default=False)
+    """Staff cannot publish the question in the FAQ, not even anonymously."""
+    past_term = IntegerField(default=0)
+    """The number of the CourseTerm. 0 for the current one."""
+    after_term = IntegerField(default=0)
+    """The number of the last CourseTerm that had ended when the thread began; 0 if none had."""
+    wording = written(TextField(default=""))
+    """The question in the FAQ, if an instructor has reworded it."""
 
     class Meta:
-        since = 12
+        since = 13
+        personal = Owned("asker", Fate.EMPTIED)
+
+    @property
+    def for_class(self) -> bool:
+        return self.audience == lms.THREAD_AUDIENCE_CLASS
+
+    @property
+    def is_personal(self) -> bool:
+        return self.audience == lms.THREAD_AUDIENCE_INSTRUCTORS
+
+    @cached_property
+    def question(self) -> Post:
+        """The first post."""
+        (post,) = _first_post.rows(self.number)
+        return post
+
+    @property
+    def faq_wording(self) -> str:
+        return self.wording or self.question.text
 
 
-class ThreadMark(BaseModel):
-    user = ForeignKeyField(User, column_name="user")
-    user_id: str
-    query = ForeignKeyField(Query, column_name="query")
-    query_id: int
-    read_ms = PastTimeField(default=0)
-    """The user has read the posts up to this time."""
-    follows = BooleanField(default=False)
-    me_too = BooleanField(default=False)
-    """Only this is counted in public. The number of followers would show who wrote under a pseudonym."""
-    edits = IntegerField(default=0)
+class Post(BaseModel):
+    thread = ForeignKeyField(Thread, column_name="thread")
+    thread_id: int
+    number = IntegerField()
+    """From 0 within the thread, without gaps."""
+    kind = IntegerField()
+    """PostKind."""
+    author = ForeignKeyField(User, column_name="author", null=True)
+    author_id: str | None
+    """None for the tutor."""
+    shown_as = IntegerField()
+    """ShownAs."""
+    state = IntegerField(default=lms.POST_STATE_SHOWN)
+    """lms.v1.PostState."""
+    posted_ms = PastTimeField()
+    edited_ms = PastTimeField(default=0)
+    outdated = IntegerField(default=0)
+    """lms.v1.Outdated: why an answer is outdated. 0 if it is not."""
+    text = written(TextField())
 
     class Meta:
-        since = 12
-        primary_key = CompositeKey("user", "query")
-        personal = Owned("user", Fate.DELETED)
+        since = 13
+        primary_key = CompositeKey("thread", "number")
+        personal = Owned("thread", Fate.DELETED)
+        """The posts of class threads are erased by their authors instead, in `threads/deletion.py`."""
+
+    @property
+    def shows_name(self) -> bool:
+        return self.shown_as != ShownAs.PSEUDONYM
+
+    @classmethod
+    def is_named(cls) -> Expression:
+        """`shows_name` as a condition."""
+        return cls.shown_as != ShownAs.PSEUDONYM
+
+    @property
+    def is_staff_reply(self) -> bool:
+        return self.kind in STAFF_KINDS
+
+    @property
+    def is_answer(self) -> bool:
+        """Whether it is a reply of staff or of the tutor."""
+        return self.kind in ANSWER_KINDS
 
 
-class AllThreadsRead(BaseModel):
-    user = ForeignKeyField(User, column_name="user", primary_key=True)
-    user_id: str
-    read_ms = PastTimeField()
-
-    class Meta:
-        since = 12
-        personal = Owned("user", Fate.DELETED)
-
-
-class PostReport(BaseModel):
-    query = ForeignKeyField(Query, column_name="query")
-    query_id: int
+class PostFile(BaseModel):
+    thread = ForeignKeyField(Thread, column_name="thread")
+    thread_id: int
+    place = IntegerField()
+    """From 0 within the thread."""
     post = IntegerField()
-    """ThreadPost.number."""
-    reporter = ForeignKeyField(User, column_name="reporter")
-    reporter_id: str
-    reason = written(TextField())
-    reported_ms = PastTimeField()
-    is_open = BooleanField(default=True)
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    name = written(TextField())
+    media_type = impersonal(TextField())
+    author = ForeignKeyField(User, column_name="author", null=True)
+    author_id: str | None
+    """Set only in a thread for the class."""
 
     class Meta:
-        since = 12
-        primary_key = CompositeKey("query", "post", "reporter")
-        personal = Owned("reporter", Fate.DELETED)
+        since = 13
+        primary_key = CompositeKey("thread", "place")
+        personal = Owned("thread", Fate.DELETED, rather_by="author")
 
 
-class HiddenEntry(BaseModel):
-    """The KnownAnswer of a class thread, while its question or its endorsed reply is hidden. In this table,
-    neither the FAQ nor the tutor can find it. `threads/deletion.py` removes a person's words from it."""
+IS_FOR_CLASS: Final = Thread.audience == lms.THREAD_AUDIENCE_CLASS
+IS_PERSONAL: Final = Thread.audience == lms.THREAD_AUDIENCE_INSTRUCTORS
+IS_QUESTION: Final = (Post.thread == Thread.number) & (Post.number == 0)
+"""Joins a thread and its first post."""
+IS_STUDENT_REPLY: Final = Post.kind == PostKind.STUDENT
+IS_STAFF_REPLY: Final = Post.kind.in_(STAFF_KINDS)
+IS_BY_TUTOR: Final = Post.kind == PostKind.TUTOR
+IS_ANSWER: Final = Post.kind.in_(ANSWER_KINDS)
 
-    query = ForeignKeyField(Query, column_name="query", primary_key=True)
-    query_id: int
-    question = written(TextField())
-    answer = written(TextField())
-    answer_place = IntegerField()
-
-    class Meta:
-        since = 12
-        personal = SHARED
+_first_post = CompiledSelect(Post.select().where(Post.thread == PARAMETER, Post.number == 0))
 
 
-class ListedThread(BaseModel):
-    """A question that is more than a chat with the tutor. See `storage.state.thread_index`."""
-
-    number = IntegerField(primary_key=True)
-    active_ms = BigIntegerField(index=True)
-
-    class Meta:
-        since = 12
-        derived = True
+def of_question(column: Field) -> Any:
+    """An expression on Thread: this column of its first post."""
+    return NodeList([Post.select(column).where(IS_QUESTION)])
 
 
-class ThreadIndex(FTS5Model):  # type: ignore[misc]
-    """Full-text index of the listed threads; `rowid` is the query's number."""
-
-    rowid = RowIDField()
-    question = SearchField()
-    replies = SearchField()
-
-    class Meta:
-        database = current_database
-        table_name = "thread_index"
+def has_post(*conditions: Expression) -> Expression:
+    """A condition on Thread."""
+    posts = Post.select(Post.number).where(Post.thread == Thread.number, *conditions)
+    return cast("Expression", fn.EXISTS(posts))

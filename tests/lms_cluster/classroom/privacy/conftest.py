@@ -156,10 +156,11 @@ def _ask(course: Course) -> None:
     answer = {"text": "A majority elects.", "citations": [cited], "parts": [{"question": "zqxpart"}]}
     slots = [{"basis": {"question": "zqxslot"}}]
     asked = {"text": "zqxtutor", "corrected": "zqxcorrected", "recipient": TUTOR}
-    tutored = course.accepted(HER, ask=asked).item.id
+    tutored = course.accepted(HER, ask={**asked, "study": lms.STUDY_EXAMPLE}).item.id
     course.accepted("", record_tutor_answer={"query_id": tutored, "answer": answer, "slots": slots})
     course.accepted(HER, rate={"query_id": tutored, "rating": lms.RATING_HELPFUL})
     course.accepted("grace", endorse={"query_id": tutored})
+    course.accepted("grace", resolve={"dismissed_ids": [tutored]})
     from_faq = {"material_id": "Q2", "heading": "Why zqxcommon a quorum?", "quote": "For safety."}
     answer = {"text": "For safety.", "citations": [from_faq]}
     course.accepted("", record_tutor_answer={"query_id": course.question("ann", TUTOR), "answer": answer})

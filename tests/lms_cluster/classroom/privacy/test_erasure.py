@@ -22,7 +22,8 @@ from storage.state.models.course import TermStudent
 from storage.state.models.grading import KeptPenalty, MissingWorkZero
 from storage.state.models.grading_queue import Claim, EvenGrader, GraderPosition
 from storage.state.models.papers import Paper
-from storage.state.models.questions import Query
+from storage.state.models.personal_messages import UnmatchedAnswer
+from storage.state.models.threads import Thread
 from storage.state.personal import undeclared
 from tests.lms_cluster.classroom.people.test_identities import roster
 from tests.lms_cluster.classroom.privacy.conftest import HER, HOUR_MS, erase, preview
@@ -63,7 +64,7 @@ def test_every_model_declares_its_personal_data() -> None:
     assert list(undeclared(MODELS)) == []
 
     class Note(BaseModel):
-        query = ForeignKeyField(Query, backref="+")
+        thread = ForeignKeyField(Thread, backref="+")
         text = TextField()
 
     assert list(undeclared([Note])) == ["Note", "Note.text"]
@@ -73,8 +74,8 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
     """If this fails, let her use the new feature, with a marker in each text."""
     with marked.classroom.reading():
         empty = [m for m, _ in owned_models() if not m.select().where(belongs_to(m, [HER])).exists()]
-    # Claims, positions, shares and trials are of staff. Only an upgrade leaves a KeptPenalty.
-    # She misses no work. test_papers.py erases a paper.
+    # Claims, positions, shares and trials are of staff. Only an upgrade leaves a KeptPenalty or
+    # an UnmatchedAnswer. She misses no work. test_papers.py erases a paper.
     assert set(empty) == {
         Paper,
         TermStudent,
@@ -85,6 +86,7 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
         MissingWorkZero,
         Trial,
         TrialFile,
+        UnmatchedAnswer,
     }
 
 

@@ -6,7 +6,7 @@ from lms_cluster.classroom.questions.conversations import conversation_for
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from protos import lms_pb2 as lms
-from storage.state.models.questions import Query
+from storage.state.models.tutor import TutorTurn
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.course import TUTOR, Course, at
 
@@ -56,4 +56,6 @@ def test_an_erasure_leaves_no_correction_of_a_question_that_stays_in_the_faq(cou
     course.accepted("grace", answer=answer)
     erase(course, "ann")
     with course.classroom.reading():
-        assert [(row.text, row.corrected) for row in Query.select()] == [("Who made Paxos?", "")]
+        assert [(row.thread.question.text, row.corrected) for row in TutorTurn.select()] == [
+            ("Who made Paxos?", "")
+        ]
