@@ -285,10 +285,10 @@ class QuizSteps(Steps):
         self.post(accept_sent_time={"submission_id": waiting[-1], "decline": self.random.random() < 0.3})
 
 
-def main() -> None:
+def record(steps) -> None:
     with tempfile.TemporaryDirectory() as folder:
         course = RecordedCourse(Path(folder) / "classroom.db")
-        {"": Steps, "limits": StepsWithLimits, "quizzes": QuizSteps}["".join(sys.argv[1:])](course).play()
+        steps(course).play()
         head = f"rules {course.command('').version}, state {course.classroom.state_hash()}"
         parts = [head], course.lines, grade_lines(course.path)
         course.classroom.close()
@@ -296,4 +296,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    record({"": Steps, "limits": StepsWithLimits, "quizzes": QuizSteps}["".join(sys.argv[1:])])
