@@ -106,7 +106,7 @@ def as_text(request: lms.TimeRequest) -> str:
 
 def grant_fulfilled_requests(assignment: int, students: Sequence[str], due_ms: int, author: str) -> None:
     """Does what `grant_fulfilled_request` does, for the same extension of many students."""
-    waiting = TimeRequest.select(TimeRequest.query, Query.asker).join(Query)
+    waiting = TimeRequest.select(TimeRequest.thread, Thread.asker).join(Thread)
     waiting = waiting.where(
         TimeRequest.assignment == assignment,
         TimeRequest.state == WAITING,
@@ -117,5 +117,5 @@ def grant_fulfilled_requests(assignment: int, students: Sequence[str], due_ms: i
     granting = TimeRequest.update(
         state=lms.TIME_REQUEST_STATE_GRANTED, decided_by=author, granted_due_ms=due_ms
     )
-    granting.where(among(TimeRequest.query, numbers)).execute()
-    Query.update(answered=True).where(among(Query.number, numbers)).execute()
+    granting.where(among(TimeRequest.thread, numbers)).execute()
+    Thread.update(answered=True).where(among(Thread.number, numbers)).execute()
