@@ -1,5 +1,5 @@
 """`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs,
-again while cards are open, and again with large files."""
+again while cards are open, with large files, and with threads of every kind."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ def main() -> None:
     parser.add_argument("--students", type=int, default=20, metavar="N", help="9 or more (20)")
     parser.add_argument("--seed", type=int, default=2026, metavar="N", help="of the events (2026)")
     parser.add_argument("--python", default=sys.executable, help="the interpreter of the first upgraded node")
-    parser.add_argument("--only", choices=("course", "cards", "files"), help="run one of the upgrades")
+    parser.add_argument(
+        "--only", choices=("course", "cards", "files", "threads"), help="run one of the upgrades"
+    )
     arguments = parser.parse_args()
     folder = Path(tempfile.mkdtemp(prefix="homeroom-upgrade-"))
     archive, release = folder / "release.tar", folder / "release"
@@ -45,6 +47,8 @@ def main() -> None:
         print(f"The cards are left out: the new bot needs nodes of {RELEASE_MIN} or later.")
     if not (release / "storage/chunk_folder.py").exists():
         scripts["files"] = []
+    if (release / "lms_cluster/classroom/threads").exists():
+        scripts["threads"] = []
     for name, options in scripts.items():
         play = [sys.executable, str(HERE / f"{name}.py"), str(folder / name), *map(str, options)]
         if (
