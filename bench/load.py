@@ -67,7 +67,7 @@ async def student(
             results.submissions.add(receipt.item.id)
 
     async def questions() -> None:
-        await client.as_user(token).queries(limit=PAGE_SIZE)
+        await client.as_user(token).threads(PAGE_SIZE)
 
     async def grades() -> None:
         await client.as_user(token).grades()

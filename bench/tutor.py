@@ -21,7 +21,7 @@ from pathlib import Path
 from random import Random
 
 from bench.cluster import connect, cpu_seconds, percentile
-from bot.client import Answer, LmsClient, NewMaterial, Query, Recipient, TutorWriter
+from bot.client import Answer, LmsClient, NewMaterial, Query, TutorWriter
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE, Account, add_users, first_account, load_accounts, open_or_create
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -53,7 +53,7 @@ async def ask(client: LmsClient, token: str, question: str) -> Asked:
     async with asyncio.timeout(ANSWER_SECONDS_MAX), aclosing(client.as_user(token).watch("")) as events:  # type: ignore[type-var]
         await anext(events)
         start, quotes_seconds = time.perf_counter(), 0.0
-        await client.as_user(token).ask(uuid.uuid4().hex, question, Recipient.TUTOR)
+        await client.as_user(token).ask_tutor(uuid.uuid4().hex, question)
         while True:
             item = (await anext(events)).item
             if isinstance(item, Query) and (answer := item.tutor_answer):

@@ -17,8 +17,19 @@ TURNS_MAX = 12
 NEXT_STEPS_MAX = 3
 CONVERSATION_PASSAGES_MAX = 24
 OPENED_PASSAGES_MAX = 24
+_OMISSION = "\n...\n"
 
 
 def passage_key(heading: str, text: str) -> bytes:
     """Depends only on the content, so the vector of an old text is never taken for that of a new one."""
     return hashlib.sha256(f"{heading}\0{text}".encode()).digest()[:KEY_BYTES]
+
+
+def abridged(question: str) -> str:
+    """Returns what the tutor and a search read of a long question: its beginning, and its end, where a
+    traceback names the error."""
+    if len(question) <= QUERY_CHARS_MAX:
+        return question
+    half = (QUERY_CHARS_MAX - len(_OMISSION)) // 2
+    question = question.strip()
+    return question[:half] + _OMISSION + question[half:][-half:]

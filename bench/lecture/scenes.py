@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 import time
 from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
@@ -19,6 +20,7 @@ from bench.lecture.timed_quiz import timed
 from bot.client import AssignmentRules, Query, QuizQuestion
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
+from protos.lms_pb2 import THREAD_SELECTION_TUTOR
 from tutor.evaluation.dataset import read_questions
 
 ASKERS = 30
@@ -167,7 +169,8 @@ async def _written_answers(hall: Hall) -> list[Query]:
     """All questions, when the tutor adds nothing more to them. Raises TimeoutError."""
     async with asyncio.timeout(LINES_SECONDS_MAX):
         while True:
-            stored = await hall.lms.queries()
+            threads = await hall.lms.threads(sys.maxsize, THREAD_SELECTION_TUTOR)
+            stored = [thread.query for thread in reversed(threads) if thread.query]
             await hall.quiet()
             if not any(answer.short_answer_pending for each in stored for answer in each.answers):
                 return stored

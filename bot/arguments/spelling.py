@@ -15,6 +15,7 @@ from bot.core.command import PREPARED, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
+from protos.limits import QUESTION_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -27,7 +28,9 @@ SECONDS_MAX = 1.2
 
 
 async def corrected(lms: LmsClient, text: str) -> Spelling:
-    """The corrected text, or the text as typed after any error."""
+    """The corrected text, or the text as typed if it is long, and after any error."""
+    if len(text) > QUESTION_CHARACTERS_MAX:
+        return Spelling(text)
     try:
         async with asyncio.timeout(SECONDS_MAX):
             return await lms.correct_spelling(text)

@@ -157,5 +157,6 @@ def original_id(submission: Submission) -> str:
 
 async def _question(lms: LmsClient, thread_id: str) -> str:
     """A group reads its own questions, but no threads."""
-    query = await unless_failed(lms.query(thread_id))
-    return query.text if query else (await lms.thread(thread_id)).title
+    if (thread := await unless_failed(lms.thread(thread_id))) is None:
+        return (await lms.tutor_turn(thread_id)).text
+    return thread.query.text if thread.query else thread.title

@@ -20,7 +20,7 @@ from bot.client.personal_data import OwnData, PersonalDataCalls
 from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
 from bot.client.polls import PollCalls
 from bot.client.provider import ProviderCalls
-from bot.client.questions import KnownAnswer, QuestionCalls, Spelling
+from bot.client.questions import QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
 from bot.client.schedule import ScheduleCalls
 from bot.client.sections import SectionCalls

@@ -690,11 +690,7 @@ class Calls:
 
 def post_request(request_id: str, new: Message, field: str = "") -> lms_pb2.PostRequest:
     """Puts `new` into the field of its type. `field` is needed only if the request has several such."""
-    request = lms_pb2.PostRequest(
-        request_id=request_id, **cast(Any, {_field_for(new.DESCRIPTOR, field): new})
-    )
-    request.copy_anonymous_files = bool(request.query.files or request.follow_up.files)
-    return request
+    return lms_pb2.PostRequest(request_id=request_id, **cast(Any, {_field_for(new.DESCRIPTOR, field): new}))
 
 
 @cache

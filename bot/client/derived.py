@@ -394,6 +394,16 @@ class Thread(ThreadFields):
             object.__setattr__(self, "query", replace(self.query, id=self.id))
 
     @property
+    def public_question(self) -> str:
+        """The question that the FAQ would get."""
+        return self.query.public_text if self.query else self.posts[0].text
+
+    @property
+    def is_private(self) -> bool:
+        """Whether the question must stay out of the FAQ."""
+        return self.query is not None and self.query.private
+
+    @property
     def answers(self) -> list[ThreadPost]:
         """The replies of the staff and the tutor, in the order of `Query.answers`."""
         return [each for each in self.posts[1:] if each.by_staff or each.by_tutor]

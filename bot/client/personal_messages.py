@@ -1,4 +1,4 @@
-"""Personal messages, requests for more time, and the contact for students in distress."""
+"""Decisions on requests for more time, and the contact for students in distress."""
 
 from __future__ import annotations
 
@@ -28,13 +28,6 @@ class TimeDecision:
 
 
 class PersonalMessageCalls(Calls):
-    async def request_time(
-        self, request_id: str, assignment_id: str, due: datetime, text: str = ""
-    ) -> Receipt[Query]:
-        """A personal message that asks for a later due date. It replaces a request that still waits."""
-        new = lms_pb2.NewPersonalMessage(text=text, assignment_id=assignment_id, due=to_timestamp(due))
-        return await self._write(Query, request_id, new)
-
     async def decide_time_request(
         self, request_id: str, query_id: str, *, grant: bool, due: datetime | None = None
     ) -> Receipt[TimeDecision]:

@@ -1,28 +1,27 @@
-"""Questions to the tutor or the instructors, their answers, the FAQ, and the tutor's settings."""
+"""Questions to the tutor, the FAQ, the gaps, and the tutor's settings."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of, post_request, receipt, unexpected_answer
-from bot.client.derived import Answer, Query, User
-from bot.client.types import Part, Receipt, Window, from_message, to_file
-from bot.client.values import CorrectedWord, File, Gap, Rating, Recipient, Study, Tutoring, TutorPolicy
+from bot.client.connection import READ_SECONDS, Calls, item_of, post_request, receipt
+from bot.client.derived import Query, User
+from bot.client.types import Part, Receipt, Window, from_message
+from bot.client.values import (
+    CorrectedWord,
+    FaqEntry,
+    Gap,
+    Rating,
+    Study,
+    Tutoring,
+    TutorPolicy,
+)
 from protos import lms_pb2
+from protos.tutor_index import abridged
 
 GAPS_SECONDS = 15.0
 """The tutor needs time to group many questions."""
-
-
-@dataclass(frozen=True, slots=True)
-class KnownAnswer:
-    """An entry of the FAQ."""
-
-    id: str
-    """The question's id."""
-    question: str
-    answer: Answer
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,38 +32,24 @@ class Spelling:
 
 
 class QuestionCalls(Calls):
-    async def queries(
-        self, *, pending: bool = False, limit: int | None = None, words: str = ""
-    ) -> list[Query]:
-        wanted = lms_pb2.Filter(pending=pending, words=words)
-        return await self._list(Query, lms_pb2.KIND_QUERY, wanted, limit)
+    async def tutor_turn(self, query_id: str) -> Query:
+        """Returns one of the caller's own questions to the tutor."""
+        return await self._one(Query, lms_pb2.KIND_TUTOR_TURN, query_id)
 
-    async def queries_part(self, part: Part) -> Window[Query]:
-        return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(), part)
+    async def tutor_turns_part(self, part: Part) -> Window[Query]:
+        return await self._window(Query, lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part)
 
-    async def waiting_queries(self, part: Part) -> Window[Query]:
-        """The questions, personal messages and requests for more time that wait for the caller, the
-        longest waiting first."""
-        part = replace(part, longest_waiting_first=True)
-        return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(pending=True), part)
-
-    async def query(self, query_id: str) -> Query:
-        return await self._one(Query, lms_pb2.KIND_QUERY, query_id)
-
-    async def faq(self, words: str = "", *, limit: int | None = None) -> list[KnownAnswer]:
+    async def faq(self, words: str = "", *, limit: int | None = None) -> list[FaqEntry]:
         """The entries of the FAQ. With `words`, the best matches come first."""
-        wanted = lms_pb2.Filter(words=words)
-        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, filter=wanted)
-        return [_known_answer(item) for item in await self._items(request, limit)]
+        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ_ENTRY, filter=lms_pb2.Filter(words=words))
+        return [item_of(FaqEntry, item) for item in await self._items(request, limit)]
 
-    async def faq_part(self, part: Part) -> Window[KnownAnswer]:
+    async def faq_part(self, part: Part) -> Window[FaqEntry]:
         """The whole FAQ, by id."""
-        response = await self._get_part(lms_pb2.KIND_FAQ, lms_pb2.Filter(), part)
-        return Window(tuple(_known_answer(item) for item in response.items), response.total)
+        return await self._window(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, lms_pb2.Filter(), part)
 
-    async def known_answer(self, query_id: str) -> KnownAnswer:
-        response = await self._get(lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, id=query_id))
-        return _known_answer(response.items[0] if response.items else lms_pb2.Item())
+    async def faq_entry(self, thread_id: str) -> FaqEntry:
+        return await self._one(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, thread_id)
 
     async def gaps_part(self, part: Part) -> Window[Gap]:
         """The largest first."""
@@ -76,16 +61,6 @@ class QuestionCalls(Calls):
         response = await self._get(lms_pb2.GetRequest(kind=lms_pb2.KIND_GAP, id=query_id), GAPS_SECONDS)
         return item_of(Gap, response.items[0] if response.items else lms_pb2.Item())
 
-    async def answer_gap(
-        self, request_id: str, query_ids: Sequence[str], text: str, wording: str
-    ) -> Receipt[Query]:
-        """Answers all the questions. With a `wording`, the first is added to the FAQ in these words."""
-        first, *others = query_ids
-        new = lms_pb2.NewAnswer(
-            query_id=first, same_query_ids=others, text=text, publish=bool(wording), wording=wording
-        )
-        return await self._write(Query, request_id, new)
-
     async def dismiss_gap(self, request_id: str, query_ids: Sequence[str]) -> Receipt[None]:
         response = await self._post(post_request(request_id, lms_pb2.NewResolution(dismissed_ids=query_ids)))
         return receipt(response, None)
@@ -96,14 +71,12 @@ class QuestionCalls(Calls):
         response = await self._call(lambda stub: stub.CorrectSpelling, request, READ_SECONDS, self._bearer)
         return from_message(Spelling, response)
 
-    async def ask(
+    async def ask_tutor(
         self,
         request_id: str,
         text: str,
-        recipient: Recipient,
         private: bool = False,
         corrected: str = "",
-        files: Sequence[File] = (),
         opened_id: str = "",
         new_subject: bool = False,
         quotes_grade: bool = False,
@@ -115,30 +88,14 @@ class QuestionCalls(Calls):
         With `quotes_grade`, only the student ever reads the question."""
         new = lms_pb2.NewQuery(
             text=text,
-            recipient=lms_pb2.Recipient.Value(f"RECIPIENT_{recipient.name}"),
+            recipient=lms_pb2.RECIPIENT_TUTOR,
             private=private,
-            corrected=corrected,
+            corrected=abridged(corrected),
             opened_id=opened_id,
             new_subject=new_subject,
             quotes_grade=quotes_grade,
             study=lms_pb2.Study.Value(f"STUDY_{study.name}") if study else lms_pb2.STUDY_UNSPECIFIED,
             study_ids=study_ids,
-            files=map(to_file, files),
-        )
-        return await self._write(Query, request_id, new)
-
-    async def follow_up(
-        self,
-        request_id: str,
-        query_id: str,
-        text: str,
-        files: Sequence[File] = (),
-        *,
-        with_earlier: bool = False,
-    ) -> Receipt[Query]:
-        """An empty `text` forwards a question from the tutor to the instructors."""
-        new = lms_pb2.NewFollowUp(
-            query_id=query_id, text=text, files=map(to_file, files), with_earlier=with_earlier
         )
         return await self._write(Query, request_id, new)
 
@@ -152,31 +109,11 @@ class QuestionCalls(Calls):
         )
         return await self._write(Query, request_id, new)
 
-    async def answer(
-        self, request_id: str, query_id: str, text: str, publish: bool = False, files: Sequence[File] = ()
-    ) -> Receipt[Query]:
-        """With `publish` and an empty `text`, the latest answer of an instructor is added to the FAQ."""
-        new = lms_pb2.NewAnswer(query_id=query_id, text=text, publish=publish, files=map(to_file, files))
-        return await self._write(Query, request_id, new)
-
     async def reword(
         self, request_id: str, query_id: str, text: str, *, publish: bool = False, of_answer: bool = False
     ) -> Receipt[Query]:
         """Changes how the FAQ shows the question. `publish` adds it, with an instructor's newest answer."""
         new = lms_pb2.NewWording(query_id=query_id, text=text, publish=publish, of_answer=of_answer)
-        return await self._write(Query, request_id, new)
-
-    async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
-        """Removes the question from the FAQ."""
-        return await self._write(Query, request_id, lms_pb2.NewWithdrawal(query_id=query_id))
-
-    async def endorse(self, request_id: str, query_id: str) -> Receipt[Query]:
-        return await self._write(Query, request_id, lms_pb2.NewEndorsement(query_id=query_id))
-
-    async def correct(
-        self, request_id: str, query_id: str, text: str, files: Sequence[File] = ()
-    ) -> Receipt[Query]:
-        new = lms_pb2.NewCorrection(query_id=query_id, text=text, files=map(to_file, files))
         return await self._write(Query, request_id, new)
 
     async def reveal(self, request_id: str, query_id: str, reason: str, post: int = 0) -> Receipt[User]:
@@ -195,9 +132,3 @@ class QuestionCalls(Calls):
         number = lms_pb2.TutorPolicy.Value(f"TUTOR_POLICY_{policy.name if policy else 'UNSPECIFIED'}")
         new = lms_pb2.NewTutoring(policy=number, **switches)
         return await self._write(Tutoring, request_id, new)
-
-
-def _known_answer(item: lms_pb2.Item) -> KnownAnswer:
-    if not item.query.answers:
-        raise unexpected_answer()
-    return KnownAnswer(item.id, item.query.text, from_message(Answer, item.query.answers[0]))

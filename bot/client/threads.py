@@ -15,6 +15,7 @@ from bot.core.context import PAST_TERM
 from protos import lms_pb2 as lms
 
 TUTOR_SECONDS = 10.0
+RECENT_THREADS = 10
 
 
 class ThreadCalls(Calls):
@@ -50,6 +51,21 @@ class ThreadCalls(Calls):
         request = lms.GetRequest(kind=lms.KIND_THREAD, filter=lms.Filter(words=question, similar=True))
         return [item_of(Thread, item) for item in (await self._get(request, TUTOR_SECONDS)).items]
 
+    async def similar_own_threads(self, question: str) -> list[Thread]:
+        """Returns the student's threads with staff or tutor that ask nearly the same, the newest first."""
+        wanted = lms.Filter(words=question, similar=True, threads=lms.THREAD_SELECTION_OWN)
+        return await self._list(Thread, lms.KIND_THREAD, wanted, PAGE_SIZE)
+
+    async def latest_own_thread(self) -> Thread | None:
+        """Returns the thread with staff or tutor that the student has started last."""
+        active = await self.threads(RECENT_THREADS, lms.THREAD_SELECTION_OWN)
+        return max(active, key=_number, default=None)
+
+    async def waiting_time_requests(self) -> list[Thread]:
+        """Returns the requests for more time that wait for a decision, the oldest first."""
+        wanted = lms.Filter(threads=lms.THREAD_SELECTION_TIME_REQUESTS)
+        return sorted(await self._list(Thread, lms.KIND_THREAD, wanted), key=_number)
+
     async def tutor_passage(self, question: str) -> TutorPassage | None:
         """Returns what the tutor would quote. Nothing is stored."""
         request = lms.GetRequest(kind=lms.KIND_PASSAGE, filter=lms.Filter(words=question))
@@ -80,6 +96,14 @@ class ThreadCalls(Calls):
         )
         return await self._write_thread(request_id, new)
 
+    async def request_time(
+        self, request_id: str, assignment_id: str, due: datetime, text: str = ""
+    ) -> Receipt[str]:
+        """Asks for a later due date. The request replaces one that still waits."""
+        request = lms.NewTimeRequest(assignment_id=assignment_id, due=to_timestamp(due))
+        new = lms.NewThread(text=text, audience=lms.THREAD_AUDIENCE_INSTRUCTORS, time_request=request)
+        return await self._write_thread(request_id, new)
+
     async def reply_in_thread(
         self,
         request_id: str,
@@ -100,6 +124,35 @@ class ThreadCalls(Calls):
             endorse=endorse,
             files=map(to_file, files),
         )
+        return await self._write_thread(request_id, new)
+
+    async def hand_over(
+        self,
+        request_id: str,
+        thread_id: str,
+        text: str = "",
+        files: Sequence[File] = (),
+        *,
+        with_earlier: bool = False,
+    ) -> Receipt[str]:
+        """Passes a question from the tutor to the staff."""
+        handover = lms.Handover(with_earlier=with_earlier)
+        new = lms.NewReply(thread_id=thread_id, text=text, files=map(to_file, files), handover=handover)
+        return await self._write_thread(request_id, new)
+
+    async def correct_tutor(
+        self, request_id: str, thread_id: str, text: str, files: Sequence[File] = ()
+    ) -> Receipt[str]:
+        new = lms.NewReply(thread_id=thread_id, text=text, files=map(to_file, files), corrects_tutor=True)
+        return await self._write_thread(request_id, new)
+
+    async def answer_gap(
+        self, request_id: str, thread_ids: Sequence[str], text: str, wording: str
+    ) -> Receipt[str]:
+        """Answers all the questions. With a `wording`, the first is added to the FAQ in these words."""
+        first, *others = thread_ids
+        gap = lms.GapAnswer(same_query_ids=others, wording=wording)
+        new = lms.NewReply(thread_id=first, text=text, endorse=bool(wording), gap=gap)
         return await self._write_thread(request_id, new)
 
     async def edit_post(
@@ -151,3 +204,7 @@ class ThreadCalls(Calls):
     async def _write_thread(self, request_id: str, new: Message) -> Receipt[str]:
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.item.id)
+
+
+def _number(thread: Thread) -> int:
+    return int(thread.id.removeprefix("Q"))

@@ -36,8 +36,8 @@ LATE_ANSWER_SECONDS = 3600.0
 """For so long after a dialog expired, a text without a question mark may be meant for it."""
 WORK_CHARACTERS_MIN = 1_000
 """A longer message may be work to hand in."""
-QUESTION_CHARACTERS_MAX = 2_000
-"""The nodes' limit for a question. The core does not import their contracts."""
+PROSE_QUESTION_CHARACTERS_MAX = 2_000
+"""A longer message with neither code nor a final question mark is taken for work."""
 NOTE_SECONDS = 5.0
 """In an outage, the buttons below a held message wait so long for its note."""
 END_CHECK_SECONDS = 5.0
@@ -128,7 +128,7 @@ class PlainMessages:
         is_long = len(line) >= WORK_CHARACTERS_MIN and not self._is_for_a_command(reading, line)
         is_code = reading is not None and reading.is_code
         is_work = is_long and not self._incoming.ends_with_question_mark
-        is_too_long = len(line) > QUESTION_CHARACTERS_MAX
+        is_too_long = len(line) > PROSE_QUESTION_CHARACTERS_MAX
         if refusal and not (reading and self._stands_alone(reading, line, takes_text)):
             if collector and is_long:
                 self.guesses.offer_as_work(_("Hand in"), self.starter.new_dialog(collector), line)
@@ -153,7 +153,9 @@ class PlainMessages:
     async def _may_continue_draft(self, reading: Reading, line: str) -> bool:
         """While a draft waits, only a short question goes to the tutor unasked."""
         is_question = is_short(line) and self._incoming.ends_with_question_mark
-        is_text = reading.sense in {Sense.QUESTION, Sense.UNCLEAR} and len(line) <= QUESTION_CHARACTERS_MAX
+        is_text = (
+            reading.sense in {Sense.QUESTION, Sense.UNCLEAR} and len(line) <= PROSE_QUESTION_CHARACTERS_MAX
+        )
         if is_question or not (self.conversation.drafts and is_text):
             return False
         draft = self.conversation.drafts[-1]

@@ -30,6 +30,7 @@ from bot.client import (
     LmsError,
     Material,
     Query,
+    Recipient,
     Submission,
     Thread,
     User,
@@ -455,12 +456,18 @@ class ChatStream:
                 log.warning("chat %s rejects a notification: %s", self._chat, refusal)
         return ()
 
+    async def _current_question(self, query: Query) -> Query | None:
+        """A group reads its questions to the tutor, but no threads."""
+        if query.own and query.recipient is Recipient.TUTOR:
+            return await self._lms.tutor_turn(query.id)
+        return (await self._lms.thread(query.id)).query
+
     async def _current(self, event: Event) -> Reply | None:
         """The notification with the current item. Raises LmsError: the stream then restarts."""
         if isinstance(event.item, Assignment):
             event = replace(event, item=await self._lms.assignment(event.item.id))
         elif isinstance(event.item, Query):
-            event = replace(event, item=await self._lms.query(event.item.id))
+            event = replace(event, item=await self._current_question(event.item))
         elif isinstance(event.item, Thread):
             thread_id, event = event.item.id, replace(event, item=None)
             with ignoring("NOT_FOUND"):

@@ -34,10 +34,10 @@ from bot.client import (
     MarkPlace,
     PieceKey,
     QuizQuestion,
-    Recipient,
     RubricLine,
     RubricScore,
     Submission,
+    ThreadAudience,
     assignment_change,
     weights_change,
 )
@@ -277,9 +277,11 @@ class _Loader:
     async def _ask(self, questions: list[Table]) -> None:
         for number, question in enumerate(questions):
             request_id, student = _request_id("question", str(number)), self.people[question["student"]]
-            asked = await student.ask(request_id, question["text"], Recipient.INSTRUCTOR)
+            asked = await student.start_thread(
+                request_id, question["text"], ThreadAudience.STAFF, publishable=True
+            )
             if "answer" in question:
-                await self.instructor.answer(request_id, asked.item.id, question["answer"])
+                await self.instructor.reply_in_thread(request_id, asked.item, question["answer"])
 
     async def _discuss(self, threads: list[Table]) -> None:
         ids = {each.title: each.id for each in await self.instructor.materials()}

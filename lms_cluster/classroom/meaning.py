@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from protos.lms_pb2 import TutorPassage
-from protos.tutor_index import INDEXED_CHARS_MAX, QUERY_CHARS_MAX, passage_key
+from protos.tutor_index import INDEXED_CHARS_MAX, QUERY_CHARS_MAX, abridged, passage_key
 from protos.tutor_pb2 import Passage
 from storage.state.search import Wording
 
@@ -47,5 +47,5 @@ def indexed_key(heading: str, text: str) -> bytes:
 
 
 def _fitting(heading: str, text: str) -> tuple[str, str]:
-    """The beginning of a text that is too long for the index."""
-    return heading[:QUERY_CHARS_MAX], text[: INDEXED_CHARS_MAX - QUERY_CHARS_MAX]
+    """Shortens a text that is too long for the index."""
+    return abridged(heading), text[: INDEXED_CHARS_MAX - QUERY_CHARS_MAX]

@@ -26,6 +26,7 @@ from lms_cluster.tutor_client.client import TutorClient, TutorFailed
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
+from protos.tutor_index import abridged
 from protos.tutor_pb2 import (
     ANSWER_MODE_ABSTAINED,
     ANSWER_MODE_FREE,
@@ -49,7 +50,7 @@ async def ask_tutor(
     def view() -> GetLLMAnswerRequest | None:
         if all(each.query_id != query.query_id for each in pending_tutor_queries()):
             return None
-        passages = passages_for(query.text, now_ms, meaning)
+        passages = passages_for(abridged(query.text), now_ms, meaning)
         step, passages = study_request(query.query_id, now_ms, passages) if query.study else (None, passages)
         can_continue = rules_version >= CONVERSATIONS_VERSION
         conversation = conversation_for(query.query_id, now_ms, passages) if can_continue else None
@@ -69,6 +70,7 @@ async def ask_tutor(
 
     if (request := await read(view)) is None:
         return None
+    _abridge(request)
     hint = request.policy == POLICY_HINT
     response = await tutor.answer(request)
     quotes = any(source.quote for source in response.sources)
@@ -88,6 +90,17 @@ async def ask_tutor(
         explained=response.explained,
         next_steps=response.next_steps if rules_version >= STUDY_VERSION else (),
     )
+
+
+def _abridge(request: GetLLMAnswerRequest) -> None:
+    """Shortens the student's messages to the length that the tutor accepts."""
+    request.query = abridged(request.query)
+    for turn in request.conversation.turns:
+        turn.query = abridged(turn.query)
+    if request.HasField("explaining"):
+        request.explaining.message = abridged(request.explaining.message)
+        for exchange in request.explaining.earlier:
+            exchange.message = abridged(exchange.message)
 
 
 def _is_about(opened: list[Passage], response: GetLLMAnswerResponse) -> bool:

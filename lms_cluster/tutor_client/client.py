@@ -15,6 +15,7 @@ import grpc
 from lms_cluster.tutor_client.servers import TutorServer, in_order
 from protos.shared.tls import Certificate
 from protos.shared.typed_text import question_key
+from protos.tutor_index import abridged
 from protos.tutor_pb2 import (
     FindSimilarQuestionsRequest,
     ForgetRequest,
@@ -140,7 +141,7 @@ class TutorClient:
         self, query: str, keys: Sequence[bytes], limit: int, seconds: float
     ) -> SearchPassagesResponse:
         """Raises TutorUnavailable."""
-        request = SearchPassagesRequest(query=query, keys=keys, limit=limit)
+        request = SearchPassagesRequest(query=abridged(query), keys=keys, limit=limit)
         response = await self._call(
             lambda stub, spent: stub.SearchPassages(request, timeout=seconds - spent), query
         )
@@ -151,7 +152,9 @@ class TutorClient:
         self, question: str, known: Sequence[str], seconds: float, *, related: bool = False
     ) -> tuple[str, ...]:
         """The known questions that ask nearly the same, the most similar first. Raises TutorUnavailable."""
-        request = FindSimilarQuestionsRequest(question=question, known=known, related=related)
+        request = FindSimilarQuestionsRequest(
+            question=abridged(question), known=map(abridged, known), related=related
+        )
         response = await self._call(
             lambda stub, spent: stub.FindSimilarQuestions(request, timeout=seconds - spent), question
         )
@@ -160,7 +163,7 @@ class TutorClient:
 
     async def group(self, questions: Sequence[str], seconds: float) -> list[str]:
         """For each question, the most typical one of its group. Raises TutorUnavailable."""
-        request = GroupQuestionsRequest(questions=questions)
+        request = GroupQuestionsRequest(questions=map(abridged, questions))
         response = await self._call(lambda stub, spent: stub.GroupQuestions(request, timeout=seconds - spent))
         _require_positions(response.groups, questions)
         if len(response.groups) != len(questions):

@@ -15,7 +15,7 @@ from zipfile import ZipFile
 import grpc
 import pytest
 
-from bot.client import AssignmentRules, File, LmsClient, LmsError, Recipient, ThreadAudience
+from bot.client import AssignmentRules, File, LmsClient, LmsError, ThreadAudience
 from documents.without_metadata import without_metadata
 from lms_cluster.api.anonymous_files import padded_end
 from lms_cluster.api.limits import HourlyUse
@@ -24,6 +24,7 @@ from storage.state.blobs import CHUNK_BYTES_MAX
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
 from tests.documents.test_without_metadata import signed_mp4, signed_ogg, signed_pdf, signed_picture
+from tests.released_client import Released
 from tests.secrecy.test_hidden_places import Client
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
@@ -54,13 +55,13 @@ async def send(ada: LmsClient, grace: LmsClient, way: str, named: bool, files: l
         case "hand-in":
             return (await ada.submit(last, "A1", "", files)).item.id
         case "ask":
-            return (await ada.ask(last, "Why?", Recipient.INSTRUCTOR, files=files)).item.id
+            return (await Released(ada).ask_staff(last, "Why?", files=files)).item.id
         case "from the tutor":
-            asked = (await ada.ask(first, "Why?", Recipient.TUTOR)).item.id
-            return (await ada.follow_up(last, asked, "Look.", files)).item.id
+            asked = (await ada.ask_tutor(first, "Why?")).item.id
+            return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
         case "follow-up":
             asked = (await ada.start_thread(first, "Why?", ThreadAudience.STAFF, named=named)).item
-            return (await ada.follow_up(last, asked, "Look.", files)).item.id
+            return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
         case "reply" | "second reply":
             asked, chosen = (await grace.start_thread(first, "Why?")).item, named if way == "reply" else None
             if chosen is None:

@@ -16,6 +16,7 @@ from demo import classroom as demo
 from demo.fifth_week.loading import load_fifth_week
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from protos.command_pb2 import Command
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.solo.demo_course import ACCOUNTS, fifth_week, load_folder, signed_in
 
@@ -31,7 +32,7 @@ async def counts(lms: LmsClient) -> Mapping[str, int]:
         "assignments": len(await lms.assignments()),
         "submissions": sum(each.attempt > 0 for each in await lms.submissions()),
         **Counter("released" if each.released else "drafts" for each in grades),
-        "questions": len(await lms.queries()),
+        "questions": len(await Released(lms).queries()),
         "announcements": len(await lms.announcements()),
     }
 
@@ -72,7 +73,7 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         waiting = await staff.submissions(pending=True)
         assert {Path(file.name).suffix for each in waiting for file in each.files} >= {".pdf", ".jpg", ".py"}
         assert [each.student for each in await staff.progress() if each.assignments_graded < 3] == ["tavita"]
-        assert len(await staff.queries(pending=True)) == 2
+        assert len(await Released(staff).queries(pending=True)) == 2
         (request,) = (await staff.regrades_part(Part(0, 10), pending=True)).items
         assert request.messages[0].mark.comment.text.startswith("No jitter")
         assert not any(each.claimed_by for each in waiting)

@@ -19,7 +19,7 @@ import grpc
 import pytest
 from google.protobuf.json_format import MessageToDict
 
-from bot.client import AssignmentRules, EmbeddedFile, NewMaterial, Recipient
+from bot.client import AssignmentRules, EmbeddedFile, NewMaterial
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
@@ -32,6 +32,7 @@ from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
 from tests.documents.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
 from tests.lms_cluster.cluster import eventually
+from tests.released_client import Released
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
 from tests.solo.tutor import WholeTutor
@@ -72,13 +73,13 @@ async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
         "M1", stored[0].sha256, [EmbeddedFile(path=each.name, file=each) for each in stored]
     )
     # While a task with the same text is open, the tutor would not quote it.
-    await ada.lms.ask("question", QUESTION, Recipient.TUTOR)
+    await ada.lms.ask_tutor("question", QUESTION)
 
     async def is_answered() -> bool:
-        return bool((await ada.lms.query("Q1")).answers)
+        return bool((await Released(ada.lms).query("Q1")).answers)
 
     await eventually(is_answered)
-    await grace.lms.endorse("endorsement", "Q1")
+    await Released(grace.lms).endorse("endorsement", "Q1")
     due, rules = time_of_day() + timedelta(days=2), AssignmentRules(files=tuple(stored))
     await grace.lms.add_assignment("assignment", "Herons", files["notes.md"].decode(), 5, due, rules)
 

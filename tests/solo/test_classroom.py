@@ -9,12 +9,13 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import Answer, LmsError, Recipient
+from bot.client import Answer, LmsError
 from bot.core.context import FIRST_SENT
 from lms_cluster.tutor_client.client import TutorUnavailable
 from protos import lms_pb2
 from protos.tutor_pb2 import Passage
 from storage.state import idempotency
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in
 
@@ -73,12 +74,12 @@ async def test_a_question_waits_for_a_tutor_that_is_away_and_its_asker_is_told_o
         ada = await sign_in(classroom.client, "ada")
         events = classroom.client.as_user(ada).watch("")
         await anext(events)
-        asked = await classroom.client.as_user(ada).ask("question", "Why do clocks drift?", Recipient.TUTOR)
+        asked = await classroom.client.as_user(ada).ask_tutor("question", "Why do clocks drift?")
         now += timedelta(minutes=5)
         assert (await anext(events)).kind == lms_pb2.EVENT_KIND_TUTOR_DELAYED
         classroom.set_tutor(_brief)
         assert (await anext(events)).kind == lms_pb2.EVENT_KIND_QUERY_ANSWERED
-        (answer,) = (await classroom.client.as_user(ada).query(asked.item.id)).answers
+        (answer,) = (await Released(classroom.client.as_user(ada)).query(asked.item.id)).answers
         assert (answer.text, answer.by_tutor) == ("Because.", True)
 
 
@@ -98,14 +99,14 @@ async def test_a_tutor_that_was_busy_adds_nothing_to_what_an_instructor_has_answ
     async with seated(lambda: NOON, busy) as classroom:
         client = classroom.client
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
-        first = await client.as_user(ada).ask("question-1", "Why do clocks drift?", Recipient.TUTOR)
+        first = await client.as_user(ada).ask_tutor("question-1", "Why do clocks drift?")
         await tried.wait()
-        await client.as_user(ada).follow_up("pass-on-1", first.item.id, "")
-        await client.as_user(grace).answer("answer-1", first.item.id, "They are warm.")
+        await Released(client.as_user(ada)).follow_up("pass-on-1", first.item.id, "")
+        await Released(client.as_user(grace)).answer("answer-1", first.item.id, "They are warm.")
         before = tries["Why do clocks drift?"]
         events = client.as_user(ada).watch("")
         await anext(events)
-        await client.as_user(ada).ask("question-2", "Who sets them?", Recipient.TUTOR)
+        await client.as_user(ada).ask_tutor("question-2", "Who sets them?")
         while (await anext(events)).kind != lms_pb2.EVENT_KIND_QUERY_ANSWERED or tries["Who sets them?"] < 3:
             pass
         assert tries["Why do clocks drift?"] <= before + 1, "one try may have been under way"

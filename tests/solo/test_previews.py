@@ -6,8 +6,9 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsError, Recipient
+from bot.client import LmsError
 from protos import lms_pb2 as lms
+from tests.released_client import Released
 from tests.solo.classroom import seated, time_of_day
 from tests.world import sign_in
 
@@ -27,7 +28,7 @@ async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() 
     async with seated(time_of_day) as classroom:
         client = classroom.client
         ada, root = [client.as_user(await sign_in(client, name)) for name in ("ada", "root")]
-        question = (await ada.ask("the-question", "Who votes?", Recipient.INSTRUCTOR)).item
+        question = (await Released(ada).ask_staff("the-question", "Who votes?")).item
         for user, data in (
             (root, {"reveal": {"query_id": question.id, "reason": "The dean asked."}}),
             (ada, {"quiz_answer": {"assignment_id": "A1", "attempt": 1}}),

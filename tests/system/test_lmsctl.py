@@ -14,12 +14,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, Recipient
+from bot.client import LmsClient
 from demo.classroom import add_users
 from lms_cluster.dev_cluster.cluster import LocalCluster, wait_for_vote
 from lms_cluster.lmsctl import main
 from storage.files import LOG_FILE
 from tests import programs
+from tests.released_client import Released
 from tests.system.conftest import connect, status_of
 from tests.system.forked import ForkedCluster
 from tests.system.test_membership import damage
@@ -36,11 +37,11 @@ def lmsctl(
 
 
 async def ask(client: LmsClient, text: str) -> None:
-    await client.as_user(await sign_in(client, "ada")).ask(f"request-{text}", text, Recipient.INSTRUCTOR)
+    await Released(client.as_user(await sign_in(client, "ada"))).ask_staff(f"request-{text}", text)
 
 
 async def questions(client: LmsClient) -> list[str]:
-    return [query.text for query in await client.as_user(await sign_in(client, "grace")).queries()]
+    return [query.text for query in await Released(client.as_user(await sign_in(client, "grace"))).queries()]
 
 
 async def test_a_backup_begins_a_cluster_anew(

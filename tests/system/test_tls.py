@@ -14,7 +14,7 @@ import pytest
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 
 from bot.app import open_classroom
-from bot.client import LmsClient, Recipient
+from bot.client import LmsClient
 from bot.config import from_file
 from lms_cluster.config import CLUSTER_FILE, load_config
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -24,6 +24,7 @@ from protos.lms_pb2 import GetClusterStatusRequest
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.shared.tls import CLIENT, TUTOR, Certificate, open_blocking_channel, open_channel
 from tests.certificates import issue
+from tests.released_client import Released
 from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS
 from tests.world import PEOPLE, sign_in
@@ -85,7 +86,7 @@ async def test_what_is_sent_cannot_be_read_on_the_way(cluster: LocalCluster) -> 
         address = f"127.0.0.1:{proxy.sockets[0].getsockname()[1]}"
         client = LmsClient({"n1": address}, cluster.config.certificate(CLIENT))
         ada = await sign_in(client, "ada")
-        await client.as_user(ada).ask("question", ESSAY, Recipient.INSTRUCTOR)
+        await Released(client.as_user(ada)).ask_staff("question", ESSAY)
         await client.close()
     assert len(seen) > 1_000
     for secret in (PEOPLE["ada"].password, ada, ESSAY):

@@ -15,7 +15,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from bot.client import AssignmentRules, LmsClient, NewMaterial, QuizQuestion, Recipient, team_change
+from bot.client import AssignmentRules, LmsClient, NewMaterial, QuizQuestion, team_change
 from bot.commands.registry import build_registry
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Run
@@ -30,6 +30,7 @@ from lms_cluster.config import DEFAULT_LIMITS
 from protos.command_pb2 import Command
 from protos.lms_pb2 import RECIPIENT_TUTOR
 from tests.bot.place import Place, as_shown
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 
@@ -199,10 +200,10 @@ async def _fill(classroom: SoloClassroom, clock: Clock) -> None:
     for submission, points, released in (("S1", 16, True), ("S2", 14, False), ("S3", 12, True)):
         await instructor.put_grade(request(), submission, points, "See page 1.", 0, release=released)
     await users["carmen"].request_regrade(request(), "A1", "The diagram is on page 2.")
-    await users["bilal"].ask(request(), "Are handwritten diagrams accepted?", Recipient.INSTRUCTOR)
-    await users["amara"].ask(request(), "Is the exam open book?", Recipient.INSTRUCTOR)
-    await instructor.answer(request(), "Q2", "Yes, it is.")
-    await users["amara"].ask(request(), "What is partial failure?", Recipient.TUTOR)
+    await Released(users["bilal"]).ask_staff(request(), "Are handwritten diagrams accepted?")
+    await Released(users["amara"]).ask_staff(request(), "Is the exam open book?")
+    await Released(instructor).answer(request(), "Q2", "Yes, it is.")
+    await users["amara"].ask_tutor(request(), "What is partial failure?")
     await instructor.announce(request(), "Office hours move to Thursday.")
     clock.time = NOW
 

@@ -7,13 +7,13 @@ from random import Random
 
 import pytest
 
-from bot.core import parser, plain_messages
+from bot.core import parser
 from bot.core.dialog import message_arg
 from bot.core.messages import Role
 from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
 from bot.understanding.variation import Variation
-from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import TEXT_CHARACTERS_MAX
 from tests.seeds import seeds
 from tests.understanding.course import Course
 from tests.understanding.measure import MISREAD
@@ -233,7 +233,6 @@ async def test_a_mishap_in_chat_spelling_asks_for_more_time(course: Course, mess
 
 def test_the_core_has_the_limits_of_the_nodes() -> None:
     assert parser.LINE_CHARACTERS_MAX == TEXT_CHARACTERS_MAX
-    assert plain_messages.QUESTION_CHARACTERS_MAX == QUESTION_CHARACTERS_MAX
 
 
 async def test_a_pasted_essay_is_offered_for_handing_in(course: Course) -> None:

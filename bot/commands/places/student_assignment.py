@@ -38,11 +38,11 @@ async def _teams(chat: Chat, assignment: Assignment) -> Listing:
 
 async def _time_requests(chat: Chat, assignment: Assignment) -> Listing:
     rows = []
-    for query in await chat.lms.queries(pending=True):
-        request = query.time_request
-        if request and request.waits and request.assignment_id == assignment.id:
+    for thread in await chat.lms.waiting_time_requests():
+        request = thread.time_request
+        if request and request.assignment_id == assignment.id:
             asked = _(
                 "You have asked for time until {when}", when=chat.calendar.deadline(request.requested_due)
             )
-            rows.append(Row(asked, badge=Badge(_("Waiting")), button=thread_button(query)))
+            rows.append(Row(asked, badge=Badge(_("Waiting")), button=thread_button(thread.id)))
     return Listing(rows)

@@ -37,7 +37,7 @@ from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
-from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import FIRST_POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 MEMBERS = STUDENTS | STAFF
 ThreadId = Annotated[str, QUESTION_ID]
@@ -154,6 +154,8 @@ class ThreadView:
     is_staff: bool
     offers_passage: bool
     characters_max: int
+    """Of a reply."""
+    first_post_max: int = FIRST_POST_CHARACTERS_MAX
 
 
 @router.query("thread", MEMBERS)
@@ -260,7 +262,7 @@ class ThreadForm:
     subjects: Sequence[Choice]
     mode: ForumMode
     is_staff: bool
-    characters_max: int = QUESTION_CHARACTERS_MAX
+    characters_max: int = FIRST_POST_CHARACTERS_MAX
 
 
 @router.query("thread_form", MEMBERS)

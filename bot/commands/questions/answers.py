@@ -11,7 +11,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Part, Query, Study
+from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Query, Study
 from bot.commands.announcements.announcements import show_announcement
 from bot.commands.assignments.assignments import assignment_card, find_assignment
 from bot.commands.questions import router
@@ -79,14 +79,10 @@ class SourceArgs(TypedDict):
 async def open_source(chat: Chat, values: SourceArgs) -> Reply:
     query_id, number = values["question"], values["number"] or 1
     if query_id is None:
-        own = (
-            (await chat.lms.queries_part(Part(0, 1, newest_first=True))).items
-            if chat.role is Role.STUDENT
-            else ()
-        )
-        if not own:
+        latest = await chat.lms.latest_own_thread() if chat.role is Role.STUDENT else None
+        if latest is None:
             raise BadValue(_WHICH_ANSWER)
-        query_id = own[0].id
+        query_id = latest.id
     sources = cited_places(await _answers(chat, query_id))
     if not sources:
         raise BadValue(_("That answer has no sources."))
@@ -156,10 +152,12 @@ async def _page(chat: Chat, material: Material, cited: Sequence[Citation]) -> li
 
 async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
     """The answers of the question, or of its FAQ entry."""
-    if chat.role is not Role.ADMINISTRATOR:
-        with ignoring("NOT_FOUND"):
-            return (await chat.lms.query(query_id)).answers
-    return ((await chat.lms.known_answer(query_id)).answer,)
+    with ignoring("NOT_FOUND"):
+        if chat.role is Role.GROUP:
+            return (await chat.lms.tutor_turn(query_id)).answers
+        if chat.role is not Role.ADMINISTRATOR and (query := (await chat.lms.thread(query_id)).query):
+            return query.answers
+    return ((await chat.lms.faq_entry(query_id)).answer,)
 
 
 def source(citation: Citation) -> str:

@@ -65,7 +65,7 @@ from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
 from bot.replies.quiz_rules import why_off
-from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.limits import FIRST_POST_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.typed_text import has_code
@@ -83,8 +83,6 @@ SEND_CODE = N_(
 )
 WITH_EARLIER = N_("They also get the earlier messages of this conversation.")
 
-FIRST_QUESTIONS = 5
-"""A student's first question to the tutor is looked for among this many of their oldest questions."""
 ANSWER_SECONDS = 20.0
 """The reply waits this long for the answer. Later answers arrive as a notification."""
 AWAY_SECONDS = 3.0
@@ -182,7 +180,7 @@ async def _poll(chat: Chat, query: Query) -> AsyncIterator[tuple[Query, bool]]:
     pause = PAUSE_SECONDS_MIN
     while time.monotonic() < began + ANSWER_SECONDS:
         await chat.shown_answers.pause(chat.incoming.chat, query.id, pause)
-        seen, now = await unless_failed(chat.lms.query(query.id)), time.monotonic()
+        seen, now = await unless_failed(chat.lms.tutor_turn(query.id)), time.monotonic()
         if seen is None:  # The question is saved anyway.
             return
         # The status is a call to every node, so it is requested only if the queue stands still.
@@ -247,7 +245,7 @@ def _rate(label: AnyText, query: Query, rating: Rating) -> Button:
     return button(label, "rate", query.id, rating.value)
 
 
-_QUESTION = arguments.bounded(QUESTION_CHARACTERS_MAX)
+_QUESTION = arguments.bounded(FIRST_POST_CHARACTERS_MAX)
 
 
 async def _recipients(chat: Chat, values: object) -> list[Choice]:
@@ -464,10 +462,9 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     is_only_text = not (prepared == _AS_TYPED or values["files"] or findings or error)
     if is_only_text and (reply := await _typed_study(chat, values, read)):
         return reply
-    receipt = await asking(chat).ask(
+    receipt = await asking(chat).ask_tutor(
         chat.request_id,
         typed,
-        Recipient.TUTOR,
         private,
         error or (read.text if read.words else ""),
         opened_id="" if values["files"] else chat.opened_id,
@@ -491,7 +488,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         if not findings:
             remarks.append(_("The tutor answers only your text. An instructor can look at the attachments."))
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)
-        if programs and length <= QUESTION_CHARACTERS_MAX:
+        if programs and length <= FIRST_POST_CHARACTERS_MAX:
             paste = [chat.again(_("Paste my code into the question"), _WITH_CODE)]
     may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs or _is_program(chat))
     return _tutor_reply(
@@ -529,10 +526,9 @@ async def _study(
         )
         return replace(study, buttons=(*study.buttons, *typed))
     request, private = study.request, bool(values["anon"])
-    receipt = await asking(chat).ask(
+    receipt = await asking(chat).ask_tutor(
         chat.request_id,
         study.text or _typed(values),
-        Recipient.TUTOR,
         private,
         request.subject or (read.text if read.words else ""),
         opened_id="" if request.ids else chat.opened_id,
@@ -554,8 +550,8 @@ async def _ask_about_mark(chat: Chat, deduction: tuple[str, str], values: AskArg
     """The question is the comment itself, followed by the student's own words if there are any."""
     grade, mark = await own_mark(chat, *deduction)
     question = _QUESTION(" ".join(filter(None, (mark.comment.text, _typed(values)))))
-    receipt = await chat.lms.ask(
-        chat.request_id, question, Recipient.TUTOR, opened_id=grade.id, new_subject=True, quotes_grade=True
+    receipt = await chat.lms.ask_tutor(
+        chat.request_id, question, opened_id=grade.id, new_subject=True, quotes_grade=True
     )
     return _tutor_reply(chat, receipt, about_mark(mark), (), ())
 
@@ -574,6 +570,5 @@ def _error_to_search(findings: Sequence[Finding]) -> str:
 
 async def _is_first(chat: Chat, query: Query) -> bool:
     """Whether it is the student's first question to the tutor. False if that cannot be read now."""
-    if (oldest := await unless_failed(chat.lms.queries_part(Part(0, FIRST_QUESTIONS)))) is None:
-        return False
-    return next((each.id for each in oldest.items if each.recipient is Recipient.TUTOR), "") == query.id
+    oldest = await unless_failed(chat.lms.tutor_turns_part(Part(0, 1)))
+    return oldest is not None and [turn.id for turn in oldest.items] == [query.id]

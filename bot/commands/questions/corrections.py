@@ -35,7 +35,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
-from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import ANSWERS_MAX, FIRST_POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import name_list
 from protos.shared.named_people import people_named_in
 
@@ -177,7 +177,7 @@ async def _text_in_entry(chat: Chat, thread_id: str, part: str | None) -> str | 
         return None
     if not thread.endorsed:
         raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
-    entry = await chat.lms.known_answer(thread_id)
+    entry = await chat.lms.faq_entry(thread_id)
     return entry.answer.text if part else entry.question
 
 
@@ -235,7 +235,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     Arg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
-        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_question,
     ),
@@ -291,7 +291,8 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
 
 
 async def _public_question(chat: Chat, query_id: str) -> Query:
-    query = await chat.lms.query(query_id)
+    if (query := (await chat.lms.thread(query_id)).query) is None:
+        raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
     if query.private and not query.wording:
         raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
     return query
@@ -352,7 +353,7 @@ async def publication_card(chat: Chat, thread: Thread, answer: ThreadPost, *butt
     query = thread.query
     return card(
         _("Add the question to the FAQ? Everyone in the course will see this:"),
-        quote(query.public_text if query else thread.posts[0].text),
+        quote(thread.public_question),
         answer_text(query.answers[thread.answers.index(answer)], chat.calendar)
         if query
         else signed_post(answer),

@@ -19,9 +19,9 @@ ALONE, WITH_CONVERSATION = "alone", "with_conversation"
 
 
 async def own_question(chat: Chat, query_id: str) -> Query | None:
-    """Returns None if the student has no such question. The write then explains why."""
+    """Returns None if the student has asked the tutor no such question. The write then explains why."""
     try:
-        return await chat.lms.query(query_id)
+        return await chat.lms.tutor_turn(query_id)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import KnownAnswer
+from bot.client import FaqEntry
 from bot.commands.questions import router
 from bot.commands.questions.personal_threads import ROW_CHARACTERS
 from bot.commands.questions.questions import open_thread
@@ -62,7 +62,7 @@ async def show_faq(chat: Chat, values: FaqArgs) -> Reply:
 
 
 def _faq_page(
-    page: ListPage[KnownAnswer], words: str = "", remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
+    page: ListPage[FaqEntry], words: str = "", remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
 ) -> Reply:
     return page.card(
         ngettext("{count} answered question", "{count} answered questions", page.total),
@@ -73,6 +73,6 @@ def _faq_page(
     )
 
 
-def _row(known: KnownAnswer) -> Row:
+def _row(known: FaqEntry) -> Row:
     opens = button(phrases.item_label(known.id, known.question), "faq", known.id)
     return Row(phrases.shorten(known.question, ROW_CHARACTERS), button=opens)

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Query, Thread
+from bot.client import File, LmsError, Query, Receipt, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -37,7 +37,7 @@ from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
-from bot.core.errors import ignoring
+from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -79,7 +79,9 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     files: list[FileRef] = []
     for kept_id, attached in chat.kept_files().items():
         try:
-            query, asked = await asyncio.gather(chat.lms.query(values["question"]), chat.lms.query(kept_id))
+            query, asked = await asyncio.gather(
+                chat.lms.tutor_turn(values["question"]), chat.lms.tutor_turn(kept_id)
+            )
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
@@ -98,6 +100,8 @@ async def _thread_of_reply(chat: Chat, values: FollowUpArgs) -> Thread | None:
     """Returns None for a question that only the tutor has. Its write says why a thread takes no reply."""
     with ignoring("NOT_FOUND"):
         thread = await chat.lms.thread(values["question"])
+        if thread.query and not (thread.may_reply or thread.query.is_about_feedback):
+            raise BadValue(_("{item} belongs to a past term and cannot be changed.", item=label_of(thread)))
         is_reply = thread.query and thread.query.with_instructors and values["text"] and thread.may_reply
         return thread if is_reply or thread.started_for_class else None
     return None
@@ -164,22 +168,32 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
     files = await upload_anonymously(chat, [*earlier_files, *values["files"]], to_staff=True)
     async with explaining_not_own(chat, values["question"]):
-        receipt = await chat.lms.follow_up(
+        receipt = await chat.lms.hand_over(
             chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier
         )
-    sent = saved_card(
-        receipt,
-        _("Sent to the instructors: {query}", query=receipt.item.label),
-        *((quote(values["text"]),) if values["text"] else ()),
-        *((WITH_EARLIER,) if receipt.item.continues else ()),
-        *sent_lines(receipt.item.follow_ups[-1].files),
-        *((ONLY_TEXT,) if _hands_over_without_files(receipt.item) else ()),
-        buttons=[
-            button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
-            *personal_threads.withdrawal_buttons(receipt.item),
-        ],
+    sent = await _handed_over_card(chat, receipt, values["text"], files)
+    return replace(sent, on_reply=f"followup:{receipt.item}")
+
+
+async def _handed_over_card(chat: Chat, receipt: Receipt[str], text: str, files: Sequence[File]) -> Reply:
+    """The card is shorter if the question cannot be read now."""
+    query = await unless_failed(chat.lms.tutor_turn(receipt.item))
+    headline = _(
+        "Sent to the instructors: {query}", query=query.label if query else phrases.item_label(receipt.item)
     )
-    return replace(sent, on_reply=f"followup:{receipt.item.id}")
+    added = [quote(text)] if text else []
+    opens = button(phrases.open_item(receipt.item), "questions", receipt.item)
+    if query is None or not query.follow_ups:
+        return saved_card(receipt, headline, *added, *sent_lines(files), buttons=[opens])
+    return saved_card(
+        receipt,
+        headline,
+        *added,
+        *((WITH_EARLIER,) if query.continues else ()),
+        *sent_lines(query.follow_ups[-1].files),
+        *((ONLY_TEXT,) if _hands_over_without_files(query) else ()),
+        buttons=[opens, *personal_threads.withdrawal_buttons(query)],
+    )
 
 
 def _hands_over_without_files(query: Query) -> bool:

@@ -58,7 +58,7 @@ class Sheet:
 
 async def last_task(chat: Chat) -> Query | None:
     """Returns the student's latest request for help with a task, if it is recent."""
-    latest = await unless_failed(chat.lms.queries_part(Part(0, RECENT_QUESTIONS, newest_first=True)))
+    latest = await unless_failed(chat.lms.tutor_turns_part(Part(0, RECENT_QUESTIONS, newest_first=True)))
     recent = (
         each for each in (latest.items if latest else ()) if each.asked_at > chat.calendar.now() - RECENT
     )

@@ -140,13 +140,14 @@ async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Repl
         return await preview_reply(chat, thread, values)
     if values["text"] != DRAFT:
         return await _answer_card(chat, values, for_faq=bool(values["faq"]))
-    query, draft = await chat.lms.query(values["question"]), await _draft(chat, values["question"])
+    thread = await chat.lms.thread(values["question"])
+    draft = _draft(thread)
     return card(
         _("Send the tutor's answer as yours?"),
         quote(draft),
         *file_lines(values["files"]),
         *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
-        *(await names_warning(chat, query.public_text, draft) if values["faq"] else ()),
+        *(await names_warning(chat, thread.public_question, draft) if values["faq"] else ()),
     )
 
 
@@ -228,7 +229,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
         return await send_reply(chat, thread, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
-        words = await _draft(chat, query_id)
+        words = _draft(thread)
     files = await upload_files(chat, values["files"])
     receipt = await chat.lms.reply_in_thread(
         chat.request_id, query_id, words, endorse=bool(values["faq"]), files=files
@@ -247,7 +248,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     return saved_card(
         receipt,
         _("Sent your answer to this question:"),
-        quote(query.text),
+        quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
         # An older answer can already be in the FAQ. This one replaces it only if it is published.
         _IN_FAQ if values["faq"] else _("The student is notified."),
         buttons=[*publish, menu_button("inbox")],
@@ -300,25 +301,34 @@ async def publish(chat: Chat, values: PublishArgs) -> Reply:
         return await _withdraw(chat, values["question"])
     if proposed := values.get(PREPARED):
         return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
-    receipt = await chat.lms.answer(chat.request_id, values["question"], "", publish=True)
+    thread = await chat.lms.thread(values["question"])
+    if thread.staff_reply is None:
+        raise BadValue(
+            _(
+                "No instructor has answered {question}; write the answer to publish.",
+                question=label_of(thread),
+            )
+        )
+    receipt = await chat.lms.moderate(chat.request_id, thread.id, "endorse", thread.staff_reply.number)
     return saved_card(
         receipt,
         _("The question is in the FAQ"),
         _IN_FAQ,
         buttons=[
-            button(phrases.open_item(receipt.item.id, receipt.item.public_text), "faq", receipt.item.id),
-            withdraw_button(receipt.item.id),
+            button(phrases.open_item(thread.id, thread.public_question), "faq", thread.id),
+            withdraw_button(thread.id),
         ],
     )
 
 
 async def _withdraw(chat: Chat, query_id: str) -> Reply:
-    receipt = await chat.lms.withdraw(chat.request_id, query_id)
+    thread = await chat.lms.thread(query_id)
+    receipt = await chat.lms.moderate(chat.request_id, thread.id, "unpublish")
     return saved_card(
         receipt,
-        _("{query} is no longer in the FAQ", query=receipt.item.label),
+        _("{query} is no longer in the FAQ", query=label_of(thread)),
         _("The student keeps the answer; the tutor no longer uses it."),
-        buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+        buttons=[button(phrases.open_item(thread.id), "questions", thread.id)],
     )
 
 
@@ -346,12 +356,17 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply 
 async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
     if proposed := values.get(PREPARED):
         return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
-    receipt = await chat.lms.endorse(chat.request_id, values["question"])
+    thread = await chat.lms.thread(values["question"])
+    if (answer := next((post for post in thread.posts if post.by_tutor), None)) is None:
+        raise BadValue(
+            _("The tutor gave no answer to {question}; answer it yourself.", question=label_of(thread))
+        )
+    receipt = await chat.lms.moderate(chat.request_id, thread.id, "endorse", answer.number)
     return saved_card(
         receipt,
-        _("Endorsed the tutor's answer to {query}", query=receipt.item.label),
+        _("Endorsed the tutor's answer to {query}", query=label_of(thread)),
         _("The student is notified."),
-        *await _visibility(chat, receipt.item),
+        *await _visibility(chat, thread),
         buttons=[menu_button("inbox")],
     )
 
@@ -380,26 +395,27 @@ class CorrectArgs(TypedDict):
 )
 async def correct(chat: Chat, values: CorrectArgs) -> Reply:
     files = await upload_files(chat, values["files"])
-    receipt = await chat.lms.correct(chat.request_id, values["question"], values["text"], files)
+    thread = await chat.lms.thread(values["question"])
+    receipt = await chat.lms.correct_tutor(chat.request_id, thread.id, values["text"], files)
     return saved_card(
         receipt,
-        _("Corrected the tutor's answer to {query}", query=receipt.item.label),
+        _("Corrected the tutor's answer to {query}", query=label_of(thread)),
         quote(values["text"]),
         _("The student is notified."),
-        _STAYS_PRIVATE if receipt.item.private else _IN_FAQ,
+        _STAYS_PRIVATE if thread.is_private else _IN_FAQ,
         buttons=[
-            *([] if receipt.item.private else [withdraw_button(receipt.item.id)]),
+            *([] if thread.is_private else [withdraw_button(thread.id)]),
             menu_button("inbox"),
         ],
     )
 
 
-async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
+async def _visibility(chat: Chat, thread: Thread) -> list[AnyText]:
     """Who can see the endorsed answer. In the FAQ it does not replace an instructor's answer. Empty if
     that cannot be read now."""
-    if query.private:
+    if thread.is_private:
         return [_STAYS_PRIVATE]
-    known = await unless_failed(chat.lms.known_answer(query.id))
+    known = await unless_failed(chat.lms.faq_entry(thread.id))
     if known is None:
         return []
     return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
@@ -413,7 +429,7 @@ def _inbox_card(chat: Chat, thread: Thread) -> Reply:
             f"{personal_threads.headline(query)}, {since}",
             *personal_threads.message_lines(query, chat.calendar),
             *_reasons(query),
-            buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query)],
+            buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query.id)],
         )
     has_draft = query and tutor_draft(query)
     return card(
@@ -429,8 +445,8 @@ def _inbox_card(chat: Chat, thread: Thread) -> Reply:
     )
 
 
-async def _draft(chat: Chat, query_id: str) -> str:
-    answer = tutor_draft(await chat.lms.query(query_id))
+def _draft(thread: Thread) -> str:
+    answer = tutor_draft(thread.query) if thread.query else None
     if answer is None:
         raise BadValue(_("The tutor has no answer to this question; please write one."))
     return answer.text

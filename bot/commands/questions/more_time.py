@@ -13,20 +13,20 @@ from bot import arguments
 from bot.chat import Chat
 from bot.commands.assignments.assignments import find_assignment, require_not_withdrawn
 from bot.commands.questions import router
-from bot.commands.questions.personal import TEXT, sent_card
-from bot.commands.questions.personal_threads import readers
+from bot.commands.questions.personal import TEXT
+from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, with_item
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, continues_date, elapsed
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import quote
-from bot.replies import card
+from bot.replies import card, saved_card
 from protos.shared.words import split
 
 OFFERED_DAYS = (1, 3, 7)
@@ -171,6 +171,14 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
 )
 async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""
-    return sent_card(
-        chat, await chat.lms.request_time(chat.request_id, values["assignment"], values["due"], text)
+    receipt = await chat.lms.request_time(chat.request_id, values["assignment"], values["due"], text)
+    thread = await unless_failed(chat.lms.thread(receipt.item))
+    query = thread.query if thread else None
+    sent = saved_card(
+        receipt,
+        _("Sent to the instructors under your name"),
+        *(message_lines(query, chat.calendar) if query else ()),
+        _("Your due date stays the same until the request is granted. You will be notified of the decision."),
+        buttons=[thread_button(receipt.item), *(withdrawal_buttons(query) if query else ())],
     )
+    return replace(sent, on_reply=f"followup:{receipt.item}")

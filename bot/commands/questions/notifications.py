@@ -104,7 +104,7 @@ def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
 def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str = "followup") -> Notice:
     """A notice with a button that opens the question. A reply to it begins the command `on_reply`."""
     opens = (
-        personal_threads.thread_button(query)
+        personal_threads.thread_button(query.id)
         if query.is_personal
         else open_item_button("questions", query.id, query.text)
     )

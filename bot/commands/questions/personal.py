@@ -8,10 +8,10 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Query, Receipt, Recipient, Submission, ThreadAudience
+from bot.client import Recipient, Submission, ThreadAudience
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
-from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
+from bot.commands.questions.personal_threads import readers, thread_button
 from bot.core import phrases
 from bot.core.command import STUDENTS, Arg, ButtonOption
 from bot.core.i18n import N_, _
@@ -23,12 +23,12 @@ from bot.replies import (
     saved_card,
     upload_files,
 )
-from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.limits import FIRST_POST_CHARACTERS_MAX
 
 TEXT = Arg(
     "text",
     N_("What do you want to tell the instructors? It goes under your name."),
-    parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+    parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
     rest=True,
     grows_on_card=True,
 )
@@ -100,21 +100,8 @@ async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
         *file_lines(files),
         _("You will be notified when it is answered."),
         buttons=[
-            button(_("Open the conversation"), "questions", receipt.item),
+            thread_button(receipt.item),
             button(_("Withdraw the message"), "resolve", receipt.item).dangerous,
         ],
     )
     return replace(sent, on_reply=f"followup:{receipt.item}")
-
-
-def sent_card(chat: Chat, receipt: Receipt[Query]) -> Reply:
-    """The receipt of a request for more time. A reply to it is a follow-up."""
-    query = receipt.item
-    sent = saved_card(
-        receipt,
-        _("Sent to the instructors under your name"),
-        *message_lines(query, chat.calendar),
-        _("Your due date stays the same until the request is granted. You will be notified of the decision."),
-        buttons=[thread_button(query), *withdrawal_buttons(query)],
-    )
-    return replace(sent, on_reply=f"followup:{query.id}")

@@ -125,5 +125,5 @@ def withdrawal_buttons(query: Query) -> list[Button]:
     return [button(label, "resolve", query.id).dangerous] if query.can_be_withdrawn else []
 
 
-def thread_button(query: Query) -> Button:
-    return button(_("Open the conversation"), "questions", query.id)
+def thread_button(thread_id: str) -> Button:
+    return button(_("Open the conversation"), "questions", thread_id)

@@ -162,7 +162,7 @@ async def explaining_not_own(chat: Chat, query_id: str) -> AsyncIterator[None]:
         yield
     except LmsError as error:
         may_be_foreign = error.code == "NOT_FOUND" and chat.role is Role.STUDENT
-        if not may_be_foreign or await unless_failed(chat.lms.known_answer(query_id)) is None:
+        if not may_be_foreign or await unless_failed(chat.lms.faq_entry(query_id)) is None:
             raise
         why = _("That is another student's question. You can only follow up on, rate and close your own.")
         raise LmsError(error.code, error.reason, why) from error

@@ -82,7 +82,7 @@ async def pressed_step(chat: Chat, step: str) -> StudyQuestion | Reply:
         return _outline([await chat.lms.material(item_id)])
     if item_id.startswith("A"):
         return _task(chat, await read_sheet(chat, item_id), f"task {which}" if which else "")
-    answer = (await chat.lms.query(item_id)).tutor_answer
+    answer = (await chat.lms.tutor_turn(item_id)).tutor_answer
     for study in answer.next_steps if answer else ():
         if answer and study.value == which and study is not Study.PRACTICE:
             return StudyQuestion(Request(study, NOT_UNDERSTOOD, (item_id,)), step_label(study, answer))

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Citation, PostState, Query, Thread, TutorPassage
+from bot.client import Citation, PostState, Query, Thread, TutorPassage
 from bot.client.threads import TUTOR_SECONDS
 from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
@@ -19,7 +19,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.richtext import Content, bold, quote
 from bot.replies import button
-from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.tutor_index import abridged
 
 T = TypeVar("T")
 
@@ -35,22 +35,24 @@ async def _in_time(call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | Non
 
 
 async def similar_threads(chat: Chat, question: str) -> list[Thread]:
-    return await _in_time(chat.lms.similar_threads(question[:QUESTION_CHARACTERS_MAX])) or []
+    return await _in_time(chat.lms.similar_threads(abridged(question))) or []
 
 
 async def tutor_passage(chat: Chat, question: str) -> TutorPassage | None:
-    return await _in_time(chat.lms.tutor_passage(question[:QUESTION_CHARACTERS_MAX]), TUTOR_SECONDS)
+    return await _in_time(chat.lms.tutor_passage(abridged(question)), TUTOR_SECONDS)
 
 
 async def _similar_ids(chat: Chat, question: str) -> list[str]:
     """Those of the class, then the student's own with an answer. Scripts expect a card only for nearly the
     same question, as the FAQ's search finds it."""
-    own = await _in_time(chat.lms.queries(words=question, limit=PAGE_SIZE)) or []
+    words = abridged(question)
+    own = await _in_time(chat.lms.similar_own_threads(words)) or []
     if chat.incoming.may_be_program:
-        public = [each.id for each in await _in_time(chat.lms.faq(question, limit=SIMILAR_MAX)) or ()]
+        public = [each.id for each in await _in_time(chat.lms.faq(words, limit=SIMILAR_MAX)) or ()]
     else:
         public = [each.id for each in await similar_threads(chat, question)]
-    answered = (each.id for each in reversed(own) if any(answer.is_complete for answer in each.answers))
+    queries = (thread.query for thread in own if thread.query)
+    answered = (query.id for query in queries if any(answer.is_complete for answer in query.answers))
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
 
 

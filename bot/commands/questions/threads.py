@@ -154,7 +154,7 @@ async def faq_entry(chat: Chat, thread: Thread) -> tuple[list[Text], list[Button
     """For staff: what later classes get of a class thread if that differs from its posts, and the buttons
     that change it."""
     has_entry = chat.role is Role.INSTRUCTOR and thread.started_for_class and thread.endorsed
-    if not (has_entry and (entry := await unless_failed(chat.lms.known_answer(thread.id)))):
+    if not (has_entry and (entry := await unless_failed(chat.lms.faq_entry(thread.id)))):
         return [], []
     texts = [entry.question, entry.answer.text]
     is_same = texts == [each.text for each in thread.posts if each.endorsed or not each.number]
@@ -178,7 +178,7 @@ def links(thread: Thread) -> list[Button]:
 
 async def entry_card(chat: Chat, thread_id: str) -> Reply:
     """What somebody gets who reads only the thread's entry in the FAQ."""
-    known = await chat.lms.known_answer(thread_id)
+    known = await chat.lms.faq_entry(thread_id)
     return card(
         _("From the FAQ"),
         quote(known.question),

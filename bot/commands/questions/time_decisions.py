@@ -17,11 +17,11 @@ from bot.commands.questions.personal_threads import (
     GRANT,
     another_date_button,
     headline,
-    list_label,
     message_lines,
     outcome,
 )
 from bot.commands.questions.questions import QUESTION_ID
+from bot.commands.questions.thread_lists import as_choices
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard
@@ -42,8 +42,8 @@ def _decision(calendar: Calendar, words: str) -> datetime | str:
 
 async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
     """Raises BadValue unless the question has a request that waits."""
-    query = await chat.lms.query(query_id)
-    if query.time_request is None:
+    query = (await chat.lms.thread(query_id)).query
+    if query is None or query.time_request is None:
         raise BadValue(_("This is not a request for more time."))
     if not query.time_request.waits:
         raise BadValue(outcome(query.time_request, chat.calendar))
@@ -51,10 +51,7 @@ async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
 
 
 async def _request_choices(chat: Chat, values: object) -> list[Choice]:
-    waiting = await chat.lms.queries(pending=True)
-    choices = [
-        Choice(each.id, list_label(each)) for each in waiting if each.time_request and each.time_request.waits
-    ]
+    choices = as_choices(await chat.lms.waiting_time_requests())
     if not choices:
         raise BadValue(_("No requests for more time are waiting."))
     return choices

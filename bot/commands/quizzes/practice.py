@@ -172,7 +172,7 @@ async def _scope(chat: Chat, topic: str) -> _Scope:
     shuffled.sort(key=lambda each: (each.id not in missed, is_about_course(each)))
     query, words = None, _NO_TOPIC.sub("", topic)
     if arguments.is_item_id(item_id, "Q"):
-        query = await chat.lms.query(item_id)
+        query = (await chat.lms.thread(item_id)).query
     elif (named := materials_named(topic, materials, now)) is not None:
         named = [each for each in named if not is_about_course(each)] or named
         return _Scope([each for each in shuffled if each in named])
@@ -203,7 +203,7 @@ async def _about(chat: Chat, topic: str, materials: Sequence[Material]) -> _Scop
 async def _recent_question(chat: Chat) -> Query | None:
     if chat.role is not Role.STUDENT:
         return None
-    latest = (await chat.lms.queries_part(Part(0, ROUND_QUESTIONS, newest_first=True))).items
+    latest = (await chat.lms.tutor_turns_part(Part(0, ROUND_QUESTIONS, newest_first=True))).items
     return next(
         (each for each in latest if each.asked_at > chat.calendar.now() - RECENT and _last_quotes(each)), None
     )

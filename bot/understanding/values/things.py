@@ -168,8 +168,8 @@ async def find_request(source: Source) -> str:
     student, assignment = find_student(source), find_assignment(source)
     fitting = [
         each.id
-        for each in (await source.chat.lms.waiting_queries(Part(0, ITEMS_READ))).items
-        if each.time_request and student in {"", each.student}
+        for each in await source.chat.lms.waiting_time_requests()
+        if each.query and each.time_request and student in {"", each.query.student}
         if assignment in {"", each.time_request.assignment_id}
     ]
     return fitting[0] if len(fitting) == 1 else ""
@@ -181,17 +181,19 @@ async def find_own_request(source: Source) -> str:
     assignment = find_assignment(source)
     fitting = [
         each.id
-        for each in (await source.chat.lms.queries_part(Part(0, ITEMS_READ, newest_first=True))).items
-        if each.time_request and each.time_request.waits
-        if assignment in {"", each.time_request.assignment_id}
+        for each in await source.chat.lms.waiting_time_requests()
+        if each.time_request and assignment in {"", each.time_request.assignment_id}
     ]
     return fitting[0] if len(fitting) == 1 else ""
 
 
 @value
 async def find_last_question(source: Source) -> str:
-    found = await source.chat.lms.queries_part(Part(0, 1, newest_first=True))
-    return found.items[0].id if found.items else ""
+    if source.chat.role is Role.GROUP:
+        turns = await source.chat.lms.tutor_turns_part(Part(0, 1, newest_first=True))
+        return turns.items[0].id if turns.items else ""
+    latest = await source.chat.lms.latest_own_thread()
+    return latest.id if latest else ""
 
 
 @value

@@ -21,11 +21,11 @@ from bot.client import (
     LmsError,
     NewMaterial,
     QueryState,
-    Recipient,
 )
 from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from protos import lms_pb2
 from tests.bot.client.contract_of_grading import GradingContract
+from tests.released_client import Released
 from tests.world import descriptions, sign_in
 
 T = TypeVar("T")
@@ -91,7 +91,7 @@ class LmsClientContract(GradingContract):
         for act in (
             client.as_user(token).account(),
             client.as_user(token).materials(),
-            client.as_user(token).ask(fresh_id(), "Hello?", Recipient.INSTRUCTOR),
+            Released(client.as_user(token)).ask_staff(fresh_id(), "Hello?"),
             client.as_user(token).upload("a.md", "text/markdown", b"a"),
             client.as_user(token).logout(),
         ):
@@ -135,9 +135,9 @@ class LmsClientContract(GradingContract):
             client.as_user(ada).announce(fresh_id(), "No homework!"),
             client.as_user(ada).put_grade(fresh_id(), "S1", 20, "", 0),
             client.as_user(root).release(fresh_id(), "A1"),
-            client.as_user(ada).answer(fresh_id(), "Q1", "Yes."),
+            Released(client.as_user(ada)).answer(fresh_id(), "Q1", "Yes."),
             client.as_user(grace).submit(fresh_id(), "A1", "Mine.", ()),
-            client.as_user(grace).ask(fresh_id(), "Why?", Recipient.TUTOR),
+            client.as_user(grace).ask_tutor(fresh_id(), "Why?"),
             client.as_user(ada).users(),
             client.as_user(root).submissions(),
             client.as_user(root).grades(),
@@ -261,15 +261,16 @@ class LmsClientContract(GradingContract):
         assignment_id = await new_assignment(client)
         submission_id = await new_submission(client, "ada", assignment_id)
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
-        query_id = (
-            await client.as_user(ada).ask(fresh_id(), "Is this private?", Recipient.INSTRUCTOR)
-        ).item.id
+        query_id = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Is this private?")).item.id
         absent = "S987654321"
         for there, not_there in (
             (client.as_user(linus).submission(submission_id), client.as_user(linus).submission(absent)),
             (client.as_user(linus).download(submission_id), client.as_user(linus).download(absent)),
             (client.as_user(linus).grade(submission_id), client.as_user(linus).grade(absent)),
-            (client.as_user(linus).query(query_id), client.as_user(linus).query("Q987654321")),
+            (
+                Released(client.as_user(linus)).query(query_id),
+                Released(client.as_user(linus)).query("Q987654321"),
+            ),
         ):
             one, other = await refusal(there), await refusal(not_there)
             assert (one.code, one.reason) == (other.code, other.reason) == ("NOT_FOUND", "NO_SUCH_ITEM")
@@ -330,13 +331,13 @@ class LmsClientContract(GradingContract):
 
     async def test_an_instructor_answers_without_learning_who_asked(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
-        asked = (await client.as_user(ada).ask(fresh_id(), "Is one term enough?", Recipient.INSTRUCTOR)).item
-        waiting = {query.id: query for query in await client.as_user(grace).queries(pending=True)}
+        asked = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Is one term enough?")).item
+        waiting = {query.id: query for query in await Released(client.as_user(grace)).queries(pending=True)}
         assert "ada" not in repr(waiting[asked.id]).lower()
-        answered = (await client.as_user(grace).answer(fresh_id(), asked.id, "It is.")).item
+        answered = (await Released(client.as_user(grace)).answer(fresh_id(), asked.id, "It is.")).item
         assert answered.state is QueryState.ANSWERED
-        assert asked.id not in ids(await client.as_user(grace).queries(pending=True))
-        seen = await client.as_user(ada).query(asked.id)
+        assert asked.id not in ids(await Released(client.as_user(grace)).queries(pending=True))
+        seen = await Released(client.as_user(ada)).query(asked.id)
         assert [(answer.text, answer.author, answer.by_tutor) for answer in seen.answers] == [
             ("It is.", "Grace", False)
         ]
@@ -358,8 +359,8 @@ class LmsClientContract(GradingContract):
 
     async def test_a_request_id_is_not_for_two_acts(self, client: LmsClient) -> None:
         ada, request_id = await sign_in(client, "ada"), fresh_id()
-        await client.as_user(ada).ask(request_id, "One?", Recipient.INSTRUCTOR)
-        error = await refusal(client.as_user(ada).ask(request_id, "Two?", Recipient.INSTRUCTOR))
+        await Released(client.as_user(ada)).ask_staff(request_id, "One?")
+        error = await refusal(Released(client.as_user(ada)).ask_staff(request_id, "Two?"))
         assert (error.code, error.reason) == ("INVALID_ARGUMENT", "REQUEST_ID_REUSED")
 
     # --- lists ---
@@ -382,8 +383,8 @@ class LmsClientContract(GradingContract):
         adas, linuses = client.as_user(ada).watch(""), client.as_user(linus).watch("")
         for events in (adas, linuses):
             assert (await anext(events)).kind == 0
-        asked = (await client.as_user(ada).ask(fresh_id(), "Am I heard?", Recipient.INSTRUCTOR)).item
-        await client.as_user(grace).answer(fresh_id(), asked.id, "You are.")
+        asked = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Am I heard?")).item
+        await Released(client.as_user(grace)).answer(fresh_id(), asked.id, "You are.")
         announced = (await client.as_user(grace).announce(fresh_id(), "To all.")).item
         answered, told = await anext(adas), await anext(adas)
         assert (answered.kind, told.kind) == (

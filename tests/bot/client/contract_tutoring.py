@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import LmsClient, LmsError, NewMaterial, Recipient, TutorPolicy
+from bot.client import LmsClient, LmsError, NewMaterial, TutorPolicy
 from tests.bot.client.contract import fresh_id, refusal, upload
 from tests.world import sign_in
 
@@ -30,7 +30,7 @@ class TutoringContract:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         await client.as_user(grace).set_tutoring(fresh_id(), TutorPolicy.OFF)
         try:
-            error: LmsError = await refusal(client.as_user(ada).ask(fresh_id(), "Why odd?", Recipient.TUTOR))
+            error: LmsError = await refusal(client.as_user(ada).ask_tutor(fresh_id(), "Why odd?"))
         finally:
             await client.as_user(grace).set_tutoring(fresh_id(), TutorPolicy.QUOTE)
         assert (error.code, error.reason) == ("FAILED_PRECONDITION", "TUTOR_OFF")

@@ -8,13 +8,14 @@ from typing import Any
 
 import pytest
 
-from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
+from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.teams import teams
 from bot.core.command import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.grading.test_feedback_import import packed
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 
 Chats = Callable[[str], Awaitable[Chat]]
@@ -202,7 +203,7 @@ async def test_choices_are_counted_as_they_are_listed(
     for student in map(chat, ("ada", "linus", "edsger")):
         person = await student
         await person.run("submit", assignment="A1", text="Ticks.")
-        await client.as_user(person.token).ask("own-question", "What is a tick?", Recipient.INSTRUCTOR)
+        await Released(client.as_user(person.token)).ask_staff("own-question", "What is a tick?")
     arg = next(each for each in grace.command(command).args if each.name == name)
     values = {name: None}
     assert await arg.count_choices(grace, values) == len(await arg.choices(grace, values)) == 3

@@ -26,7 +26,6 @@ from bot.adapters.web.viewer.elements import ELEMENTS_MAX
 from bot.adapters.web.viewer.highlighting import LINES_MAX
 from bot.adapters.web.viewer.pictures import SIDE_PIXELS, picture_data
 from bot.adapters.web.viewer.tables import ROWS_MAX
-from bot.client import Recipient
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.reading.blocks import text_of as text_of_blocks
 from bot.content.reading.reading import read_blocks
@@ -597,7 +596,7 @@ async def test_a_source_opens_at_the_quoted_passage(room: Room) -> None:
     )
 
     async def source(question: str) -> Json:
-        await (await room.course.of("ada")).ask(str(uuid4()), question, Recipient.TUTOR)
+        await (await room.course.of("ada")).ask_tutor(str(uuid4()), question)
         async with asyncio.timeout(60):
             while not (document := (await room.ada.say("/source"))["document"]):
                 pass  # the tutor has not answered yet

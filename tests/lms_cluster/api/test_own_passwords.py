@@ -4,7 +4,7 @@ from uuid import uuid4
 
 import pytest
 
-from bot.client import LmsError, Recipient
+from bot.client import LmsError
 from lms_cluster.api import auth
 from tests.solo.classroom import seated
 from tests.world import PEOPLE, sign_in
@@ -19,7 +19,7 @@ async def test_questions_test_no_more_guesses_than_sign_ins_and_lock_nothing(mon
 
         async def ask(*texts):
             for text in texts:
-                await ada.comparing_password.ask(uuid4().hex, text, Recipient.TUTOR)
+                await ada.comparing_password.ask_tutor(uuid4().hex, text)
 
         await ask(*["Two spellings"] * 3)
         with pytest.raises(LmsError, match="That is your password"):

@@ -264,7 +264,7 @@ def test_a_release_counts_the_grades_it_publishes(course: Course) -> None:
 
 def test_a_question_goes_to_the_tutor_or_to_the_instructors(course: Course) -> None:
     assert set(fields(course.refused("ann", ask=NewQuery(text="Why?")))) == {"recipient"}
-    ask = NewQuery(text="x" * 2_001, recipient=RECIPIENT_INSTRUCTOR)
+    ask = NewQuery(text="x" * 10_001, recipient=RECIPIENT_INSTRUCTOR)
     assert set(fields(course.refused("ann", ask=ask))) == {"text"}
 
 

@@ -1194,6 +1194,7 @@ export interface ThreadView {
   isStaff: boolean;
   offersPassage: boolean;
   charactersMax: number;
+  firstPostMax: number;
 }
 
 export interface ThreadsTab {

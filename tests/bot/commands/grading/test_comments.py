@@ -20,7 +20,6 @@ from bot.client import (
     Part,
     PieceKey,
     QuizQuestion,
-    Recipient,
     RubricLine,
     assignment_change,
 )
@@ -29,6 +28,7 @@ from bot.replies.mark_lines import comment_line
 from tests.bot.commands.chatting import labels
 from tests.bot.everybody import NOTIFICATION_MARK, NOW, Conversations, conversations
 from tests.lms_cluster.course_files import pdf
+from tests.released_client import Released
 from tests.solo.real_tutor import PAGE, real_tutor
 
 pytestmark = pytest.mark.slow
@@ -215,18 +215,18 @@ async def test_only_the_student_reads_a_question_about_a_deduction(course: Cours
     await course.everybody.hears("ada", "Steam keeps it soft")
     await course.say("/ask tutor deduction=A1/C1", by="ada")
     course.everybody.classroom.set_tutor(None)
-    await ada.ask("it-waits", "No base case", Recipient.TUTOR, opened_id="S1", quotes_grade=True)
+    await ada.ask_tutor("it-waits", "No base case", opened_id="S1", quotes_grade=True)
     for id_ in ("Q1", "Q2", "Q3"):
         with pytest.raises(LmsError, match="would show who you are"):
-            await ada.follow_up(f"pass-on-{id_}", id_, "")
+            await Released(ada).follow_up(f"pass-on-{id_}", id_, "")
         with pytest.raises(LmsError, match="no question"):
-            await grace.answer(f"answer-{id_}", id_, "For the FAQ.")
+            await Released(grace).answer(f"answer-{id_}", id_, "For the FAQ.")
     assert "would show who you are" in await course.say("/rate Q1 wrong", by="ada")
     assert "in the private chat" in await course.say("/ask instructor deduction=A1/C1", by="ada")
     for reader in (grace, linus):
         assert [
-            *await reader.queries(),
-            *await reader.queries(words="steam"),
+            *await Released(reader).queries(),
+            *await Released(reader).queries(words="steam"),
             *await reader.faq("steam"),
         ] == []
     assert not (await grace.gaps_part(Part(0, 10))).items

@@ -178,7 +178,7 @@ async def test_a_question_is_never_lost_to_a_failure_of_looking(
     async def no_quorum(query_id: str) -> Query:
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
 
-    monkeypatch.setattr(classroom.client, "query", no_quorum)
+    monkeypatch.setattr(classroom.client, "tutor_turn", no_quorum)
     reply = await _ask(await chat("ada"))
     assert "You will be notified when it is answered" in reply.text.plain
 
@@ -210,7 +210,7 @@ async def test_an_answer_that_is_announced_before_the_response_to_its_question_i
 ) -> None:
     ada, heard = await chat("ada"), []
     classroom.set_tutor(tutor)
-    send = type(ada.lms).ask
+    send = type(ada.lms).ask_tutor
 
     async def send_slowly(*arguments, **options):
         receipt = await send(*arguments, **options)
@@ -220,7 +220,7 @@ async def test_an_answer_that_is_announced_before_the_response_to_its_question_i
             raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
         return receipt
 
-    monkeypatch.setattr(type(ada.lms), "ask", send_slowly)
+    monkeypatch.setattr(type(ada.lms), "ask_tutor", send_slowly)
     values = {
         "to": Recipient.TUTOR,
         "anon": None,

@@ -85,7 +85,7 @@ async def test_it_does_not_wait_behind_questions_to_a_tutor_that_is_away(
     ada: Chat, client: LmsClient
 ) -> None:
     for number in range(QUESTIONS_AT_ONCE + 1):
-        await client.as_user(ada.token).ask(f"request-{number:04}", "Why is a quorum odd?", Recipient.TUTOR)
+        await client.as_user(ada.token).ask_tutor(f"request-{number:04}", "Why is a quorum odd?")
     assert "worth 20 points" in (await ask(ada, "How many points is A1 worth?")).text.plain
 
 

@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, NewMaterial, Recipient
+from bot.client import LmsClient, NewMaterial
 from bot.core.messages import NOTIFICATION_MARK
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
 from tests.bot.test_pipe import Pipe
+from tests.released_client import Released
 from tests.solo.real_tutor import PAGE, real_tutor
 from tests.world import PEOPLE
 
@@ -79,11 +80,11 @@ async def test_earlier_messages_reach_the_staff_only_after_the_student_has_seen_
         await everybody.say("ada", command)
         assert "what is sourdough" in last_reply(everybody, "ada")
         alan = await instructor(everybody)
-        assert [each.id for each in await alan.queries()] == ["Q1"]
+        assert [each.id for each in await Released(alan).queries()] == ["Q1"]
         await (
             everybody.press("ada", "Send without the earlier") if is_alone else everybody.say("ada", "yes")
         )
-        passed = await alan.query("Q2")
+        passed = await Released(alan).query("Q2")
         assert [turn.text for turn in passed.earlier] == ([] if is_alone else ["what is sourdough"])
 
 
@@ -105,11 +106,11 @@ async def test_a_question_that_is_passed_on_before_its_answer_goes_alone(tmp_pat
         everybody.classroom.set_tutor(None)
         client = everybody.classroom.client
         ada = client.as_user((await client.login("ada", PEOPLE["ada"].password)).token)
-        await ada.ask("ask-early", "why is it sour", Recipient.TUTOR)
+        await ada.ask_tutor("ask-early", "why is it sour")
         await everybody.say("ada", '/followup Q2 ""')
         everybody.classroom.set_tutor(real_tutor)
         await everybody.hears("ada", "lactic acid")
-        assert not (await (await instructor(everybody)).query("Q2")).earlier
+        assert not (await Released(await instructor(everybody)).query("Q2")).earlier
 
 
 async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_questions(
@@ -199,7 +200,7 @@ async def test_a_script_that_skips_the_card_passes_on_no_earlier_message(
         await ask_about_sourdough(everybody)
         await everybody.say("ada", "/ask tutor why is it sour")
         assert "these earlier messages" in await pipe_as_ada(everybody, tmp_path, *lines)
-        passed = await (await instructor(everybody)).query("Q2")
+        passed = await Released(await instructor(everybody)).query("Q2")
         assert (passed.text, passed.earlier) == ("why is it sour", ())
 
 
@@ -211,4 +212,4 @@ async def test_each_question_of_a_script_is_stored_as_typed_and_answered(tmp_pat
         await everybody.press("grace", "Confirm")
         await pipe_as_ada(everybody, tmp_path, *(f"/ask tutor {each}" for each in texts))
         ada = everybody.classroom.client.as_user(everybody.classroom.open_session("ada"))
-        assert [each.text for each in await ada.queries() if each.answers][1:] == texts
+        assert [each.text for each in await Released(ada).queries() if each.answers][1:] == texts

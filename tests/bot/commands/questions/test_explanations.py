@@ -15,6 +15,7 @@ from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
 from tests.bot.commands.questions.test_opened_items import DUE, FEEDBACK, INSTRUCTIONS, client_of, reply
 from tests.bot.everybody import NOW, Conversations, conversations
+from tests.released_client import Released
 from tests.solo.tutor import WholeTutor
 from tests.tutor.chat_server import ChatServer
 from tutor.__main__ import WEIGHTS
@@ -57,7 +58,7 @@ async def test_an_explanation_is_marked_has_verified_quotes_and_reaches_no_class
         assert QUOTE in shown
         assert "two hours" not in shown
         alan = await instructor(everybody)
-        await alan.endorse("endorse-first", "Q1")
+        await Released(alan).endorse("endorse-first", "Q1")
         assert not await alan.faq()
         await everybody.sign_in("linus")
         await everybody.say("linus", "/ask tutor what is sourdough")
@@ -75,7 +76,7 @@ async def test_the_model_gets_code_as_typed_and_the_conversation_until_a_new_sub
         await reply(everybody, "/ask tutor what is the crust of a loaf")
         assert OWN_WORDS not in model.prompts[-1]
         # A reply that knows earlier turns would show the staff that they have the same asker.
-        for_staff = await (await instructor(everybody)).queries()
+        for_staff = await Released(await instructor(everybody)).queries()
         assert {each.id for each in for_staff} == {"Q1", "Q4"}
 
 

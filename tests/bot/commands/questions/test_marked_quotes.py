@@ -19,6 +19,7 @@ from bot.core.richtext import code, quote, split
 from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.questions.test_answers import Chats, marked
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.solo.marked_quotes import marked_answer, unmarked
 
@@ -42,7 +43,7 @@ async def test_a_thread_has_the_marks_and_the_source_has_only_their_paragraph(
     assert f"{CLOCKS}\n…\n{CLOCKS}" in render(reply.text, styled=False)
     source = await ada.run("source", question="Q1", number=None)
     assert (marked(source), source.text.plain) == (["They are set anew."], f"Clocks\n{unmarked(CLOCKS)}")
-    query = await classroom.client.as_user(ada.token).query("Q1")
+    query = await Released(classroom.client.as_user(ada.token)).query("Q1")
     sent_by_instructor = replace(query.answers[0], by_tutor=False, citations=())
     assert query.preview_of(sent_by_instructor) == "They are set anew. … They are set anew."
 

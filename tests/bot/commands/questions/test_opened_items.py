@@ -11,11 +11,12 @@ from threading import Event
 
 import pytest
 
-from bot.client import AssignmentRules, LmsClient, NewMaterial, Part, Recipient
+from bot.client import AssignmentRules, LmsClient, NewMaterial, Part
 from lms_cluster.tutor_client.client import QuestionRejected
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, conversations
+from tests.released_client import Released
 from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.world import PEOPLE
@@ -95,7 +96,7 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         await everybody.press("ada", "Pass this conversation")
         await everybody.say("ada", "yes")
         alan = await instructor(everybody)
-        read = [await alan.query(each.id) for each in await alan.queries()]
+        read = [await Released(alan).query(each.id) for each in await Released(alan).queries()]
         assert [each.id for each in read] == ["Q1", "Q5", "Q6"]
         assert "gummy" not in str(read)
         assert not (await alan.gaps_part(Part(0, 10))).items
@@ -108,18 +109,18 @@ async def test_a_message_about_feedback_is_no_request_to_study(tmp_path: Path) -
             "is that wrong? I wrote 180 degrees",
         ):
             assert FEEDBACK in await reply(everybody, "/grades A1", f"/ask tutor {message}")
-        assert [each.id for each in await (await instructor(everybody)).queries()] == ["Q1"]
+        assert [each.id for each in await Released(await instructor(everybody)).queries()] == ["Q1"]
 
 
 async def test_a_question_that_is_passed_on_early_is_answered_without_the_feedback(tmp_path: Path) -> None:
     async with bakery(tmp_path) as (everybody, _):
         ada, alan = await client_of(everybody, "ada"), await instructor(everybody)
         everybody.classroom.set_tutor(None)
-        await ada.ask("ask-early", "what does this mean", Recipient.TUTOR, opened_id="S1")
-        await ada.follow_up("pass-it-on", "Q2", "")
+        await ada.ask_tutor("ask-early", "what does this mean", opened_id="S1")
+        await Released(ada).follow_up("pass-it-on", "Q2", "")
         everybody.classroom.set_tutor(real_tutor)
         await everybody.hears("ada", "what does this mean")
-        read = await alan.query("Q2")
+        read = await Released(alan).query("Q2")
         assert read.answers
         assert "gummy" not in str(read)
         assert "S1" not in str(read)
@@ -138,11 +139,11 @@ async def test_a_question_about_feedback_leads_to_a_personal_message(
         shown = await reply(everybody, "/grades A1", "/ask tutor what does this mean")
         assert ("cannot answer" if is_rejected else FEEDBACK) in shown
         alan = await instructor(everybody)
-        assert [each.id for each in await alan.queries()] == ["Q1"]
+        assert [each.id for each in await Released(alan).queries()] == ["Q1"]
         await everybody.press("ada", "Write to an instructor")
         await everybody.say("ada", "Why was my oven too cold?")
         await everybody.say("ada", "yes")
-        sent = await alan.query("Q3")
+        sent = await Released(alan).query("Q3")
         assert (sent.text, sent.is_personal) == ("Why was my oven too cold?", True)
 
 
@@ -160,12 +161,12 @@ async def test_a_turn_that_is_passed_on_meanwhile_repeats_no_earlier_turn_on_fee
         ada, alan = await client_of(everybody, "ada"), await instructor(everybody)
         await reply(everybody, "/grades A1", "/ask tutor why is a crumb gummy")
         everybody.classroom.set_tutor(WholeTutor(repeat, in_thread=True))
-        await ada.ask("ask-again", "why", Recipient.TUTOR, opened_id="S1")
+        await ada.ask_tutor("ask-again", "why", opened_id="S1")
         assert await asyncio.to_thread(is_asked.wait, 60)
-        await ada.follow_up("pass-it-on", "Q3", "")
+        await Released(ada).follow_up("pass-it-on", "Q3", "")
         is_passed_on.set()
         await everybody.hears("ada", "You asked")
-        assert "gummy" not in str(await alan.query("Q3"))
+        assert "gummy" not in str(await Released(alan).query("Q3"))
 
 
 async def test_the_tutor_gets_nothing_that_the_student_may_not_read(tmp_path: Path) -> None:
@@ -180,7 +181,7 @@ async def test_the_tutor_gets_nothing_that_the_student_may_not_read(tmp_path: Pa
         await everybody.sign_in("linus")
         for number, id_ in enumerate(("S1", "S2", "A3", "M2", "M9", "Q1", "A" + "9" * 25)):
             text = f"what is this, try {number}"
-            await linus.ask(f"linus-asks-{number}", text, Recipient.TUTOR, opened_id=id_)
+            await linus.ask_tutor(f"linus-asks-{number}", text, opened_id=id_)
             await everybody.hears("linus", text)
         assert len(requests) == 8
         assert "SECRET" not in str(requests)

@@ -134,7 +134,7 @@ async def test_a_failing_search_keeps_nobody_from_asking(
     async def fail(words: str = "", limit: int | None = None) -> None:
         raise LmsError(code, "ANY", "no")
 
-    for search in ("faq", "queries", "similar_threads"):
+    for search in ("faq", "similar_own_threads", "similar_threads"):
         monkeypatch.setattr(client, search, fail)
     assert await similar(ada, "Why?") is None
 

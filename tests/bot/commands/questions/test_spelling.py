@@ -11,7 +11,7 @@ import pytest
 import pytest_asyncio
 
 from bot.arguments import spelling
-from bot.client import LmsClient, NewMaterial, Recipient, Spelling
+from bot.client import LmsClient, NewMaterial, Spelling
 from bot.commands.questions import ask
 from bot.core.chat_state import ChatState
 from bot.core.engine import Engine
@@ -22,6 +22,7 @@ from bot.state.store import BotStore
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from tests.bot.client.scripted_node import Answer, ScriptedNode, broken_off, refused, silent
 from tests.bot.place import Place
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
@@ -60,7 +61,7 @@ class Talk:
 
     async def questions(self) -> list[str]:
         ada = await sign_in(self._classroom.client, "ada")
-        return [query.text for query in await self._classroom.client.as_user(ada).queries()]
+        return [query.text for query in await Released(self._classroom.client.as_user(ada)).queries()]
 
 
 @pytest_asyncio.fixture
@@ -118,10 +119,12 @@ async def test_a_question_without_a_slip_is_asked_without_a_word_about_it(ada: T
 async def test_similar_questions_are_found_for_what_was_meant(ada: Talk, classroom: SoloClassroom) -> None:
     grace = await sign_in(classroom.client, "grace")
     linus = await sign_in(classroom.client, "linus")
-    known = await classroom.client.as_user(linus).ask(
-        "question-1", "What is a Lamport clock?", Recipient.INSTRUCTOR
+    known = await Released(classroom.client.as_user(linus)).ask_staff(
+        "question-1", "What is a Lamport clock?"
     )
-    await classroom.client.as_user(grace).answer("answer-1", known.item.id, "A counter.", publish=True)
+    await Released(classroom.client.as_user(grace)).answer(
+        "answer-1", known.item.id, "A counter.", publish=True
+    )
     card = await ada.say("/ask instructor What is a lampotr clock?")
     assert "What is a Lamport clock?" in card.text.plain
     await ada.press(card, "Send")
@@ -153,10 +156,12 @@ async def test_a_search_that_finds_nothing_is_repeated_as_it_was_meant(
     ada: Talk, classroom: SoloClassroom, command: str
 ) -> None:
     grace, linus = await sign_in(classroom.client, "grace"), await sign_in(classroom.client, "linus")
-    known = await classroom.client.as_user(linus).ask(
-        "question-1", "What is a Lamport clock?", Recipient.INSTRUCTOR
+    known = await Released(classroom.client.as_user(linus)).ask_staff(
+        "question-1", "What is a Lamport clock?"
     )
-    await classroom.client.as_user(grace).answer("answer-1", known.item.id, "A counter.", publish=True)
+    await Released(classroom.client.as_user(grace)).answer(
+        "answer-1", known.item.id, "A counter.", publish=True
+    )
     found = await ada.say(f"/{command} lampotr")
     assert "Corrected spelling: Lamport" in found.text.plain
     assert "Lamport" in bold(found)

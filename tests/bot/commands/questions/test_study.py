@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import NewMaterial, Part, Recipient, Study, TutorPolicy
+from bot.client import NewMaterial, Part, Study, TutorPolicy
 from tests.bot.commands.questions.test_conversations import instructor, last_reply
 from tests.bot.everybody import Conversations, conversations
+from tests.released_client import Released
 from tests.solo.real_tutor import LESSON, real_tutor
 
 pytestmark = pytest.mark.slow
@@ -38,7 +39,7 @@ async def reply(room: Conversations, line: str) -> str:
 async def test_a_week_gets_its_own_key_sentences_and_the_reason_is_not_stored(room: Conversations) -> None:
     text = await reply(room, "i was ill, summarise week 3")
     assert [each in text for each in ("Gluten is a", "Hydration is the", "oven", "Ann")] == [1, 1, 0, 0]
-    assert [each.text for each in await (await instructor(room)).queries()] == ["Outline of Dough"]
+    assert [each.text for each in await Released(await instructor(room)).queries()] == ["Outline of Dough"]
     assert "Practice on “Dough”" in await reply(room, "[Try a question]")
 
 
@@ -49,7 +50,7 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     for words in ("Ann mixes", "A wetter dough", "Gluten is a", "Kneading is", "Try a question", "A person"):
         text = await reply(room, "I don't understand")
         assert (words in text, "Hydration is the" in text) == (True, False)
-    assert [each.id for each in await (await instructor(room)).queries()] == ["Q1"]
+    assert [each.id for each in await Released(await instructor(room)).queries()] == ["Q1"]
 
 
 async def test_a_button_continues_its_own_answer_even_after_another_question(room: Conversations) -> None:
@@ -63,9 +64,9 @@ async def test_a_step_cannot_continue_the_question_of_a_classmate(room: Conversa
     await reply(room, QUESTION)
     await room.sign_in("linus")
     linus = room.classroom.client.as_user(room.classroom.open_session("linus"))
-    await linus.ask("foreign-step", "what", Recipient.TUTOR, study=Study.EXAMPLE, study_ids=["Q1"])
+    await linus.ask_tutor("foreign-step", "what", study=Study.EXAMPLE, study_ids=["Q1"])
     await room.hears("linus", "What is unclear?")
-    assert (await linus.query("Q2")).earlier == ()
+    assert (await Released(linus).query("Q2")).earlier == ()
 
 
 async def test_a_tutor_that_only_hints_quotes_nothing_for_an_earlier_button(room: Conversations) -> None:

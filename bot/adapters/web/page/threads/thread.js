@@ -145,7 +145,7 @@ function Post({ post, opened, isNew }) {
       </div>
       ${
         isEditing
-          ? html`<${PostForm} draft=${draft} label=${_("Your post")} submit=${_("Save")} limit=${view.charactersMax}
+          ? html`<${PostForm} draft=${draft} label=${_("Your post")} submit=${_("Save")} limit=${number ? view.charactersMax : view.firstPostMax}
               send=${save} onCancel=${close} original=${post.source} takesFocus>
               ${files.length > 0 && html`<${Tick} draft=${draft} name="removesFiles" label=${_("Remove the attachments")} />`}
             <//>`

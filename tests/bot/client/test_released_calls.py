@@ -1,0 +1,33 @@
+"""The nodes keep the calls for questions for older programs. The bot uses those for threads."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import bot
+from protos import lms_pb2 as lms
+
+REPLACED = {
+    "KIND_QUERY": "KIND_THREAD or KIND_TUTOR_TURN",
+    "KIND_FAQ": "KIND_FAQ_ENTRY",
+    "RECIPIENT_INSTRUCTOR": "NewThread",
+    "NewPersonalMessage": "NewThread",
+    "NewFollowUp": "NewReply",
+    "NewAnswer": "NewReply",
+    "NewCorrection": "NewReply",
+    "NewAnswerEdit": "NewPostEdit",
+    "NewEndorsement": "NewModeration",
+    "NewWithdrawal": "NewModeration",
+}
+
+
+def test_the_bot_makes_no_call_that_a_call_for_threads_has_replaced() -> None:
+    assert all(hasattr(lms, name) for name in REPLACED)
+    replaced, uses = re.compile(rf"\b(?:{'|'.join(REPLACED)})\b"), []
+    for file in Path(bot.__file__).parent.rglob("*.py"):
+        source = file.read_text(encoding="utf-8")
+        uses += [f"{file}: use {REPLACED[name]} instead of {name}" for name in replaced.findall(source)]
+        if source.count("NewQuery(") != len(re.findall(r"recipient=\w+\.RECIPIENT_TUTOR", source)):
+            uses.append(f"{file}: NewQuery is only for the tutor")
+    assert uses == []

@@ -1,0 +1,59 @@
+"""The calls for questions that only programs for earlier releases make. The nodes still answer them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.client import File, LmsClient, Query, Receipt
+from bot.client.connection import item_of, post_request, receipt
+from bot.client.types import to_file
+from protos import lms_pb2 as lms
+
+
+@dataclass(frozen=True)
+class Released:
+    client: LmsClient
+
+    async def query(self, query_id: str) -> Query:
+        return await self.client._one(Query, lms.KIND_QUERY, query_id)
+
+    async def queries(self, *, pending: bool = False, words: str = "") -> list[Query]:
+        return await self.client._list(Query, lms.KIND_QUERY, lms.Filter(pending=pending, words=words))
+
+    async def ask_staff(
+        self, request_id: str, text: str, private: bool = False, files: Sequence[File] = ()
+    ) -> Receipt[Query]:
+        new = lms.NewQuery(
+            text=text, recipient=lms.RECIPIENT_INSTRUCTOR, private=private, files=map(to_file, files)
+        )
+        return await self._write_anonymously(request_id, new)
+
+    async def follow_up(
+        self, request_id: str, query_id: str, text: str, files: Sequence[File] = ()
+    ) -> Receipt[Query]:
+        new = lms.NewFollowUp(query_id=query_id, text=text, files=map(to_file, files))
+        return await self._write_anonymously(request_id, new)
+
+    async def answer(
+        self, request_id: str, query_id: str, text: str, publish: bool = False
+    ) -> Receipt[Query]:
+        new = lms.NewAnswer(query_id=query_id, text=text, publish=publish)
+        return await self.client._write(Query, request_id, new)
+
+    async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
+        return await self.client._write(Query, request_id, lms.NewWithdrawal(query_id=query_id))
+
+    async def endorse(self, request_id: str, query_id: str) -> Receipt[Query]:
+        return await self.client._write(Query, request_id, lms.NewEndorsement(query_id=query_id))
+
+    async def correct(self, request_id: str, query_id: str, text: str) -> Receipt[Query]:
+        return await self.client._write(Query, request_id, lms.NewCorrection(query_id=query_id, text=text))
+
+    async def _write_anonymously(
+        self, request_id: str, new: lms.NewQuery | lms.NewFollowUp
+    ) -> Receipt[Query]:
+        request = post_request(request_id, new)
+        request.copy_anonymous_files = bool(new.files)
+        response = await self.client._post(request)
+        return receipt(response, item_of(Query, response.item))
