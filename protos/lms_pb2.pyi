@@ -968,6 +968,8 @@ class _ModerationEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Moderation
     """Approves a held post, shows a hidden one again, or keeps a reported one."""
     MODERATION_UNPUBLISH: _Moderation.ValueType  # 2110
     """Removes the thread from the FAQ. The asker still sees that the tutor's answer was endorsed."""
+    MODERATION_PUBLISH: _Moderation.ValueType  # 2111
+    """Adds a thread for the staff to the FAQ, with their newest reply."""
 
 class Moderation(_Moderation, metaclass=_ModerationEnumTypeWrapper): ...
 
@@ -988,6 +990,8 @@ MODERATION_SHOW: Moderation.ValueType  # 9
 """Approves a held post, shows a hidden one again, or keeps a reported one."""
 MODERATION_UNPUBLISH: Moderation.ValueType  # 2110
 """Removes the thread from the FAQ. The asker still sees that the tutor's answer was endorsed."""
+MODERATION_PUBLISH: Moderation.ValueType  # 2111
+"""Adds a thread for the staff to the FAQ, with their newest reply."""
 Global___Moderation: _TypeAlias = Moderation  # noqa: Y015
 
 class _Study:

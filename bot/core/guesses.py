@@ -186,7 +186,7 @@ class Guesses:
         meant = [reading, *reading.others] if reading else []
         others = [each for each in meant if self.carries(each, text)]
         words = {text_arg.name: text} if text_arg else {}
-        await self._runner.send(_("That is too long for a question, so I take it for work to hand in."))
+        await self._runner.send(_("That is very long for a question, so I take it for work to hand in."))
         await self._start(
             Reading(Sense.COMMAND, 1.0, command=collector.name, words=words, others=others), None
         )

@@ -25,6 +25,7 @@ from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import cancels, confirms, is_button_word, is_short
 from protos.shared.scripts import word_count
+from protos.shared.typed_text import has_traceback
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 
@@ -37,7 +38,7 @@ LATE_ANSWER_SECONDS = 3600.0
 WORK_CHARACTERS_MIN = 1_000
 """A longer message may be work to hand in."""
 PROSE_QUESTION_CHARACTERS_MAX = 2_000
-"""A longer message with neither code nor a final question mark is taken for work."""
+"""A longer message without code, a traceback or a final question mark is taken for work."""
 NOTE_SECONDS = 5.0
 """In an outage, the buttons below a held message wait so long for its note."""
 END_CHECK_SECONDS = 5.0
@@ -139,7 +140,7 @@ class PlainMessages:
             await self.conversation.send(
                 draft_questions.whether_work(self.conversation, line, self.now, *others)
             )
-        elif collector and is_work and is_too_long and not is_code:
+        elif collector and is_work and is_too_long and not (is_code or has_traceback(line)):
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
             await self.guesses.ask_whether_work(collector, line, reading)

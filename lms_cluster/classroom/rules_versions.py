@@ -165,7 +165,7 @@ KEPT_PARTS_VERSION: Final = 14
 LONG_POSTS_VERSION: Final = 14
 """The first post of a thread, and its wording in the FAQ, can have more than 2,000 characters."""
 FAQ_MODERATION_VERSION: Final = 14
-"""Moderation can remove a thread from the FAQ, and has effects if it adds a private thread."""
+"""Moderation can add a thread to the FAQ, and remove it."""
 LATE_STEPS_VERSION: Final = 14
 """A late penalty can have steps, and the course a default. An empty policy means no penalty."""
 UNREAD_PARTS_VERSION: Final = 14

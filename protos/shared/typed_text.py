@@ -47,9 +47,13 @@ def ends_with_question_mark(text: str) -> bool:
     return last in {"?", "？", "؟"}
 
 
+def has_traceback(text: str) -> bool:
+    return _TRACEBACK.search(text) is not None
+
+
 def has_code(text: str) -> bool:
     """Whether the text has source code. The lines that a traceback cites do not count."""
-    if _TRACEBACK.search(text):
+    if has_traceback(text):
         return False
     lines = (line.strip() for line in text.splitlines())
     is_code = (_CODE_LINE.search(line) is not None for line in lines)

@@ -275,8 +275,8 @@ async def test_a_late_answer_is_not_sent_to_the_tutor(course: Course) -> None:
 
 async def test_a_question_that_is_too_long_leaves_no_dialog_open(course: Course) -> None:
     amara = await course.sign_in("amara")
-    shown = await amara.say("why does the leader crash " * 100 + "?")
-    assert shown.startswith("The limit is 2000 characters")
+    shown = await amara.say("why does the leader crash " * 400 + "?")
+    assert shown.startswith("The limit is 10000 characters")
     assert "[Hand in]" in shown
     assert amara.state.dialog is None
 

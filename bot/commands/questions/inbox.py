@@ -302,14 +302,7 @@ async def publish(chat: Chat, values: PublishArgs) -> Reply:
     if proposed := values.get(PREPARED):
         return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
     thread = await chat.lms.thread(values["question"])
-    if thread.staff_reply is None:
-        raise BadValue(
-            _(
-                "No instructor has answered {question}; write the answer to publish.",
-                question=label_of(thread),
-            )
-        )
-    receipt = await chat.lms.moderate(chat.request_id, thread.id, "endorse", thread.staff_reply.number)
+    receipt = await chat.lms.moderate(chat.request_id, thread.id, "publish")
     return saved_card(
         receipt,
         _("The question is in the FAQ"),
@@ -427,7 +420,7 @@ def _inbox_card(chat: Chat, thread: Thread) -> Reply:
     if query and query.is_personal:
         return card(
             f"{personal_threads.headline(query)}, {since}",
-            *personal_threads.message_lines(query, chat.calendar),
+            *personal_threads.message_lines(query, chat.calendar, is_preview=True),
             *_reasons(query),
             buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query.id)],
         )

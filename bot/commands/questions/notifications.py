@@ -16,7 +16,14 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import Text, lines, quote
-from bot.replies.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
+from bot.replies.notices import (
+    EXCERPT_CHARACTERS_MAX,
+    edit_of_event,
+    excerpt_of,
+    new_sentences,
+    of_event,
+    open_item_button,
+)
 from protos import lms_pb2 as lms
 
 
@@ -26,14 +33,18 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice | None:
         return None
     to_files = ((Button(_("Open the attachments"), f"questions:{query.id}"),),) if query.files else ()
     if query.is_personal:
-        details = lines(*personal_threads.message_lines(query, calendar))
+        details = lines(*personal_threads.message_lines(query, calendar, is_preview=True))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
+        if len(query.text) > personal_threads.PREVIEW_CHARACTERS:
+            buttons += ((personal_threads.thread_button(query.id),),)
         return Notice(personal_threads.headline(query), details, (*to_files, *buttons), f"answer:{query.id}")
     button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}").primary
+    is_cut = len(query.text) > EXCERPT_CHARACTERS_MAX
+    to_rest = ((Button(_("Open the question"), f"questions:{query.id}"),),) if is_cut and not to_files else ()
     return Notice(
         _("{pseudonym} asks a question", pseudonym=query.pseudonym),
         lines(excerpt_of(query.text), *file_lines(query.files)),
-        (*to_files, (button,)),
+        (*to_files, (button,), *to_rest),
         f"answer:{query.id}",
     )
 

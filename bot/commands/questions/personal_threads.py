@@ -16,6 +16,7 @@ GRANT, DECLINE = "grant", "decline"
 """The values of /decide, besides a date."""
 ROW_CHARACTERS = 100
 """A question in a list is cut to this length."""
+PREVIEW_CHARACTERS = 2_000
 
 STATES = {
     TimeRequestState.WAITING: N_("waiting"),
@@ -62,12 +63,15 @@ def list_label(query: Query) -> str:
     return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
 
 
-def message_lines(query: Query, calendar: Calendar) -> list[Content]:
-    """The student's whole text, and the dates and the state of a request."""
+def message_lines(query: Query, calendar: Calendar, *, is_preview: bool = False) -> list[Content]:
+    """The student's text, and the dates and the state of a request. A preview cuts a very long text."""
+    text = query.time_request.text if query.time_request else query.text
+    if is_preview:
+        text = phrases.excerpt(text, PREVIEW_CHARACTERS)
     if (request := query.time_request) is None:
-        return [quote(query.text), *file_lines(query.files)]
+        return [quote(text), *file_lines(query.files)]
     requested = _("Requested"), calendar.deadline(request.requested_due)
-    words = [quote(request.text)] if request.text else []
+    words = [quote(text)] if text else []
     if not request.waits:
         return [facts(requested), *words, outcome(request, calendar)]
     return [

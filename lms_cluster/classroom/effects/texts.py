@@ -129,14 +129,9 @@ def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
 
 @effects_of("moderate_thread")
 def _moderating(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effect]:
-    """An approval that names its text needs no effects, and every other step can be undone."""
-    if data.action != lms.MODERATION_ENDORSE or data.text or context.version < FAQ_MODERATION_VERSION:
-        return
-    thread = readable_thread(data.thread_id, context)
-    post = readable_post(thread, data.post, context.author)
-    if post.is_staff_reply and not thread.row.for_class:
-        yield Effect("PUBLISHES_ANSWER", text=post.text)
-        yield from _faq_entry(thread.row, with_answer=False)
+    """An approval names the text that it is for, and every other step can be undone."""
+    if data.action == lms.MODERATION_PUBLISH and context.version >= FAQ_MODERATION_VERSION:
+        yield from _answering(lms.NewAnswer(query_id=data.thread_id, publish=True), context)
 
 
 @effects_of("resolve")

@@ -10,7 +10,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
-from lms_cluster.classroom.questions.answers import endorse, withdraw
+from lms_cluster.classroom.questions.answers import answer, endorse, withdraw
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, LoadedThread, change_post, load_thread
 from lms_cluster.classroom.questions.questions import resolve
 from lms_cluster.classroom.questions.visibility import (
@@ -103,8 +103,8 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_UNENDORSE:
             end_endorsements([thread.row.number])
             Endorsement.delete().where(Endorsement.thread == thread.row).execute()
-        case lms.MODERATION_UNPUBLISH if context.version >= FAQ_MODERATION_VERSION:
-            withdraw(lms.NewWithdrawal(query_id=thread.id), context)
+        case lms.MODERATION_PUBLISH | lms.MODERATION_UNPUBLISH if context.version >= FAQ_MODERATION_VERSION:
+            return _change_faq(thread.id, data, context)
         case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
             require_class_thread(thread)
             thread.change(pinned=data.action == lms.MODERATION_PIN)
@@ -120,8 +120,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
             _show(thread, post, context)
         case _:
             raise invalid_field("action", "UNKNOWN_THREAD_OPTION")
-    # After UNPUBLISH, the tutor must not quote the replies of staff instead.
-    if thread.row.for_class and data.action != lms.MODERATION_UNPUBLISH:
+    if thread.row.for_class:
         update_answer(thread.row.number)
     announce_change(thread, context, to_class=thread.is_public and post.state == SHOWN)
     context.detail = f"{lms.Moderation.Name(data.action).removeprefix('MODERATION_')} {post.number}"
@@ -199,6 +198,17 @@ def _close_reports(thread: LoadedThread, post: Post) -> None:
 def _tell_author(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     if thread.row.for_class and post.author_id is not None and post.author_id != context.author.username:
         context.notify(lms.EVENT_KIND_THREAD_MODERATED, thread.id, Audience.PERSON, post.author_id)
+
+
+def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) -> lms.PostResponse:
+    """The thread itself stays as it is."""
+    if data.action == lms.MODERATION_PUBLISH:
+        context.action = "answer"
+        answer(lms.NewAnswer(query_id=thread_id, publish=True), context)
+    else:
+        context.action = "withdraw"
+        withdraw(lms.NewWithdrawal(query_id=thread_id), context)
+    return context.accepted(lms.Item(id=thread_id))
 
 
 @command(

@@ -97,6 +97,9 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
     else:
         context.action = "send_personal_message" if is_personal else "ask"
         notify_instructors(lms.EVENT_KIND_QUERY_ASKED, row, context)
+    if asks_for_time:
+        # A decision adds no post, so it shows as unread only if the thread is not marked as read.
+        return context.accepted(lms.Item(id=thread.id))
     return _follow(thread, context)
 
 
@@ -173,6 +176,9 @@ def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostRespon
             query_id=thread.id, text=data.text, files=data.files, with_earlier=data.handover.with_earlier
         )
         follow_up(added, context)
+    if data.HasField("handover"):
+        # An endorsement adds no post, so it shows as unread only if the thread is not marked as read.
+        return context.accepted(lms.Item(id=thread.id))
     return _follow(thread, context)
 
 

@@ -14,6 +14,7 @@ from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.pictures import png
 from tests.bot.telegram.server import BotApiServer
+from tests.long_question import LONG_QUESTION
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
@@ -389,3 +390,18 @@ async def test_a_list_of_questions_with_pages_says_how_to_search(
     await enter(ada, "ada")
     ada.say("/questions")
     await ada.hears("To search, type /questions and a few words.")
+
+
+async def test_a_long_question_that_telegram_splits_reaches_the_staff_whole(
+    classroom: SoloClassroom, ada: Person, grace: Person
+) -> None:
+    await enter(ada, "ada")
+    await enter(grace, "grace")
+    lines = f"/ask instructor {LONG_QUESTION}".splitlines()
+    for start in range(0, len(lines), 100):
+        ada.say("\n".join(lines[start : start + 100]))
+    await grace.hears("asks a question")
+    grace.say("/questions Q1")
+    await grace.hears("KeyError")
+    thread = await classroom.client.as_user(await sign_in(classroom.client, "grace")).thread("Q1")
+    assert [post.text for post in thread.posts] == [LONG_QUESTION]

@@ -17,6 +17,7 @@ from tests.documents.test_without_metadata import (
     signed_pdf,
     signed_picture,
 )
+from tests.long_question import LONG_QUESTION
 
 pytestmark = pytest.mark.slow
 
@@ -289,3 +290,11 @@ async def test_a_similar_thread_stops_a_person_and_no_script(room, is_handover) 
             await ada.say("/questions Q1", blocks=True)
             shown = await ada.press("Send")
         assert text_of(shown).startswith("Sent to the instructors" if is_handover else "Asked the")
+
+
+async def test_the_form_takes_a_program_with_its_traceback(room) -> None:
+    ada = await room.open("ada")
+    assert (await result(ada, "thread_form"))["charactersMax"] >= len(LONG_QUESTION)
+    await result(ada, "advice_for_post", text=LONG_QUESTION, isQuestion=True)
+    await result(ada, "start_thread", text=LONG_QUESTION, audience="class")
+    assert await posts(ada) == [LONG_QUESTION]

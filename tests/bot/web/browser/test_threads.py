@@ -8,6 +8,7 @@ from playwright.async_api import expect
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course, png
 from tests.bot.web.test_threads import posts, result
+from tests.long_question import PROGRAM
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -53,7 +54,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
         await expect(tab.view.locator(".is-endorsed")).to_contain_text("Linus")
 
     await ada.view_button("Edit").tap()
-    await ada.view.get_by_label("Your post").fill(f"{QUESTION}\nSolved.")
+    await ada.view.get_by_label("Your post").fill(f"{QUESTION}\n```\n{PROGRAM}\n```\nSolved.")
     await ada.view_button("Save").tap()
     await expect(question).to_contain_text("Edited")
     await ada.check_screen("thread-phone")
