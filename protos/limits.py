@@ -107,6 +107,8 @@ QUIZ_MINUTES_MAX: Final = 7 * 24 * 60
 POLL_SHOWN_MS = 10 * 60_000
 """For so long after its close, pages show a poll's result, and the code of the room is accepted."""
 FREE_ABSENCES_MAX = 100
+REGISTERS_MAX = 8
+REGISTER_CHARACTERS_MAX = 40
 EXTRA_TIME_PERCENT_MAX: Final = 500
 QUIZ_QUESTIONS_MAX: Final = 50
 """The questions that one student gets."""

@@ -178,6 +178,7 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     KIND_LECTURE: _Kind.ValueType  # 1541
     KIND_PREPARED_POLL: _Kind.ValueType  # 1542
     """A list leaves out those that the class, or each of Filter.sections, was asked in this term."""
+    KIND_REGISTER: _Kind.ValueType  # 2160
     KIND_EXTRA_TIME: _Kind.ValueType  # 1401
     """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 
@@ -275,6 +276,7 @@ KIND_LIVE_POLL: Kind.ValueType  # 1540
 KIND_LECTURE: Kind.ValueType  # 1541
 KIND_PREPARED_POLL: Kind.ValueType  # 1542
 """A list leaves out those that the class, or each of Filter.sections, was asked in this term."""
+KIND_REGISTER: Kind.ValueType  # 2160
 KIND_EXTRA_TIME: Kind.ValueType  # 1401
 """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
@@ -3327,6 +3329,7 @@ class LivePoll(_message.Message):
     VOTES_FIELD_NUMBER: _builtins.int
     BARS_FIELD_NUMBER: _builtins.int
     EARLIER_VOTES_FIELD_NUMBER: _builtins.int
+    GRADED_FIELD_NUMBER: _builtins.int
     HAS_CODE_FIELD_NUMBER: _builtins.int
     OWN_FIELD_NUMBER: _builtins.int
     CODE_FIELD_NUMBER: _builtins.int
@@ -3343,6 +3346,8 @@ class LivePoll(_message.Message):
     votes: _builtins.int
     earlier_votes: _builtins.int
     """With `bars`: the votes of the poll that this one repeats."""
+    graded: _builtins.bool
+    """A right answer counts for the grade."""
     has_code: _builtins.bool
     """Attendance needs the code of the room."""
     code: _builtins.str
@@ -3377,6 +3382,7 @@ class LivePoll(_message.Message):
         votes: _builtins.int = ...,
         bars: _abc.Iterable[Global___PollBar] | None = ...,
         earlier_votes: _builtins.int = ...,
+        graded: _builtins.bool = ...,
         has_code: _builtins.bool = ...,
         own: Global___OwnVote | None = ...,
         code: _builtins.str = ...,
@@ -3386,7 +3392,7 @@ class LivePoll(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["closes_at", b"closes_at", "own", b"own", "question", b"question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "bars", b"bars", "closes_at", b"closes_at", "code", b"code", "earlier_votes", b"earlier_votes", "has_code", b"has_code", "hides_answer", b"hides_answer", "lecture_id", b"lecture_id", "next_question", b"next_question", "open", b"open", "own", b"own", "question", b"question", "revision", b"revision", "section", b"section", "votes", b"votes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "bars", b"bars", "closes_at", b"closes_at", "code", b"code", "earlier_votes", b"earlier_votes", "graded", b"graded", "has_code", b"has_code", "hides_answer", b"hides_answer", "lecture_id", b"lecture_id", "next_question", b"next_question", "open", b"open", "own", b"own", "question", b"question", "revision", b"revision", "section", b"section", "votes", b"votes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3521,6 +3527,7 @@ class NewPoll(_message.Message):
     SECTIONS_FIELD_NUMBER: _builtins.int
     HAS_CODE_FIELD_NUMBER: _builtins.int
     IN_GROUP_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     """A question with `choices`, and without a right answer."""
     assignment_id: _builtins.str
@@ -3534,6 +3541,8 @@ class NewPoll(_message.Message):
     """Absent: as in the last lecture."""
     in_group: _builtins.bool
     """For a group chat: it notifies nobody, closes no other poll, gives no attendance, and stays open for the term."""
+    register_id: _builtins.str
+    """Empty: the register of these students' poll in the last hour, or else the first whose `by_section` fits the poll, or else K1."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -3552,10 +3561,11 @@ class NewPoll(_message.Message):
         sections: _abc.Iterable[_builtins.str] | None = ...,
         has_code: _builtins.bool | None = ...,
         in_group: _builtins.bool = ...,
+        register_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "assignment_id", b"assignment_id", "has_code", b"has_code", "poll_id", b"poll_id", "prepared_poll_id", b"prepared_poll_id", "source", b"source", "text", b"text"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "assignment_id", b"assignment_id", "choices", b"choices", "has_code", b"has_code", "in_group", b"in_group", "poll_id", b"poll_id", "prepared_poll_id", b"prepared_poll_id", "question_number", b"question_number", "sections", b"sections", "source", b"source", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_has_code", b"_has_code", "assignment_id", b"assignment_id", "choices", b"choices", "has_code", b"has_code", "in_group", b"in_group", "poll_id", b"poll_id", "prepared_poll_id", b"prepared_poll_id", "question_number", b"question_number", "register_id", b"register_id", "sections", b"sections", "source", b"source", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__has_code: _TypeAlias = _typing.Literal["has_code"]  # noqa: Y015
     _WhichOneofArgType__has_code: _TypeAlias = _typing.Literal["_has_code", b"_has_code"]  # noqa: Y015
@@ -3640,8 +3650,89 @@ class NewVote(_message.Message):
 Global___NewVote: _TypeAlias = NewVote  # noqa: Y015
 
 @_typing.final
+class Register(_message.Message):
+    """A series of meetings with its own column in the gradebook, such as the labs. Every course has the register K1."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    BY_SECTION_FIELD_NUMBER: _builtins.int
+    RIGHT_PERCENT_FIELD_NUMBER: _builtins.int
+    COLUMN_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    by_section: _builtins.bool
+    """Each section has its own meetings."""
+    right_percent: _builtins.int
+    """The share of a meeting's credit that depends on right answers. Only polls that were opened while it was above 0 are graded."""
+    @_builtins.property
+    def column(self) -> Global___AttendanceColumn:
+        """Only for staff."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        by_section: _builtins.bool = ...,
+        right_percent: _builtins.int = ...,
+        column: Global___AttendanceColumn | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["column", b"column"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_section", b"by_section", "column", b"column", "name", b"name", "right_percent", b"right_percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Register: _TypeAlias = Register  # noqa: Y015
+
+@_typing.final
+class NewRegister(_message.Message):
+    """Adds, changes or removes a register. Absent fields stay as they are."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    BY_SECTION_FIELD_NUMBER: _builtins.int
+    RIGHT_PERCENT_FIELD_NUMBER: _builtins.int
+    REMOVED_FIELD_NUMBER: _builtins.int
+    register_id: _builtins.str
+    """Empty for a new one."""
+    name: _builtins.str
+    by_section: _builtins.bool
+    right_percent: _builtins.int
+    removed: _builtins.bool
+    """Refused for K1, and while a meeting of this term counts in the register."""
+    def __init__(
+        self,
+        *,
+        register_id: _builtins.str = ...,
+        name: _builtins.str | None = ...,
+        by_section: _builtins.bool | None = ...,
+        right_percent: _builtins.int | None = ...,
+        removed: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_by_section", b"_by_section", "_name", b"_name", "_right_percent", b"_right_percent", "by_section", b"by_section", "name", b"name", "right_percent", b"right_percent"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_by_section", b"_by_section", "_name", b"_name", "_right_percent", b"_right_percent", "by_section", b"by_section", "name", b"name", "register_id", b"register_id", "removed", b"removed", "right_percent", b"right_percent"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__by_section: _TypeAlias = _typing.Literal["by_section"]  # noqa: Y015
+    _WhichOneofArgType__by_section: _TypeAlias = _typing.Literal["_by_section", b"_by_section"]  # noqa: Y015
+    _WhichOneofReturnType__name: _TypeAlias = _typing.Literal["name"]  # noqa: Y015
+    _WhichOneofArgType__name: _TypeAlias = _typing.Literal["_name", b"_name"]  # noqa: Y015
+    _WhichOneofReturnType__right_percent: _TypeAlias = _typing.Literal["right_percent"]  # noqa: Y015
+    _WhichOneofArgType__right_percent: _TypeAlias = _typing.Literal["_right_percent", b"_right_percent"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__by_section) -> _WhichOneofReturnType__by_section | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__name) -> _WhichOneofReturnType__name | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__right_percent) -> _WhichOneofReturnType__right_percent | None: ...
+
+Global___NewRegister: _TypeAlias = NewRegister  # noqa: Y015
+
+@_typing.final
 class Lecture(_message.Message):
-    """The polls that the same students got within ten hours."""
+    """A meeting of the class or of one section. A list or a poll begins it, and the polls of the next ten hours belong to it."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -3649,12 +3740,17 @@ class Lecture(_message.Message):
     SECTION_FIELD_NUMBER: _builtins.int
     COUNTS_FIELD_NUMBER: _builtins.int
     ATTENDEES_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
+    REGISTER_NAME_FIELD_NUMBER: _builtins.int
     PRESENT_FIELD_NUMBER: _builtins.int
     EXPECTED_FIELD_NUMBER: _builtins.int
     COLUMN_FIELD_NUMBER: _builtins.int
     section: _builtins.str
     counts: _builtins.bool
     """Somebody was present, and staff have not left it out."""
+    register_id: _builtins.str
+    register_name: _builtins.str
+    """Empty if the course has no other register."""
     present: _builtins.int
     """The following are only for staff."""
     expected: _builtins.int
@@ -3673,13 +3769,15 @@ class Lecture(_message.Message):
         section: _builtins.str = ...,
         counts: _builtins.bool = ...,
         attendees: _abc.Iterable[Global___Attendee] | None = ...,
+        register_id: _builtins.str = ...,
+        register_name: _builtins.str = ...,
         present: _builtins.int = ...,
         expected: _builtins.int = ...,
         column: Global___AttendanceColumn | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["column", b"column", "started_at", b"started_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attendees", b"attendees", "column", b"column", "counts", b"counts", "expected", b"expected", "present", b"present", "section", b"section", "started_at", b"started_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attendees", b"attendees", "column", b"column", "counts", b"counts", "expected", b"expected", "present", b"present", "register_id", b"register_id", "register_name", b"register_name", "section", b"section", "started_at", b"started_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3695,6 +3793,8 @@ class Attendee(_message.Message):
     CORRECTED_FIELD_NUMBER: _builtins.int
     POLLS_FIELD_NUMBER: _builtins.int
     ANSWERED_FIELD_NUMBER: _builtins.int
+    GUEST_FIELD_NUMBER: _builtins.int
+    MADE_UP_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     presence: Global___Presence.ValueType
@@ -3702,6 +3802,10 @@ class Attendee(_message.Message):
     polls: _builtins.int
     """The lecture's polls that have any vote, and those of them with a vote of this student."""
     answered: _builtins.int
+    guest: _builtins.bool
+    """From another section. The visit makes up for one absence in the register."""
+    made_up: _builtins.bool
+    """In the list of one student's lectures: a visit to another section has made up for this absence."""
     def __init__(
         self,
         *,
@@ -3711,10 +3815,12 @@ class Attendee(_message.Message):
         corrected: _builtins.bool = ...,
         polls: _builtins.int = ...,
         answered: _builtins.int = ...,
+        guest: _builtins.bool = ...,
+        made_up: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "corrected", b"corrected", "polls", b"polls", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "corrected", b"corrected", "guest", b"guest", "made_up", b"made_up", "polls", b"polls", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3764,10 +3870,13 @@ class NewAttendance(_message.Message):
     STUDENT_FIELD_NUMBER: _builtins.int
     PRESENCE_FIELD_NUMBER: _builtins.int
     COUNTS_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
     lecture_id: _builtins.str
     student: _builtins.str
     presence: Global___Presence.ValueType
     counts: _builtins.bool
+    register_id: _builtins.str
+    """Moves the lecture to this register."""
     def __init__(
         self,
         *,
@@ -3775,16 +3884,92 @@ class NewAttendance(_message.Message):
         student: _builtins.str = ...,
         presence: Global___Presence.ValueType = ...,
         counts: _builtins.bool | None = ...,
+        register_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_counts", b"_counts", "counts", b"counts"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_counts", b"_counts", "counts", b"counts", "lecture_id", b"lecture_id", "presence", b"presence", "student", b"student"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_counts", b"_counts", "counts", b"counts", "lecture_id", b"lecture_id", "presence", b"presence", "register_id", b"register_id", "student", b"student"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__counts: _TypeAlias = _typing.Literal["counts"]  # noqa: Y015
     _WhichOneofArgType__counts: _TypeAlias = _typing.Literal["_counts", b"_counts"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType__counts) -> _WhichOneofReturnType__counts | None: ...
 
 Global___NewAttendance: _TypeAlias = NewAttendance  # noqa: Y015
+
+@_typing.final
+class NewAttendanceMarks(_message.Message):
+    """Marks students at a meeting. The response's item has only the meeting's id."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LECTURE_ID_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    DAY_FIELD_NUMBER: _builtins.int
+    MARKS_FIELD_NUMBER: _builtins.int
+    REST_PRESENT_FIELD_NUMBER: _builtins.int
+    lecture_id: _builtins.str
+    """Empty: the latest meeting with the following register, section and day. If there is none, it begins."""
+    register_id: _builtins.str
+    """Empty: K1."""
+    rest_present: _builtins.bool
+    """Also marks those as present who have no mark and are not present by a poll."""
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most one. None: the whole class."""
+
+    @_builtins.property
+    def day(self) -> _timestamp_pb2.Timestamp:
+        """When the day begins. It must not be in the future."""
+
+    @_builtins.property
+    def marks(self) -> _containers.RepeatedCompositeFieldContainer[Global___AttendanceMark]: ...
+    def __init__(
+        self,
+        *,
+        lecture_id: _builtins.str = ...,
+        register_id: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+        day: _timestamp_pb2.Timestamp | None = ...,
+        marks: _abc.Iterable[Global___AttendanceMark] | None = ...,
+        rest_present: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["day", b"day"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["day", b"day", "lecture_id", b"lecture_id", "marks", b"marks", "register_id", b"register_id", "rest_present", b"rest_present", "sections", b"sections"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewAttendanceMarks: _TypeAlias = NewAttendanceMarks  # noqa: Y015
+
+@_typing.final
+class AttendanceMark(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    PRESENCE_FIELD_NUMBER: _builtins.int
+    SEEN_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    presence: Global___Presence.ValueType
+    """Unspecified: removes the mark, so that the polls decide."""
+    seen: Global___Presence.ValueType
+    """The mark that the author saw; unspecified for none. If the student has another one by now, or cannot be marked, only this entry is skipped."""
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        presence: Global___Presence.ValueType = ...,
+        seen: Global___Presence.ValueType | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_seen", b"_seen", "seen", b"seen"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seen", b"_seen", "presence", b"presence", "seen", b"seen", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__seen: _TypeAlias = _typing.Literal["seen"]  # noqa: Y015
+    _WhichOneofArgType__seen: _TypeAlias = _typing.Literal["_seen", b"_seen"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__seen) -> _WhichOneofReturnType__seen | None: ...
+
+Global___AttendanceMark: _TypeAlias = AttendanceMark  # noqa: Y015
 
 @_typing.final
 class NewAttendanceGrades(_message.Message):
@@ -3796,6 +3981,7 @@ class NewAttendanceGrades(_message.Message):
     POINTS_FIELD_NUMBER: _builtins.int
     FREE_ABSENCES_FIELD_NUMBER: _builtins.int
     POLLS_PERCENT_FIELD_NUMBER: _builtins.int
+    REGISTER_ID_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     """Of the assignment on paper that is used or created if the term has no AttendanceColumn."""
     points: _builtins.int
@@ -3803,6 +3989,8 @@ class NewAttendanceGrades(_message.Message):
     """Absent: as before."""
     polls_percent: _builtins.int
     """The share of a lecture's polls that a student must answer, unless staff have entered the presence. Absent: as before."""
+    register_id: _builtins.str
+    """Empty: K1."""
     def __init__(
         self,
         *,
@@ -3810,10 +3998,11 @@ class NewAttendanceGrades(_message.Message):
         points: _builtins.int = ...,
         free_absences: _builtins.int | None = ...,
         polls_percent: _builtins.int | None = ...,
+        register_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "_polls_percent", b"_polls_percent", "free_absences", b"free_absences", "polls_percent", b"polls_percent"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "_polls_percent", b"_polls_percent", "free_absences", b"free_absences", "points", b"points", "polls_percent", b"polls_percent", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences", "_polls_percent", b"_polls_percent", "free_absences", b"free_absences", "points", b"points", "polls_percent", b"polls_percent", "register_id", b"register_id", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__free_absences: _TypeAlias = _typing.Literal["free_absences"]  # noqa: Y015
     _WhichOneofArgType__free_absences: _TypeAlias = _typing.Literal["_free_absences", b"_free_absences"]  # noqa: Y015
@@ -7324,6 +7513,7 @@ class Item(_message.Message):
     LIVE_POLL_FIELD_NUMBER: _builtins.int
     LECTURE_FIELD_NUMBER: _builtins.int
     PREPARED_POLL_FIELD_NUMBER: _builtins.int
+    REGISTER_FIELD_NUMBER: _builtins.int
     EXTRA_TIME_FIELD_NUMBER: _builtins.int
     STACK_FIELD_NUMBER: _builtins.int
     PAPER_FIELD_NUMBER: _builtins.int
@@ -7437,6 +7627,8 @@ class Item(_message.Message):
     @_builtins.property
     def prepared_poll(self) -> Global___PreparedPoll: ...
     @_builtins.property
+    def register(self) -> Global___Register: ...
+    @_builtins.property
     def extra_time(self) -> Global___ExtraTime: ...
     @_builtins.property
     def stack(self) -> Global___Stack: ...
@@ -7497,15 +7689,16 @@ class Item(_message.Message):
         live_poll: Global___LivePoll | None = ...,
         lecture: Global___Lecture | None = ...,
         prepared_poll: Global___PreparedPoll | None = ...,
+        register: Global___Register | None = ...,
         extra_time: Global___ExtraTime | None = ...,
         stack: Global___Stack | None = ...,
         paper: Global___Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "student_list", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "extra_time", "stack", "paper"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "student_list", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "register", "extra_time", "stack", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -12271,6 +12464,8 @@ class PostRequest(_message.Message):
     ATTENDANCE_FIELD_NUMBER: _builtins.int
     ATTENDANCE_GRADES_FIELD_NUMBER: _builtins.int
     PREPARED_POLL_FIELD_NUMBER: _builtins.int
+    REGISTER_FIELD_NUMBER: _builtins.int
+    ATTENDANCE_MARKS_FIELD_NUMBER: _builtins.int
     ADDED_TIME_FIELD_NUMBER: _builtins.int
     EXTRA_TIME_FIELD_NUMBER: _builtins.int
     TEAM_SUBMISSION_FIELD_NUMBER: _builtins.int
@@ -12489,6 +12684,10 @@ class PostRequest(_message.Message):
     @_builtins.property
     def prepared_poll(self) -> Global___NewPreparedPoll: ...
     @_builtins.property
+    def register(self) -> Global___NewRegister: ...
+    @_builtins.property
+    def attendance_marks(self) -> Global___NewAttendanceMarks: ...
+    @_builtins.property
     def added_time(self) -> Global___NewAddedTime: ...
     @_builtins.property
     def extra_time(self) -> Global___NewExtraTime: ...
@@ -12679,6 +12878,8 @@ class PostRequest(_message.Message):
         attendance: Global___NewAttendance | None = ...,
         attendance_grades: Global___NewAttendanceGrades | None = ...,
         prepared_poll: Global___NewPreparedPoll | None = ...,
+        register: Global___NewRegister | None = ...,
+        attendance_marks: Global___NewAttendanceMarks | None = ...,
         added_time: Global___NewAddedTime | None = ...,
         extra_time: Global___NewExtraTime | None = ...,
         team_submission: Global___NewSubmission | None = ...,
@@ -12745,13 +12946,13 @@ class PostRequest(_message.Message):
         copy_anonymous_files: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_marks", b"attendance_marks", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_marks", b"attendance_marks", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_marks", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

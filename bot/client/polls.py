@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Part, Receipt, Window
-from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence
+from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence, Register
 from protos import lms_pb2
 
 
@@ -50,7 +50,25 @@ class PollCalls(Calls):
         return await self._one(Lecture, lms_pb2.KIND_LECTURE, lecture_id)
 
     async def lectures(self, student: str = "") -> list[Lecture]:
-        return await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+        """Lists the meetings in the order in which they took place."""
+        found = await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+        return sorted(found, key=lambda lecture: lecture.started_at)
+
+    async def registers(self) -> list[Register]:
+        """Every course has at least one register."""
+        return await self._list(Register, lms_pb2.KIND_REGISTER, lms_pb2.Filter())
+
+    async def set_register(self, request_id: str, new: lms_pb2.NewRegister) -> Receipt[Register]:
+        return await self._write(Register, request_id, new)
+
+    async def take_attendance(self, request_id: str, new: lms_pb2.NewAttendanceMarks) -> Receipt[str]:
+        """Returns the id of the meeting."""
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, response.item.id)
+
+    async def move_lecture(self, request_id: str, lecture_id: str, register_id: str) -> Receipt[None]:
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, register_id=register_id)
+        return receipt(await self._post(post_request(request_id, new)), None)
 
     async def set_presence(
         self, request_id: str, lecture_id: str, student: str, presence: Presence

@@ -139,6 +139,7 @@ __all__ = [
     "Rating",
     "Recipient",
     "Regions",
+    "Register",
     "Regrade",
     "RegradeMessage",
     "Replaced",
@@ -381,6 +382,8 @@ class Attendee:
     corrected: bool = False
     polls: int = 0
     answered: int = 0
+    guest: bool = False
+    made_up: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1057,6 +1060,8 @@ class Lecture:
     section: str = ""
     counts: bool = False
     attendees: tuple[Attendee, ...] = ()
+    register_id: str = ""
+    register_name: str = ""
     present: int = 0
     expected: int = 0
     column: AttendanceColumn | None = None
@@ -1095,6 +1100,7 @@ class LivePoll:
     votes: int = 0
     bars: tuple[PollBar, ...] = ()
     earlier_votes: int = 0
+    graded: bool = False
     has_code: bool = False
     own: OwnVote | None = None
     code: str = ""
@@ -1518,6 +1524,15 @@ class Regions:
     name_field: MarkPlace | None = None
     answers: tuple[AnswerPlace, ...] = ()
     name_on_every_page: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Register:
+    id: str = ""
+    name: str = ""
+    by_section: bool = False
+    right_percent: int = 0
+    column: AttendanceColumn | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -77,7 +77,7 @@ LENGTHS: Mapping[str, int] = {
     "own_feedback": limits.FEEDBACK_CHARACTERS_MAX,
     "part": NAME,
     "path": limits.PATH_CHARACTERS_MAX,
-    **dict.fromkeys(("poll_id", "prepared_poll_id", "lecture_id"), NAME),
+    **dict.fromkeys(("poll_id", "prepared_poll_id", "lecture_id", "register_id"), NAME),
     "quotes": limits.TEXT_CHARACTERS_MAX,
     "resolved_names": limits.QUESTION_CHARACTERS_MAX,
     "reason": limits.REGRADE_REASON_CHARACTERS_MAX,
@@ -165,6 +165,7 @@ COUNTS: Mapping[str, int] = {
     "week_ids": limits.WEEKS_MAX + 1,
     **dict.fromkeys(("item_ids", "solution_ids", "solved_ids"), limits.WEEK_ITEMS_MAX),
     "LatePolicy.steps": FEW,
+    "NewAttendanceMarks.marks": CLASS,
     "NewQuiz.questions": limits.QUIZ_POOL_MAX,
     "ReadChunksRequest.sha256": limits.CHUNKS_READ_MAX,
 }

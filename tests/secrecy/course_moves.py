@@ -125,7 +125,8 @@ def publish_scheduled(story: Story) -> None:
     published = story.materials if letter == "M" else story.announcements
     new_id = f"{letter}{len(published) + 1}"
     # It is not published if its author has lost the right.
-    if new_id in story.course.ids("grace", lms.KIND_MATERIAL if letter == "M" else lms.KIND_ANNOUNCEMENT):
+    kind = lms.KIND_MATERIAL if letter == "M" else lms.KIND_ANNOUNCEMENT
+    if new_id in story.course.ids("grace", kind, window={"newest_first": True}):
         note_published(published, new_id, version)
         story.ids.append(new_id)
 

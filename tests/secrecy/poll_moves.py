@@ -48,6 +48,19 @@ def correct_attendance(story: Story) -> None:
 
 
 @move()
+def set_register(story: Story) -> None:
+    """A register belongs to no term, so the students of every term can read its name."""
+    name = story.mark(is_staff, lambda reader: reader.role == lms.ROLE_STUDENT)
+    story.send("set_register", register_id="K1", name=name)
+
+
+@move()
+def take_attendance(story: Story) -> None:
+    mark = {"student": story.pick(story.students).username, "presence": lms.PRESENCE_PRESENT}
+    story.send("take_attendance", lecture_id=_ask(story).live_poll.lecture_id, marks=[mark])
+
+
+@move()
 def grade_attendance(story: Story) -> None:
     """The column is withdrawn at once, because the other moves know no work on paper."""
     task = Task(f"A{len(story.tasks) + 1}", story.term, Content(is_quiz=False), 0, 0, is_running=False)

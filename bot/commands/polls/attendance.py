@@ -8,6 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules, people
+from bot.arguments.registers import translated_name
 from bot.chat import Chat
 from bot.client import AttendanceColumn, Attendee, Lecture, Presence
 from bot.commands.polls import router
@@ -106,6 +107,31 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
         [_row(chat, each.student_name, lecture, each) for each in attendees],
         [button(label, "attendance", f"day={lecture.id}", f"counts={value}")] if lecture.present else [],
     )
+
+
+def _by_register(lectures: Sequence[Lecture]) -> dict[str, list[Lecture]]:
+    """Groups meetings by the name of their register, which is empty if the course has only one."""
+    groups: dict[str, list[Lecture]] = {}
+    for lecture in sorted(lectures, key=lambda lecture: arguments.number_of(lecture.register_id)):
+        groups.setdefault(translated_name(lecture.register_name), []).append(lecture)
+    return groups
+
+
+def _tally(lectures: Sequence[Lecture]) -> str:
+    """Counts the meetings of one student."""
+    seats = [lecture.attendees[0] for lecture in lectures]
+    states = [Presence.PRESENT if seat.made_up else seat.presence for seat in seats if not seat.guest]
+    return " · ".join(f"{word}: {states.count(presence)}" for presence, word in _WORDS.items())
+
+
+async def student_rows(chat: Chat, student: str) -> list[Row]:
+    """Returns a row for each register in which the student had a meeting. It leads to their record."""
+    lectures = [lecture for lecture in await chat.lms.lectures(student) if lecture.counts]
+    record = menu_button("attendance", f"student={student}")
+    return [
+        Row(name or record.label, [_tally(group)], button=record)
+        for name, group in _by_register(lectures).items()
+    ]
 
 
 async def of_student(chat: Chat, student: str = "") -> AttendanceList:

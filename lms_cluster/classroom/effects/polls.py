@@ -11,6 +11,7 @@ from lms_cluster.classroom.polls.attendance_grades import plan_grades
 from protos import lms_pb2 as lms
 
 without_effects("prepare_poll", "open_poll", "change_poll", "vote", "correct_attendance")
+without_effects("set_register", "take_attendance")
 
 
 @effects_of("grade_attendance")

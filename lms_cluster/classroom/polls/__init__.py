@@ -1,1 +1,1 @@
-"""Live polls, and the attendance that follows from them."""
+"""Live polls and attendance."""

@@ -10,19 +10,24 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import STAFF, require_allowed
-from lms_cluster.classroom.polls.lectures import running_lecture, students_of
+from lms_cluster.classroom.polls.lectures import may_begin, running_lecture, students_of
 from lms_cluster.classroom.polls.poll_items import POLL, lecture_of, poll_item
 from lms_cluster.classroom.polls.preparing import existing_prepared_poll
-from lms_cluster.classroom.quiz_content.quiz_questions import check_question, quiz_of
+from lms_cluster.classroom.polls.registers import (
+    current_registers,
+    existing_register,
+    require_fitting_section,
+)
+from lms_cluster.classroom.quiz_content.quiz_questions import check_question, has_right_answer, quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
-from lms_cluster.classroom.section_members import SectionNames, sections_of
+from lms_cluster.classroom.section_members import SectionNames
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.attempts import Attempt, Entry
-from storage.state.models.polls import Attendance, Lecture, Poll
+from storage.state.models.polls import Attendance, Lecture, Poll, Register
 
 OPEN_MS = HOUR_MS
 """A forgotten poll closes by itself."""
@@ -36,7 +41,7 @@ OPEN_IN_GROUP_MS = 365 * DAY_MS
     action="open polls",
     label="{author} opens a poll",
     since=13,
-    new_fields={"NewPoll.prepared_poll_id": 14},
+    new_fields={"NewPoll.prepared_poll_id": 14, "NewPoll.register_id": 14},
 )
 def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -69,7 +74,9 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
         _require_audience(section, context)
         if running := _already_open(poll, section, context.now_ms):
             return context.accepted(poll_item(running, context.author, context.now_ms))
-        lecture = running_lecture(section, context)
+        register = _register_for(data, section, context.now_ms)
+        lecture = running_lecture(register.number, section, context)
+        poll.is_graded = register.right_percent > 0 and _has_hidden_answer(poll, lecture)
         same = Lecture.select(Lecture.number).where(Lecture.section == section)
         closing = Poll.update(is_closed=True, closes_ms=context.now_ms)
         closing.where(Poll.lecture.in_(same), Poll.closes_ms > context.now_ms).execute()
@@ -78,6 +85,27 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
         _switch_code(lecture, poll, data)
         _notify(lms.EVENT_KIND_POLL_OPENED, poll, section, context)
     return context.accepted(poll_item(poll, context.author, context.now_ms))
+
+
+def _register_for(data: lms.NewPoll, section: str, now_ms: int) -> Register:
+    """Chooses as NewPoll.register_id describes, so that nobody is asked in front of the class."""
+    if data.register_id:
+        register = existing_register(data.register_id)
+        require_fitting_section(register, section)
+        return register
+    registers = current_registers()
+    asked = Poll.select(Lecture.register).join(Lecture).where(Poll.past_term == 0, Lecture.section == section)
+    latest = asked.where(Poll.closes_ms > now_ms - HOUR_MS).order_by(Poll.number.desc()).scalar()
+    continued = [row for row in registers if row.number == latest]
+    fitting = [row for row in registers if row.by_section == bool(section)]
+    return (continued or fitting or registers)[0]
+
+
+def _has_hidden_answer(poll: Poll, lecture: Lecture) -> bool:
+    shown = Poll.select().where(
+        Poll.lecture == lecture.number, Poll.content == poll.content, Poll.shows_answer
+    )
+    return has_right_answer(poll.question) and not shown.exists()
 
 
 def _already_open(new: Poll, section: str, now_ms: int) -> Poll | None:
@@ -158,9 +186,7 @@ def _asked_in_lecture(poll_id: str, context: ApplyContext) -> tuple[Poll, Lectur
 
 
 def _require_audience(section: str, context: ApplyContext) -> None:
-    """Assistants can ask those to whom they can send an announcement."""
-    author = context.author
-    if not (author.may(lms.PERMISSION_ANNOUNCEMENTS) or section in sections_of(author.username)):
+    if not may_begin(context.author, section):
         raise lms_error("NOT_OWN_SECTIONS")
 
 

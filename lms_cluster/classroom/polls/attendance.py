@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from peewee import fn
 
 from lms_cluster.classroom.assignments.assignments import existing_student
@@ -20,11 +22,18 @@ from lms_cluster.classroom.polls.lectures import (
     expect,
     seat_of,
 )
+from lms_cluster.classroom.polls.registers import (
+    REGISTER,
+    all_registers,
+    existing_register,
+    register_item,
+    require_fitting_section,
+)
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from storage.state.models.polls import Attendance, Lecture
-from storage.state.sets import among, tuples, update_rows
+from storage.state.sets import among, grouped, tuples, update_rows
 
 
 @command(
@@ -34,13 +43,19 @@ from storage.state.sets import among, tuples, update_rows
     action="correct attendance",
     label="attendance is corrected",
     since=13,
+    new_fields={"NewAttendance.register_id": 14},
 )
 def correct_attendance(data: lms.NewAttendance, context: ApplyContext) -> lms.PostResponse:
     lecture = LECTURE.existing(Lecture, data.lecture_id)
     if data.HasField("counts"):
         lecture.is_left_out = not data.counts
         lecture.save()
-    if data.student or not data.HasField("counts"):
+    if data.register_id:
+        register = existing_register(data.register_id)
+        require_fitting_section(register, lecture.section)
+        lecture.register = register.number
+        lecture.save()
+    if data.student or not (data.HasField("counts") or data.register_id):
         student, fields = existing_student(data.student, lecture.past_term).username, Fields()
         fields.between("presence", data.presence, lms.PRESENCE_PRESENT, lms.PRESENCE_EXCUSED)
         fields.done()
@@ -50,6 +65,35 @@ def correct_attendance(data: lms.NewAttendance, context: ApplyContext) -> lms.Po
         update_rows([Attendance.correction], key, [(data.presence, lecture.number, student)])
     context.object = LECTURE.id(lecture.number)
     return context.accepted()
+
+
+@collection(
+    lms.KIND_REGISTER, ids=REGISTER, see_all=STAFF, see_own=STUDENT, action="see registers of attendance"
+)
+def find_registers(search: Search) -> list[lms.Item]:
+    rows = [
+        row for row in all_registers().values() if not row.is_removed and row.number > int(search.after or 0)
+    ]
+    if search.keys is not None:
+        rows = [row for row in rows if row.number in search.keys]
+    has_columns = not (search.own or search.past_term)
+    return [
+        register_item(row, column_message(row.number) if has_columns else None)
+        for row in rows[: search.limit]
+    ]
+
+
+def _made_up(student: str, counting: list[int]) -> set[int]:
+    """Returns the missed lectures that visits to other sections make up for: a register's earliest ones."""
+    seats = Attendance.select(Lecture.number, Lecture.register, PRESENCE, Attendance.is_guest).join(Lecture)
+    seats = seats.where(Attendance.student == student, among(Attendance.lecture, counting))
+    visits, missed = Counter[int](), []
+    for number, register, presence, is_guest in tuples(seats.order_by(Lecture.started_ms, Lecture.number)):
+        if is_guest:
+            visits[register] += presence == lms.PRESENCE_PRESENT
+        elif presence == lms.PRESENCE_ABSENT:
+            missed.append((register, number))
+    return {number for register, numbers in grouped(missed).items() for number in numbers[: visits[register]]}
 
 
 @collection(
@@ -69,13 +113,18 @@ def find_lectures(search: Search) -> list[lms.Item]:
     if not (rows := list(search.page(query, Lecture.number))):
         return []
     term = rows[0].past_term
-    counting, column = counting_lectures(term), None if search.own or term else column_message()
+    counting, registers = counting_lectures(term), all_registers()
+    used = {row.register for row in rows}
+    columns = {} if search.own or term else {number: column_message(number) for number in used}
+    has_several = sum(number in used or not row.is_removed for number, row in registers.items()) > 1
     lectures = {
         row.number: lms.Lecture(
             started_at=timestamp(row.started_ms),
             section=row.section,
             counts=row.number in counting,
-            column=column,
+            column=columns.get(row.register),
+            register_id=REGISTER.id(row.register),
+            register_name=registers[row.register].name if has_several else "",
         )
         for row in rows
     }
@@ -86,10 +135,13 @@ def find_lectures(search: Search) -> list[lms.Item]:
         for number, present, expected in tuples(sums.group_by(Attendance.lecture)):
             lectures[number].present, lectures[number].expected = present, expected
     if student or search.in_full:
-        seats = seats.select_extend(Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED)
+        seats = seats.select_extend(
+            Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED, Attendance.is_guest
+        )
         found = tuples(seats.order_by(Attendance.student))
         names = shown_names(row[1] for row in found)
-        for number, username, presence, correction, polls, answered in found:
+        made_up = _made_up(student, counting) if student else ()
+        for number, username, presence, correction, polls, answered, is_guest in found:
             lectures[number].attendees.add(
                 student=username,
                 student_name=names[username],
@@ -97,5 +149,7 @@ def find_lectures(search: Search) -> list[lms.Item]:
                 corrected=bool(correction),
                 polls=polls,
                 answered=answered,
+                guest=bool(is_guest),
+                made_up=number in made_up,
             )
     return [lms.Item(id=LECTURE.id(number), lecture=data) for number, data in lectures.items()]

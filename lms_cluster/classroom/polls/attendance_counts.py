@@ -1,4 +1,4 @@
-"""How often each student was present."""
+"""Counts the meetings that each student has attended and missed."""
 
 from __future__ import annotations
 
@@ -13,13 +13,28 @@ from storage.state.sets import among, tuples
 
 
 class Counts(NamedTuple):
-    present: int
-    absent: int
-    excused: int
+    present: int = 0
+    absent: int = 0
+    excused: int = 0
 
 
 def attendance_counts(past_term: int = 0, register: int | None = None) -> dict[str, Counts]:
-    states = lms.PRESENCE_PRESENT, lms.PRESENCE_ABSENT, lms.PRESENCE_EXCUSED
-    sums = Attendance.select(Attendance.student, *(fn.SUM(PRESENCE.in_([state])) for state in states))
-    sums = sums.join(Lecture).where(among(Attendance.lecture, counting_lectures(past_term)))
-    return {student: Counts(*counts) for student, *counts in tuples(sums.group_by(Attendance.student))}
+    """Returns the counts by username, in one register or in all. Students who were expected nowhere are left
+    out. A visit to another section makes up for one absence in the same register."""
+    is_expected = ~Attendance.is_guest
+    sums = Attendance.select(
+        Attendance.student,
+        fn.SUM(is_expected),
+        fn.SUM(is_expected & (Attendance.correction == lms.PRESENCE_EXCUSED)),
+        fn.SUM(PRESENCE == lms.PRESENCE_PRESENT),
+    )
+    sums = sums.join(Lecture).where(among(Attendance.lecture, counting_lectures(past_term, register)))
+    counts: dict[str, Counts] = {}
+    for student, expected, excused, attended in tuples(sums.group_by(Attendance.student, Lecture.register)):
+        if expected:
+            present, before = min(attended, expected - excused), counts.get(student, Counts())
+            absent = expected - excused - present
+            counts[student] = Counts(
+                before.present + present, before.absent + absent, before.excused + excused
+            )
+    return counts

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from peewee import fn
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.gradebook.grade_import import import_rows
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE, counting_lectures, students_of
+from lms_cluster.classroom.polls.attendance_credit import records_at
+from lms_cluster.classroom.polls.lectures import counting_lectures, students_of
+from lms_cluster.classroom.polls.registers import existing_register
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -20,12 +20,13 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import FREE_ABSENCES_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
-from storage.state.models.polls import Attendance, AttendanceGrading, Lecture
+from storage.state.models.polls import AttendanceGrading, Lecture
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, tuples, values
+from storage.state.sets import values
 
 
 class Plan(NamedTuple):
+    register: int
     assignment: Assignment | None
     free_absences: int
     polls_percent: int
@@ -35,16 +36,22 @@ class Plan(NamedTuple):
     """The students whose grade staff have entered."""
 
 
-def _last_grading() -> AttendanceGrading | None:
+def _last_grading(register: int) -> AttendanceGrading | None:
     last: AttendanceGrading | None = (
-        AttendanceGrading.select().order_by(AttendanceGrading.number.desc()).first()
+        AttendanceGrading.select()
+        .where(AttendanceGrading.register == register)
+        .order_by(AttendanceGrading.number.desc())
+        .first()
     )
     return last
 
 
-def _column(last: AttendanceGrading | None, title: str = "") -> Assignment | None:
+def _column(register: int, last: AttendanceGrading | None, title: str = "") -> Assignment | None:
     """A new term has a copy of the last one's, with the same title."""
-    current = Assignment.select().order_by(Assignment.number)
+    of_others = AttendanceGrading.select(AttendanceGrading.assignment).where(
+        AttendanceGrading.register != register
+    )
+    current = Assignment.select().where(Assignment.number.not_in(of_others)).order_by(Assignment.number)
     rows = list(
         current.where(
             Assignment.past_term == 0, Assignment.on_paper, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED
@@ -55,9 +62,9 @@ def _column(last: AttendanceGrading | None, title: str = "") -> Assignment | Non
     return next((row for row in rows if row.title in (title, last and last.assignment.title)), None)
 
 
-def column_message() -> lms.AttendanceColumn | None:
-    last = _last_grading()
-    if last is None or (assignment := _column(last)) is None:
+def column_message(register: int) -> lms.AttendanceColumn | None:
+    last = _last_grading(register)
+    if last is None or (assignment := _column(register, last)) is None:
         return None
     return lms.AttendanceColumn(
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
@@ -68,38 +75,29 @@ def column_message() -> lms.AttendanceColumn | None:
     )
 
 
-def _earned(maximum: int, present: int, needed: int) -> int:
-    """In hundredths of a point, rounded half up."""
-    return maximum if present >= needed else (2 * maximum * present + needed) // (2 * needed)
-
-
 def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     """Only reads. Raises LmsError."""
-    fields, last = Fields(), _last_grading()
+    register = existing_register(data.register_id)
+    fields, last = Fields(), _last_grading(register.number)
     check_task(lms.NewAssignment(title=data.title, points=data.points), fields)
     fields.points("free_absences", data.free_absences, FREE_ABSENCES_MAX)
     fields.between("polls_percent", data.polls_percent, 0, 100)
     fields.done()
-    if not (lectures := counting_lectures()):
+    if not (lectures := counting_lectures(register=register.number)):
         raise lms_error("NO_ATTENDANCE")
-    assignment = _column(last, data.title)
+    assignment = _column(register.number, last, data.title)
     number = assignment.number if assignment else 0
     if assignment and assignment.points != data.points:
         raise lms_error("ATTENDANCE_POINTS", assignment=ids.ASSIGNMENT.id(number), points=assignment.points)
     free = last.free_absences if last and not data.HasField("free_absences") else data.free_absences
     percent = last.polls_percent if last and not data.HasField("polls_percent") else data.polls_percent
-    has_credit = PRESENCE == lms.PRESENCE_PRESENT
-    if percent:
-        has_credit &= (Attendance.correction > 0) | (percent * POLLS <= 100 * ANSWERED)
-    sums = Attendance.select(Attendance.student, fn.SUM(has_credit), fn.SUM(PRESENCE != lms.PRESENCE_EXCUSED))
-    sums = sums.join(Lecture).where(among(Attendance.lecture, lectures)).group_by(Attendance.student)
-    counts = {row[0]: row[1:] for row in tuples(sums)}
+    records = records_at(lectures, percent, register.right_percent)
     stored = {each.student: each for each in newest_grades(Submission.assignment == number).values()}
     own_times = set(values(AttendanceGrading.select(AttendanceGrading.graded_ms)))
-    plan = Plan(assignment, free, percent, [], [])
+    plan = Plan(register.number, assignment, free, percent, [], [])
     for student in students_of(""):
-        (present, expected), old = counts.get(student, (0, 0)), stored.get(student)
-        earned = _earned(100 * data.points, present, expected - free) if expected else 0
+        expected, old = records[student].expected, stored.get(student)
+        earned = records[student].earned(100 * data.points, free) if expected else 0
         if old and (old.earned, old.excused) == (earned, not expected):
             continue
         if old and old.graded_ms not in own_times:
@@ -120,16 +118,18 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     action="grade attendance",
     label="attendance is graded",
     since=13,
+    new_fields={"NewAttendanceGrades.register_id": 14},
 )
 def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lms.PostResponse:
     plan = plan_grades(data)
-    began_ms = Lecture.get_by_id(counting_lectures()[0]).started_ms
+    began_ms = Lecture.get_by_id(counting_lectures(register=plan.register)[0]).started_ms
     new = lms.NewAssignment(title=data.title, points=data.points, due=timestamp(began_ms), on_paper=True)
     assignment = plan.assignment or add_assignment(new, (), context)
     context.object = ids.ASSIGNMENT.id(assignment.number)
     for grade in plan.grades:
         grade.assignment_id = context.object
     AttendanceGrading.create(
+        register=plan.register,
         assignment=assignment,
         free_absences=plan.free_absences,
         polls_percent=plan.polls_percent,

@@ -1,16 +1,18 @@
-"""Which polls make a lecture, and who was present at it."""
+"""How a meeting begins, and who was present at it. The contract calls every meeting a lecture."""
 
 from __future__ import annotations
 
 import hashlib
 from typing import NamedTuple
 
-from peewee import Case, fn
+from peewee import Case, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.section_members import members
+from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.rules_versions import REGISTERS_VERSION
+from lms_cluster.classroom.section_members import members, sections_of
 from lms_cluster.classroom.times import HOUR_MS
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
@@ -51,17 +53,37 @@ def students_of(section: str) -> list[str]:
     return values(query.where(User.username.in_(members([section]))) if section else query)
 
 
-def running_lecture(section: str, context: ApplyContext) -> Lecture:
+def may_begin(author: Principal, section: str) -> bool:
+    """Assistants can begin a meeting of those to whom they can send an announcement."""
+    return author.may(lms.PERMISSION_ANNOUNCEMENTS) or section in sections_of(author.username)
+
+
+def lectures_of(register: int, section: str, context: ApplyContext) -> ModelSelect[Lecture]:
+    """Selects this term's meetings of the same students in a register, the latest first."""
+    query = Lecture.select().where(
+        Lecture.past_term == 0, Lecture.register == register, Lecture.section == section
+    )
+    if context.version < REGISTERS_VERSION:
+        return query.order_by(Lecture.number.desc())
+    return query.order_by(Lecture.started_ms.desc(), Lecture.number.desc())
+
+
+def running_lecture(register: int, section: str, context: ApplyContext) -> Lecture:
     """Begins one if there is none."""
-    earlier = Lecture.select().where(Lecture.past_term == 0, Lecture.section == section)
-    last: Lecture | None = earlier.order_by(Lecture.number.desc()).first()
+    last: Lecture | None = lectures_of(register, section, context).first()
     if last and context.now_ms < last.started_ms + LECTURE_MS:
         return last
+    return begin_lecture(register, section, context.now_ms, context)
+
+
+def begin_lecture(register: int, section: str, started_ms: int, context: ApplyContext) -> Lecture:
+    last: Lecture | None = lectures_of(register, section, context).first()
     # Apply has no random numbers, but no student knows the author's session.
     digest = hashlib.sha256(context.token_sha256 + str(context.index).encode()).digest()
     lecture = Lecture.create(
         section=section,
-        started_ms=context.now_ms,
+        register=register,
+        started_ms=started_ms,
         code=str(1000 + int.from_bytes(digest) % 9000),
         has_code=bool(last and last.has_code),
     )
@@ -86,10 +108,12 @@ def seat_of(lecture: Lecture, student: str) -> Seat | None:
     return next(map(Seat._make, _seat.tuples(lecture.number, student).fetchall()), None)
 
 
-def counting_lectures(past_term: int = 0) -> list[int]:
+def counting_lectures(past_term: int = 0, register: int | None = None) -> list[int]:
     """One without anybody present does not count, so trying a poll out harms nobody."""
     present = Attendance.select(Attendance.student).where(
         Attendance.lecture == Lecture.number, PRESENCE == lms.PRESENCE_PRESENT
     )
     query = Lecture.select(Lecture.number).order_by(Lecture.number)
+    if register is not None:
+        query = query.where(Lecture.register == register)
     return values(query.where(Lecture.past_term == past_term, ~Lecture.is_left_out, fn.EXISTS(present)))

@@ -103,6 +103,7 @@ def poll_item(row: Poll, reader: Principal | None, now_ms: int) -> lms.Item:
         closes_at=timestamp(row.closes_ms),
         open=row.is_open(now_ms),
         revision=row.revision,
+        graded=row.is_graded,
         votes=_count.tuples(row.number).fetchall()[0][0],
     )
     if lecture:

@@ -16,6 +16,8 @@ from lms_cluster.classroom.assignments.shown_questions import request_as_sent
 from lms_cluster.classroom.autograding.run_items import find_test_runs
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
+from lms_cluster.classroom.polls.lectures import PRESENCE
+from lms_cluster.classroom.polls.registers import all_registers
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.quiz_content.quiz_questions import chosen, stored_choices
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work
@@ -33,6 +35,7 @@ from storage.state.models.grading_queue import Comment
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.personal_messages import TimeRequest
+from storage.state.models.polls import Attendance, Lecture
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.models.teams import Team
 from storage.state.models.threads import IS_ANSWER, Post, Thread
@@ -75,6 +78,7 @@ def own_data(principal: Principal, now_ms: int) -> bytes:
             for row in tuples(rows.select(*(column.value for column in columns)))
         ]
     _hide_written_order(tables)
+    _describe_meetings(tables["attendance"], principal.username)
     tables["test_run"] = list(_test_runs(principal, now_ms))
     return json.dumps({name: rows for name, rows in tables.items() if rows}, ensure_ascii=False).encode()
 
@@ -95,6 +99,18 @@ def _hide_written_order(tables: Mapping[str, list[dict[str, Any]]]) -> None:
         late = LateAnswer.get_by_id(row["number"])
         sent = request_as_sent(late.attempt.assignment, late.attempt, late.data)
         row["request"] = MessageToDict(sent, preserving_proto_field_name=True)
+
+
+def _describe_meetings(rows: list[dict[str, Any]], username: str) -> None:
+    """Adds the register, the time and the result to each row of attendance."""
+    seats = Attendance.select(Lecture.register, Lecture.section, Lecture.started_ms, PRESENCE).join(Lecture)
+    meetings = tuples(seats.where(Attendance.student == username).order_by(Lecture.number))
+    registers = all_registers()
+    for row, (register, section, started_ms, presence) in zip(rows, meetings, strict=True):
+        row.update(
+            _items(Lecture.started_ms, started_ms, {}), register=registers[register].name, section=section
+        )
+        row["presence"] = lms.Presence.Name(presence).removeprefix("PRESENCE_").lower()
 
 
 def _test_runs(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]:

@@ -20,8 +20,27 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from storage.state.personal import SHARED, Fate, Owned, impersonal, written
 
+FIRST_REGISTER = 1
+"""Every course has it. It gets a row only when staff change it."""
+
+
+class Register(BaseModel):
+    """A series of meetings, such as the labs. It belongs to no term, so the next class has it too."""
+
+    number = AutoField()
+    name = written(TextField())
+    by_section = BooleanField(default=False)
+    right_percent = IntegerField(default=0)
+    is_removed = BooleanField(default=False)
+    """The row stays for the meetings of past terms."""
+
+    class Meta:
+        since = 13
+
 
 class Lecture(BaseModel):
+    """A meeting of the class or of one section."""
+
     number = AutoField()
     past_term = IntegerField(default=0)
     section = impersonal(TextField())
@@ -30,6 +49,7 @@ class Lecture(BaseModel):
     code = impersonal(TextField())
     has_code = BooleanField(default=False)
     is_left_out = BooleanField(default=False)
+    register = since(13, IntegerField(default=FIRST_REGISTER))
 
     class Meta:
         since = 12
@@ -74,6 +94,8 @@ class Poll(BaseModel):
     revision = BigIntegerField()
     prepared = since(13, IntegerField(default=0))
     """The number of the prepared poll that it was opened from, or 0."""
+    is_graded = since(13, BooleanField(default=False))
+    """Students were told that a right answer counts."""
 
     class Meta:
         since = 12
@@ -96,6 +118,8 @@ class Attendance(BaseModel):
     wrong_codes = IntegerField(default=0)
     correction = IntegerField(default=0)
     """The lms.v1.Presence that staff have set, or 0."""
+    is_guest = since(13, BooleanField(default=False))
+    """The student came from another section, and was not expected."""
 
     class Meta:
         since = 12
@@ -111,6 +135,7 @@ class AttendanceGrading(BaseModel):
     free_absences = IntegerField()
     graded_ms = PastTimeField()
     polls_percent = IntegerField(default=0)
+    register = since(13, IntegerField(default=FIRST_REGISTER))
 
     class Meta:
         since = 12

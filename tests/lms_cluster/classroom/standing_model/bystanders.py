@@ -58,6 +58,8 @@ def _grading(run: Run) -> Iterator[Example]:
     yield "ann", "vote", {"poll_id": "L1", "choices": [0]}
     yield "grace", "change_poll", {"poll_id": "L1", "close": True}
     yield "grace", "correct_attendance", {"lecture_id": "D1", "counts": False}
+    yield "grace", "set_register", {"name": "Labs"}
+    yield "grace", "take_attendance", {"lecture_id": "D1", "rest_present": True}
 
 
 def _autograding(run: Run) -> Iterator[Example]:

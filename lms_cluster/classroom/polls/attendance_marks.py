@@ -1,0 +1,102 @@
+"""Staff take attendance from a list."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.polls.lectures import LECTURE, PRESENCE, begin_lecture, lectures_of, may_begin
+from lms_cluster.classroom.polls.registers import existing_register, require_fitting_section
+from lms_cluster.classroom.section_members import SectionNames, members
+from lms_cluster.classroom.times import DAY_MS, instant_ms
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from storage.state.models.polls import Attendance, Lecture
+from storage.state.sets import delete_rows, insert_rows, tuples, update_rows, values
+
+_KEY = Attendance.lecture, Attendance.student
+
+
+@command(
+    "take_attendance",
+    posted="attendance_marks",
+    roles=STAFF,
+    action="take attendance",
+    label="attendance is taken",
+    since=14,
+)
+def take_attendance(data: lms.NewAttendanceMarks, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields(named_max=1)
+    for mark in data.marks:
+        fields.between("presence", mark.presence, lms.PRESENCE_UNSPECIFIED, lms.PRESENCE_EXCUSED)
+    fields.done()
+    lecture = (
+        LECTURE.existing(Lecture, data.lecture_id) if data.lecture_id else _lecture_on_day(data, context)
+    )
+    _store_marks(lecture, data.marks)
+    if data.rest_present:
+        absent = Attendance.select(Attendance.student).join(Lecture).where(PRESENCE == lms.PRESENCE_ABSENT)
+        rest = values(absent.where(Attendance.lecture == lecture.number, Attendance.correction == 0))
+        update_rows(
+            [Attendance.correction],
+            _KEY,
+            [(lms.PRESENCE_PRESENT, lecture.number, student) for student in rest],
+        )
+    return context.accepted(lms.Item(id=LECTURE.id(lecture.number)))
+
+
+def _lecture_on_day(data: lms.NewAttendanceMarks, context: ApplyContext) -> Lecture:
+    """Two people who begin the same list get the same meeting."""
+    fields, register = Fields(), existing_register(data.register_id)
+    fields.at_most("sections", len(data.sections), 1)
+    section = "".join(SectionNames().existing(fields, "sections", data.sections))
+    fields.done()
+    if not (day_ms := instant_ms(data.day)):
+        raise invalid_field("day", "NOT_A_TIME")
+    if day_ms > context.now_ms:
+        raise lms_error("MEETING_IN_FUTURE")
+    is_on_day = Lecture.started_ms.between(day_ms, day_ms + DAY_MS - 1)
+    found: Lecture | None = lectures_of(register.number, section, context).where(is_on_day).first()
+    if found:
+        return found
+    require_fitting_section(register, section)
+    if not may_begin(context.author, section):
+        raise lms_error("NOT_OWN_MEETING")
+    # A meeting of an earlier day begins at noon, so that no poll of the next morning joins it.
+    started_ms = context.now_ms if context.now_ms < day_ms + DAY_MS else day_ms + DAY_MS // 2
+    return begin_lecture(register.number, section, started_ms, context)
+
+
+def _store_marks(lecture: Lecture, marks: Sequence[lms.AttendanceMark]) -> None:
+    seats = Attendance.select(Attendance.student, Attendance.correction, Attendance.is_guest)
+    rows = tuples(seats.where(Attendance.lecture == lecture.number))
+    stored = {student: correction for student, correction, _ in rows}
+    in_class = set(values(class_list(lecture.past_term)))
+    in_section = set(values(members([lecture.section], lecture.past_term))) if lecture.section else in_class
+    guests = (in_class - in_section - stored.keys()) | {student for student, _, is_guest in rows if is_guest}
+    wanted: dict[str, int] = {}
+    for mark in marks:
+        student = mark.student
+        if mark.HasField("seen"):
+            if student not in in_class or mark.seen != wanted.get(student, stored.get(student, 0)):
+                continue
+        elif student not in in_class:
+            raise lms_error("NO_SUCH_ITEM", kind="student", id=student)
+        elif student in guests and student not in stored and mark.presence != lms.PRESENCE_PRESENT:
+            raise lms_error("OTHER_SECTIONS_MEETING", student=student, section=lecture.section)
+        wanted[student] = mark.presence
+    added, changed, removed = [], [], []
+    for student, presence in wanted.items():
+        if student in guests and presence != lms.PRESENCE_PRESENT:
+            removed.append((lecture.number, student))
+        elif student in stored:
+            changed.append((presence, lecture.number, student))
+        elif presence:
+            added.append((presence, student in guests, lecture.number, student))
+    delete_rows(_KEY, removed)
+    update_rows([Attendance.correction], _KEY, changed)
+    insert_rows((Attendance.correction, Attendance.is_guest, *_KEY), added)
