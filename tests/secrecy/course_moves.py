@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import HASH, at, token
 from tests.secrecy.coursework_moves import dates, random_times, running
@@ -126,7 +128,8 @@ def publish_scheduled(story: Story) -> None:
     new_id = f"{letter}{len(published) + 1}"
     # It is not published if its author has lost the right.
     kind = lms.KIND_MATERIAL if letter == "M" else lms.KIND_ANNOUNCEMENT
-    if new_id in story.course.ids("grace", kind, window={"newest_first": True}):
+    with suppress(LmsError):
+        story.course.one("grace", kind, new_id)
         note_published(published, new_id, version)
         story.ids.append(new_id)
 
