@@ -22,6 +22,7 @@ from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, o
 from lms_cluster.classroom.quiz_content.quiz_questions import chosen, stored_choices
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, draws_of_work
 from lms_cluster.classroom.submissions.submissions import is_unreturned_paper
+from lms_cluster.classroom.times import utc
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import BaseModel
@@ -107,9 +108,7 @@ def _describe_meetings(rows: list[dict[str, Any]], username: str) -> None:
     meetings = tuples(seats.where(Attendance.student == username).order_by(Lecture.number))
     registers = all_registers()
     for row, (register, section, started_ms, presence) in zip(rows, meetings, strict=True):
-        row.update(
-            _items(Lecture.started_ms, started_ms, {}), register=registers[register].name, section=section
-        )
+        row.update(started_at=utc(started_ms).isoformat(), register=registers[register].name, section=section)
         row["presence"] = lms.Presence.Name(presence).removeprefix("PRESENCE_").lower()
 
 
