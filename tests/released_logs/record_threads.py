@@ -26,8 +26,8 @@ class ThreadSteps:
         self.course.assignment(due_ms=self.course.now_ms + 500 * HOUR_MS)
         self.course.submission("ann", "A1")
         self.files = {name: self.course.upload(name, name.encode()) for name in ("grace", "alan", *STUDENTS)}
-        steps = [self.message, self.resolve, self.mark, self.complete]
-        steps += 2 * [self.start, self.follow_up, self.answer, self.edit, self.rate, self.reword]
+        steps = [self.message, self.resolve, self.complete]
+        steps += 2 * [self.start, self.mark, self.follow_up, self.answer, self.edit, self.rate, self.reword]
         steps += 3 * [self.ask, self.review] + 4 * [self.reply, self.moderate]
         changes = (self.replace_material, self.erase, self.erase, self.start_term, self.erase)
         for tenths, change in zip((4, 5, 7, 9, 10), changes, strict=True):
@@ -182,7 +182,10 @@ class ThreadSteps:
     def mark(self):
         student, thread = self.pick(*self.students), self.recent(self.of_class)
         self.post(student, mark_thread={"thread_id": thread, "read": True, "follow": True})
-        self.post(student, **{self.pick("report_post", "delete_posts"): {"thread_id": thread}})
+        if self.pick(True, False):
+            self.post(student, report_post={"thread_id": thread})
+        else:
+            self.post(self.pick(student, self.askers[thread]), delete_posts={"thread_id": thread})
         self.post(set_forum_mode={"mode": self.pick(*2 * [lms.FORUM_MODE_OPEN], lms.FORUM_MODE_HELD)})
 
     def replace_material(self):

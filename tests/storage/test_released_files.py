@@ -12,7 +12,7 @@ import pytest
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
-from lms_cluster.classroom.questions.answers import find_faq
+from lms_cluster.classroom.questions.faq import find_faq
 from lms_cluster.classroom.questions.questions import find_questions
 from lms_cluster.classroom.questions.turns import turn_of
 from lms_cluster.classroom.state_machine import apply_command

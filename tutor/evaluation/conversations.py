@@ -18,8 +18,8 @@ from typing import Any
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.questions.answers import record_tutor_answer
 from lms_cluster.classroom.questions.posts import create_thread
+from lms_cluster.classroom.questions.tutor_replies import record_tutor_answer
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.tutor_client.asking import ask_tutor
@@ -145,7 +145,11 @@ async def _play(conversations: dict[str, list[LabelledTurn]], tutor: Pipeline) -
                 began = time.monotonic()
                 text = (await corrector.correct(turn.say, Deadline.after(SECONDS))).text
                 row = create_thread(
-                    student, text, NOW_MS, audience=lms.THREAD_AUDIENCE_ASKER, recipient=lms.RECIPIENT_TUTOR
+                    student.username,
+                    text,
+                    NOW_MS,
+                    audience=lms.THREAD_AUDIENCE_ASKER,
+                    recipient=lms.RECIPIENT_TUTOR,
                 )
                 TutorTurn.create(thread=row)
                 (query,) = pending_tutor_queries()

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.questions.answers import record_tutor_answer
 from lms_cluster.classroom.questions.conversations import conversation_for
 from lms_cluster.classroom.questions.posts import create_thread
+from lms_cluster.classroom.questions.tutor_replies import record_tutor_answer
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer

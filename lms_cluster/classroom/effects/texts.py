@@ -10,7 +10,7 @@ from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
-from lms_cluster.classroom.questions.answers import staff_answer_at, text_to_reword
+from lms_cluster.classroom.questions.faq import text_to_reword
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.posts import posts_of
 from lms_cluster.classroom.questions.visibility import (
@@ -22,7 +22,7 @@ from lms_cluster.classroom.questions.visibility import (
     shared_question,
 )
 from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION
-from lms_cluster.classroom.threads.writing import as_answer
+from lms_cluster.classroom.threads.released_calls import as_reply, staff_answer_at
 from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_number
 from protos import lms_pb2 as lms
@@ -108,11 +108,14 @@ def _setting_contact(data: lms.NewSupportContact, context: ApplyContext) -> Iter
 
 @effects_of("answer")
 def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
-    thread = readable_question(data.query_id, context.author)
-    if data.publish:
+    yield from _replying_as_staff(readable_question(data.query_id, context.author), as_reply(data))
+
+
+def _replying_as_staff(thread: Thread, data: lms.NewReply) -> Iterator[Effect]:
+    if data.endorse:
         yield from _faq_entry(thread, with_answer=not (data.text or data.files))
     if data.text:
-        questions = [thread, *named_questions("same_query_ids", data.same_query_ids)]
+        questions = [thread, *named_questions("same_query_ids", data.gap.same_query_ids)]
         for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
             yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
 
@@ -122,16 +125,16 @@ def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
     if not context.author.is_staff or existing_question(data.thread_id).for_class:
         return
     if data.corrects_tutor:
-        yield from _correcting(lms.NewCorrection(query_id=data.thread_id), context)
+        yield from _correcting_tutor(shared_question(data.thread_id, context.author))
     else:
-        yield from _answering(as_answer(data), context)
+        yield from _replying_as_staff(readable_question(data.thread_id, context.author), data)
 
 
 @effects_of("moderate_thread")
 def _moderating(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effect]:
     """An approval names the text that it is for, and every other step can be undone."""
     if data.action == lms.MODERATION_PUBLISH and context.version >= FAQ_MODERATION_VERSION:
-        yield from _answering(lms.NewAnswer(query_id=data.thread_id, publish=True), context)
+        yield from _faq_entry(readable_question(data.thread_id, context.author), with_answer=True)
 
 
 @effects_of("resolve")
@@ -146,7 +149,10 @@ def _resolving(data: lms.NewResolution, context: ApplyContext) -> Iterator[Effec
 
 @effects_of("correct")
 def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
-    thread = shared_question(data.query_id, context.author)
+    yield from _correcting_tutor(shared_question(data.query_id, context.author))
+
+
+def _correcting_tutor(thread: Thread) -> Iterator[Effect]:
     if not thread.private:
         yield from _faq_entry(thread, with_answer=False)
 

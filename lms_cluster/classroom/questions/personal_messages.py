@@ -1,4 +1,4 @@
-"""Personal messages to the instructors, and their decisions on requests for more time."""
+"""Requests for more time in personal messages, and the decisions on them."""
 
 from __future__ import annotations
 
@@ -9,43 +9,19 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_ms_for
 from lms_cluster.classroom.deadlines.time_requests import WAITING, close_request, waiting_request
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.operations import AuditPolicy, command
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.query_items import question_item
-from lms_cluster.classroom.questions.questions import notify_instructors, require_below_limit, store_question
 from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.times import timestamp, utc
-from lms_cluster.classroom.validation import Fields, first_post_max, require_text
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.personal_messages import TimeRequest
-from storage.state.models.threads import ShownAs, Thread
+from storage.state.models.threads import Thread
 
 GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLINED
-
-
-@command(
-    "send_personal_message",
-    posted="personal_message",
-    roles=STUDENT,
-    action="send personal messages",
-    label="somebody asks a question",
-    audit=AuditPolicy.NAMELESS,
-    since=10,
-)
-def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
-    """With an assignment and a date, it is a request for more time."""
-    asks_for_time = bool(data.assignment_id) or data.HasField("due")
-    require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
-    require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
-    thread = store_question(
-        data, context, audience=lms.THREAD_AUDIENCE_INSTRUCTORS, private=True, shown_as=ShownAs.IMPLIED_NAME
-    )
-    if asks_for_time:
-        add_time_request(thread, data, context)
-    notify_instructors(lms.EVENT_KIND_QUERY_ASKED, thread, context)
-    return context.accepted(question_item(thread, own=True))
 
 
 def add_time_request(

@@ -1,5 +1,4 @@
-"""Questions: threads of a question, its answers and follow-ups. Nothing here reveals who asked an
-anonymous one."""
+"""Private threads: what their askers do, and which of them wait. Nothing here reveals an anonymous asker."""
 
 from __future__ import annotations
 
@@ -182,18 +181,8 @@ def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:
     return next((kind.id(number) for kind in kinds if (number := kind.number(data.opened_id))), "")
 
 
-@command(
-    "follow_up",
-    posted="follow_up",
-    roles=STUDENT,
-    action="follow up on questions",
-    label="a student adds to a question",
-    audit=AuditPolicy.NAMELESS,
-    new_fields={"NewFollowUp.files": 10, "NewFollowUp.with_earlier": 13},
-)
-def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
-    """Sends the question to the instructors and reopens it."""
-    thread = _own_question(data.query_id, context)
+def reply_as_asker(thread: Thread, data: lms.NewReply, context: ApplyContext) -> None:
+    """Sends a private thread to the instructors and reopens it."""
     require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=True)
     place = len(posts_of(thread, PostKind.STUDENT))
     with_instructors = thread.recipient == lms.RECIPIENT_INSTRUCTOR or place > 0
@@ -206,7 +195,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=thread.question.shows_name)
     if is_about_feedback(thread) and not thread.answered:
         change_turn(thread, opened_id="")  # the tutor then answers without the feedback
-    withhold_earlier_turns(thread, context, is_agreed=data.with_earlier)
+    withhold_earlier_turns(thread, context, is_agreed=data.handover.with_earlier)
     show_to_staff(thread)
     post = add_reply(
         thread, PostKind.STUDENT, data.text.strip(), context, shows_name=thread.question.shows_name
@@ -216,7 +205,6 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     thread.merged_into = 0
     thread.save()
     notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, thread, context)
-    return context.accepted(question_item(thread, own=True))
 
 
 @command(
@@ -239,7 +227,12 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     if by_instructor:
         thread = readable_question(data.query_id, context.author)
     else:
-        thread = _own_question(data.query_id, context)
+        thread = own_question(data.query_id, context)
+    close_private_thread(thread, by_instructor=by_instructor)
+    return context.accepted(question_item(thread, own=not by_instructor))
+
+
+def close_private_thread(thread: Thread, *, by_instructor: bool) -> None:
     id_ = ids.QUERY.id(thread.number)
     if thread.resolved:
         raise lms_error("ALREADY_RESOLVED", item=id_)
@@ -252,7 +245,6 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
         close_request(thread.number, lms.TIME_REQUEST_STATE_WITHDRAWN)
     thread.resolved = True
     thread.save()
-    return context.accepted(question_item(thread, own=not by_instructor))
 
 
 def _resolve_in_class(thread_id: str, context: ApplyContext) -> lms.PostResponse:
@@ -282,7 +274,7 @@ def _resolve_in_class(thread_id: str, context: ApplyContext) -> lms.PostResponse
 def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
     """Rates the tutor's answer. "Wrong" reopens the question and notifies the instructors, once until one of
     them responds."""
-    thread = _own_question(data.query_id, context)
+    thread = own_question(data.query_id, context)
     if data.rating not in (lms.RATING_HELPFUL, lms.RATING_WRONG):
         raise invalid_field("rating", "UNKNOWN_RATING")
     if not _can_be_rated(thread, context):
@@ -316,7 +308,7 @@ def _can_be_rated(thread: Thread, context: ApplyContext) -> bool:
     return context.version >= UNSURE_ANSWERS_VERSION and bool(cited.exists())
 
 
-def _own_question(query_id: str, context: ApplyContext) -> Thread:
+def own_question(query_id: str, context: ApplyContext) -> Thread:
     """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
     thread = readable_question(query_id, context.author)
     if thread.past_term:

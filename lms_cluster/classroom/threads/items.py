@@ -15,8 +15,8 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.permissions import STAFF, Principal
-from lms_cluster.classroom.questions.answers import find_faq
 from lms_cluster.classroom.questions.attachments import files_by_post
+from lms_cluster.classroom.questions.faq import find_faq
 from lms_cluster.classroom.questions.posts import (
     HELD,
     HIDDEN,

@@ -10,12 +10,15 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
-from lms_cluster.classroom.questions.answers import answer, endorse, withdraw
+from lms_cluster.classroom.questions.answers import endorse_tutor, reply_as_staff
+from lms_cluster.classroom.questions.faq import unpublish
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, LoadedThread, change_post, load_thread
-from lms_cluster.classroom.questions.questions import resolve
+from lms_cluster.classroom.questions.questions import close_private_thread
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
+    faq_question,
     readable_post,
+    readable_question,
     readable_thread,
     require_anonymous,
     require_class_thread,
@@ -109,7 +112,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
             require_class_thread(thread)
             thread.change(pinned=data.action == lms.MODERATION_PIN)
         case lms.MODERATION_CLOSE:
-            _close(thread, context)
+            _close(thread)
         case lms.MODERATION_REOPEN:
             thread.change(resolved=False, merged_into=0)
         case lms.MODERATION_MERGE:
@@ -130,7 +133,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
 def _endorse(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     row = thread.row
     if post.author_id is None:
-        endorse(lms.NewEndorsement(query_id=thread.id), context)
+        endorse_tutor(row, context)
         return
     if row.private:
         raise lms_error("QUESTION_PRIVATE", question=thread.id)
@@ -143,11 +146,11 @@ def _endorse(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
         _tell_author(thread, post, context)
 
 
-def _close(thread: LoadedThread, context: ApplyContext) -> None:
+def _close(thread: LoadedThread) -> None:
     if thread.row.for_class or thread.row.resolved:
         thread.change(resolved=True, closed_by_asker=False)
     else:
-        resolve(lms.NewResolution(query_id=thread.id), context)
+        close_private_thread(thread.row, by_instructor=True)
 
 
 def _merge(thread: LoadedThread, target: LoadedThread, context: ApplyContext) -> None:
@@ -204,10 +207,10 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
     """The thread itself stays as it is."""
     if data.action == lms.MODERATION_PUBLISH:
         context.action = "answer"
-        answer(lms.NewAnswer(query_id=thread_id, publish=True), context)
+        reply_as_staff(readable_question(thread_id, context.author), lms.NewReply(endorse=True), context)
     else:
         context.action = "withdraw"
-        withdraw(lms.NewWithdrawal(query_id=thread_id), context)
+        unpublish(faq_question(thread_id, context.author))
     return context.accepted(lms.Item(id=thread_id))
 
 

@@ -9,7 +9,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
-from lms_cluster.classroom.questions.answers import answer, correct, edit_answer
+from lms_cluster.classroom.questions.answers import correct_tutor, edit_staff_reply, reply_as_staff
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.personal_messages import add_time_request
 from lms_cluster.classroom.questions.posts import (
@@ -19,19 +19,18 @@ from lms_cluster.classroom.questions.posts import (
     SHOWN,
     LoadedThread,
     add_reply,
-    answer_place,
     change_post,
     load_thread,
 )
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import (
-    follow_up,
     notify_instructors,
+    reply_as_asker,
     require_below_limit,
     store_question,
 )
 from lms_cluster.classroom.questions.visibility import readable_post, readable_thread
-from lms_cluster.classroom.text_versions import EDITS_MAX, edits_of
+from lms_cluster.classroom.text_versions import EDITS_MAX
 from lms_cluster.classroom.threads.answers import (
     end_endorsements,
     endorse_reply,
@@ -166,31 +165,17 @@ def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostRespon
         announce_post(thread, thread.posts[-1], context)
     elif data.corrects_tutor:
         context.action = "correct"
-        correct(lms.NewCorrection(query_id=thread.id, text=data.text, files=data.files), context)
+        correct_tutor(thread.row, data, context)
     elif is_staff:
         context.action = "answer"
-        answer(as_answer(data), context)
+        reply_as_staff(thread.row, data, context)
     else:
         context.action = "follow_up"
-        added = lms.NewFollowUp(
-            query_id=thread.id, text=data.text, files=data.files, with_earlier=data.handover.with_earlier
-        )
-        follow_up(added, context)
+        reply_as_asker(thread.row, data, context)
     if data.HasField("handover"):
         # An endorsement adds no post, so it shows as unread only if the thread is not marked as read.
         return context.accepted(lms.Item(id=thread.id))
     return _follow(thread, context)
-
-
-def as_answer(data: lms.NewReply) -> lms.NewAnswer:
-    return lms.NewAnswer(
-        query_id=data.thread_id,
-        text=data.text,
-        publish=data.endorse,
-        files=data.files,
-        same_query_ids=data.gap.same_query_ids,
-        wording=data.gap.wording,
-    )
 
 
 def _require_purpose(thread: LoadedThread, data: lms.NewReply, *, is_staff: bool) -> None:
@@ -278,11 +263,7 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
 def _replace_text(thread: LoadedThread, post: Post, data: lms.NewPostEdit, context: ApplyContext) -> None:
     row, text = thread.row, data.text
     if post.is_staff_reply and not row.for_class:
-        place = answer_place(post, thread.posts)
-        stored = len(edits_of([thread.id]).get((thread.id, place), ()))
-        edit = lms.NewAnswerEdit(query_id=thread.id, answer=place, text=text, silent=data.silent)
-        edit.edits = data.edits if data.HasField("edits") else stored
-        edit_answer(edit, context)
+        edit_staff_reply(row, post, data, context)
     change_post(post, text=text, edited_ms=context.now_ms)
     if not row.for_class:
         return
