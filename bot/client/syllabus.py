@@ -1,4 +1,4 @@
-"""Late days, letter grades, and who is falling behind."""
+"""Late days and letter grades."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Receipt, from_message, message_with
-from bot.client.values import AssignmentEffects, Behind, CourseRules, LateDays
+from bot.client.values import AssignmentEffects, CourseRules, LateDays
 from protos import lms_pb2
 
 
@@ -37,7 +37,3 @@ class SyllabusCalls(Calls):
     async def grant_late_days(self, request_id: str, student: str, days: int) -> Receipt[LateDays]:
         """Replaces the student's extra days."""
         return await self._write(LateDays, request_id, lms_pb2.NewExtraLateDays(student=student, days=days))
-
-    async def behind(self, below_percent: int, quiet_days: int) -> list[Behind]:
-        wanted = lms_pb2.Filter(below_percent=below_percent, quiet_days=quiet_days)
-        return await self._list(Behind, lms_pb2.KIND_BEHIND, wanted)

@@ -1,4 +1,4 @@
-"""The rules of the course as a whole: late days and letter grades, and who is falling behind."""
+"""The rules of the course as a whole: late days and letter grades."""
 
 from bot.commands import topics
 from bot.commands.routing import Router

@@ -1,0 +1,349 @@
+"""The conditions by which staff select students. Commands, filters and sentences fill the same options."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any, NamedTuple, TypedDict, cast
+
+from bot import arguments
+from bot.arguments import people
+from bot.arguments.letter_scales import exact_percent
+from bot.chat import Chat
+from bot.client import BehindLimits, Bounds, CellState, Selection
+from bot.core import phrases
+from bot.core.command import Arg, BadValue, Option
+from bot.core.errors import BadArgument, ignoring
+from bot.core.i18n import N_, LazyText, _, ngettext, words_in_all_languages
+from bot.core.inputs import Input, Kind, Parser
+from bot.core.naming import People
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.shared.name_order import name_list
+
+DAYS_MAX = 365
+COUNT_MAX = 999
+_FULL_WORDS = words_in_all_languages(N_("full"))
+
+
+@dataclass(frozen=True, slots=True)
+class Limit:
+    """A number of points or a percentage."""
+
+    hundredths: int
+    is_percent: bool
+
+    def __str__(self) -> str:
+        """As one would type it."""
+        return phrases.plain_points(self.hundredths) + ("%" if self.is_percent else "")
+
+
+def _percentage(word: str) -> Limit:
+    return Limit(arguments.percent(word), is_percent=True)
+
+
+def _limit(word: str) -> Limit:
+    """Reads "12", "60%" and "full"."""
+    if word.strip().lower() in _FULL_WORDS:
+        return _percentage("100")
+    return _percentage(word) if "%" in word else Limit(arguments.points(word), is_percent=False)
+
+
+class State(NamedTuple):
+    label: LazyText
+    cells: tuple[CellState, ...]
+    has_score: bool = True
+
+
+STATES = {
+    "missing": State(N_("missing"), (CellState.MISSING, CellState.MISSED_EXAM), has_score=False),
+    "outstanding": State(N_("not handed in"), (CellState.OUTSTANDING,), has_score=False),
+    "submitted": State(N_("handed in"), (CellState.HANDED_IN,)),
+    "late": State(N_("late"), (CellState.LATE,)),
+    "ungraded": State(N_("to grade"), (CellState.UNGRADED,), has_score=False),
+    "graded": State(N_("graded"), (CellState.GRADED,)),
+    "draft": State(N_("draft"), (CellState.DRAFT,)),
+    "excused": State(N_("excused"), (CellState.EXCUSED,), has_score=False),
+    "empty": State(N_("without a grade"), (CellState.EMPTY,), has_score=False),
+}
+
+
+class Order(NamedTuple):
+    label: LazyText
+    sort_by: str
+    """Empty for the score, or else the total."""
+    descending: bool = False
+
+
+ORDERS = {
+    "name": Order(N_("by name"), "name"),
+    "lowest": Order(N_("the lowest first"), ""),
+    "highest": Order(N_("the highest first"), "", descending=True),
+    "missing": Order(N_("the most missing work first"), "missing", descending=True),
+    "absences": Order(N_("the most absences first"), "absences", descending=True),
+    "inactive": Order(N_("the longest inactive first"), "inactive_days", descending=True),
+}
+
+
+def _choice(choices: Mapping[str, State | Order]) -> Parser[str]:
+    def parse(word: str) -> str:
+        for name, choice in choices.items():
+            if word.strip().lower() in (name, str(choice.label).lower()):
+                return name
+        raise BadValue(
+            _("“{word}” is none of these: {choices}.", word=phrases.shorten(word), choices=", ".join(choices))
+        )
+
+    return Parser(parse, Input(Kind.CHOICE, tuple((name, choice.label) for name, choice in choices.items())))
+
+
+CONDITIONS: tuple[Arg, ...] = (
+    Option("assignment", N_("Which assignment?"), arguments.item_id("A"), label=N_("Assignment")),
+    Option(
+        "state",
+        N_(
+            "In which state is the work? missing, outstanding, submitted, late, ungraded, graded, draft, "
+            "excused or empty."
+        ),
+        _choice(STATES),
+        label=N_("State"),
+    ),
+    Option(
+        "below",
+        N_("Below which score? Points, a percentage, or full. Without an assignment, the total is compared."),
+        _limit,
+        label=N_("Score below"),
+    ),
+    Option("above", N_("Above which score?"), _limit, label=N_("Score above")),
+    Option("atleast", N_("At least which score?"), _limit, label=N_("Score at least")),
+    Option("atmost", N_("At most which score?"), _limit, label=N_("Score at most")),
+    Option("totalbelow", N_("Below which total? A percentage."), _percentage, label=N_("Total below")),
+    Option("totalabove", N_("Above which total? A percentage."), _percentage, label=N_("Total above")),
+    arguments.yes_no_option("extension", N_("With an extension? Type yes or no."), N_("Extension")),
+    arguments.number_option(
+        "missing",
+        N_("At least how many missing assignments? 0 means none."),
+        0,
+        COUNT_MAX,
+        N_("Missing work"),
+    ),
+    arguments.number_option(
+        "absences", N_("At least how many absences? 0 means none."), 0, COUNT_MAX, N_("Absences")
+    ),
+    Option(
+        "attendance", N_("Below which attendance? A percentage."), _percentage, label=N_("Attendance below")
+    ),
+    arguments.number_option(
+        "inactive", N_("Inactive for at least how many days?"), 1, DAYS_MAX, N_("Days without activity")
+    ),
+    arguments.number_option(
+        "active", N_("Active within how many days?"), 1, DAYS_MAX, N_("Active within days")
+    ),
+    arguments.switch("behind", N_("Only those who are falling behind? Type yes."), N_("Falling behind")),
+    Option(
+        "team",
+        N_("Whose team? Name one member."),
+        people.person_name,
+        people=People("students", harmless=True),
+        label=N_("Team of"),
+    ),
+    arguments.list_arg(
+        "names",
+        N_("Which students? One name, or several with commas."),
+        str,
+        People("students", several=True, harmless=True),
+    ),
+    Option(
+        "search",
+        N_("Whom do you look for? A part of the name."),
+        arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
+        label=N_("Search by name"),
+    ),
+    Option(
+        "sort",
+        N_("In which order? name, lowest, highest, missing, absences or inactive."),
+        _choice(ORDERS),
+        label=N_("Order"),
+    ),
+)
+"""The section is the usual option SECTION."""
+
+
+class Conditions(TypedDict):
+    assignment: str | None
+    state: str | None
+    below: Limit | None
+    above: Limit | None
+    atleast: Limit | None
+    atmost: Limit | None
+    totalbelow: Limit | None
+    totalabove: Limit | None
+    extension: bool | None
+    missing: int | None
+    absences: int | None
+    attendance: Limit | None
+    inactive: int | None
+    active: int | None
+    behind: bool | None
+    team: str | None
+    names: str | None
+    search: str | None
+    sort: str | None
+
+
+def parsed_conditions(typed: Mapping[str, str]) -> Conditions:
+    """Takes the words of options, with usernames and ids. Raises BadArgument."""
+    values = {}
+    for option in CONDITIONS:
+        with arguments.blaming(option.name):
+            values[option.name] = option.parse(typed[option.name]) if typed.get(option.name) else None
+    return cast(Conditions, values)
+
+
+def typed_conditions(values: Conditions) -> dict[str, str]:
+    """Returns the words from which `parsed_conditions` makes these values."""
+    typed = {}
+    for option in CONDITIONS:
+        value = values.get(option.name)
+        if isinstance(value, bool):
+            typed[option.name] = "yes" if value else "no"
+        elif value is not None:
+            typed[option.name] = str(value)
+    return typed
+
+
+@dataclass(slots=True)
+class Chosen:
+    """A selection for the nodes, and what it means."""
+
+    selection: Selection = field(default_factory=Selection)
+    words: dict[str, str] = field(default_factory=dict)
+    """Each condition in words, by the name of its option."""
+
+    def add(self, option: str, words: str, **fields: Any) -> None:
+        """`fields` are those of Selection."""
+        self.words[option] = words
+        self.selection = replace(self.selection, **fields)
+
+    def bound(self, option: str, words: str, measure: str, side: str, limit: int) -> None:
+        """`measure` is a field of Selection, and `side` one of Bounds. Of two limits, the stricter counts."""
+        bounds = getattr(self.selection, measure) or Bounds()
+        if (earlier := getattr(bounds, side)) is not None:
+            limit = min(limit, earlier) if side in ("below", "at_most") else max(limit, earlier)
+        self.add(option, words, **{measure: replace(bounds, **{side: limit})})
+
+
+async def selection_of(chat: Chat, values: Conditions) -> Chosen:
+    """Raises BadArgument."""
+    chosen = Chosen()
+    await _add_work(chat, chosen, values)
+    _add_scores(chosen, values)
+    await _add_attendance(chat, chosen, values)
+    _add_activity(chosen, values)
+    await _add_people(chat, chosen, values)
+    if values["behind"]:
+        chosen.add("behind", _("falling behind"), behind=BehindLimits())
+    if values["sort"]:
+        order = ORDERS[values["sort"]]
+        sort_by = order.sort_by or ("score" if _is_about_score(values) else "total")
+        chosen.add("sort", str(order.label), sort_by=sort_by, descending=order.descending)
+    return chosen
+
+
+async def _add_work(chat: Chat, chosen: Chosen, values: Conditions) -> None:
+    if assignment_id := values["assignment"]:
+        chosen.add("assignment", await _assignment_label(chat, assignment_id), assignment_id=assignment_id)
+    if (name := values["state"]) and assignment_id:
+        chosen.add("state", str(STATES[name].label), states=STATES[name].cells)
+    elif name:
+        # Nearly everybody has outstanding work that is not due yet.
+        state = STATES["missing" if name == "outstanding" else name]
+        chosen.add("state", _("any work: {state}", state=state.label), states=state.cells)
+    if values["extension"] is not None:
+        words = _("with an extension") if values["extension"] else _("without an extension")
+        chosen.add("extension", words, extension=values["extension"])
+    if count := values["missing"]:
+        words = ngettext("at least {count} missing assignment", "at least {count} missing assignments", count)
+        chosen.bound("missing", words, "missing", "at_least", count)
+    elif count == 0:
+        chosen.bound("missing", _("no missing work"), "missing", "at_most", 0)
+
+
+async def _assignment_label(chat: Chat, assignment_id: str) -> str:
+    with ignoring("NOT_FOUND"):
+        return (await chat.lms.assignment(assignment_id)).label
+    raise BadArgument(
+        "assignment",
+        _("There is no assignment {assignment}. /assignments lists them.", assignment=assignment_id),
+    )
+
+
+def _is_about_score(values: Conditions) -> bool:
+    """Otherwise a limit is for the total, as in "the lab is missing, and below 60 %"."""
+    return bool(values["assignment"]) and (not values["state"] or STATES[values["state"]].has_score)
+
+
+def _add_scores(chosen: Chosen, values: Conditions) -> None:
+    is_about_score = _is_about_score(values)
+    for option, limit, side, is_score in (
+        ("below", values["below"], "below", is_about_score),
+        ("above", values["above"], "above", is_about_score),
+        ("atleast", values["atleast"], "at_least", is_about_score),
+        ("atmost", values["atmost"], "at_most", is_about_score),
+        ("totalbelow", values["totalbelow"], "below", False),
+        ("totalabove", values["totalabove"], "above", False),
+    ):
+        if limit is None:
+            continue
+        in_percent = _compared(side, exact_percent(limit.hundredths))
+        if not is_score:
+            measure, words = "total", _("total {percent}", percent=in_percent)
+        elif limit.is_percent:
+            measure, words = "score_percent", _("score {limit}", limit=in_percent)
+        else:
+            in_points = _compared(side, phrases.format_points(limit.hundredths))
+            measure, words = "score", _("points {limit}", limit=in_points)
+        chosen.bound(option, words, measure, side, limit.hundredths)
+
+
+def _compared(side: str, limit: str) -> str:
+    return {
+        "below": _("below {limit}", limit=limit),
+        "above": _("above {limit}", limit=limit),
+        "at_least": _("at least {limit}", limit=limit),
+        "at_most": _("at most {limit}", limit=limit),
+    }[side]
+
+
+async def _add_attendance(chat: Chat, chosen: Chosen, values: Conditions) -> None:
+    if count := values["absences"]:
+        words = ngettext("at least {count} absence", "at least {count} absences", count)
+        chosen.bound("absences", words, "absences", "at_least", count)
+    elif count == 0:
+        chosen.bound("absences", _("never absent"), "absences", "at_most", 0)
+    if limit := values["attendance"]:
+        words = _("attendance below {percent}", percent=exact_percent(limit.hundredths))
+        chosen.bound("attendance", words, "attendance", "below", limit.hundredths)
+
+
+def _add_activity(chosen: Chosen, values: Conditions) -> None:
+    if days := values["inactive"]:
+        words = ngettext("no activity for {count} day", "no activity for {count} days", days)
+        chosen.bound("inactive", words, "inactive_days", "at_least", days)
+    if days := values["active"]:
+        words = ngettext("active within {count} day", "active within {count} days", days)
+        chosen.bound("active", words, "inactive_days", "below", days)
+
+
+async def _add_people(chat: Chat, chosen: Chosen, values: Conditions) -> None:
+    if member := values["team"]:
+        with arguments.blaming("team"):
+            name = await people.student_name(chat, member)
+        chosen.add("team", _("the team of {student}", student=name), teammate=member)
+    if values["names"]:
+        usernames = tuple(values["names"].replace(",", " ").split()) or (values["names"],)
+        names = await people.student_names(chat.lms, usernames)
+        with arguments.blaming("names"):
+            listed = name_list(names[people.require_student(names, username)] for username in usernames)
+        chosen.add("names", listed, usernames=usernames)
+    if words := values["search"]:
+        chosen.add("search", _("name like “{words}”", words=phrases.shorten(words)), words=words)

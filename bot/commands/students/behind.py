@@ -1,0 +1,82 @@
+"""/behind: the students who are falling behind, with the reasons."""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.sections import SECTION, by_section
+from bot.arguments.selection import DAYS_MAX
+from bot.chat import Chat
+from bot.client import BehindLimits, Selection
+from bot.commands.students import router
+from bot.core.blocks import Listing
+from bot.core.command import STAFF, Option
+from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.messages import Reply
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows
+from bot.replies.people_lists import nobody_matches
+from bot.replies.student_actions import action_buttons
+from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
+
+
+class BehindArgs(TypedDict):
+    section: str | None
+    below: int | None
+    quiet: int | None
+    page: int | None
+    search: str | None
+
+
+@router.command(
+    "behind",
+    N_("list the students who are falling behind"),
+    "/behind below=70 quiet=10",
+    STAFF,
+    SECTION,
+    Option(
+        "below", N_("Below which percentage is a total low? 60 by default."), parse=assignment_rules.percent
+    ),
+    arguments.number_option(
+        "quiet", N_("How many days without activity are too many? 14 by default."), 1, DAYS_MAX
+    ),
+    PAGE,
+    NAME_SEARCH,
+    aside=True,
+    title=N_("Falling behind"),
+)
+@by_section("behind")
+async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
+    below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
+    limits = BehindLimits(below_percent=below, quiet_days=values["quiet"] or QUIET_DAYS)
+    words = values["search"] or ""
+    found = await chat.lms.select_students(Selection(behind=limits, words=words))
+    rule = ngettext(
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
+        "without activity.",
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} days "
+        "without activity.",
+        limits.quiet_days,
+        percent=percentage(below),
+    )
+    notes = [rule, *student_rows.left_out_work(found)]
+    if not found.rows and not words:
+        return card(_("Nobody is falling behind."), *notes, buttons=[button(_("Gradebook"), "gradebook")])
+    options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
+    shown = paginate(found.rows, values["page"], "behind", *options, *searched(words))
+    headline = ngettext(
+        "{count} student may be falling behind", "{count} students may be falling behind", shown.total
+    )
+    return shown.card(
+        headline if found.rows else nobody_matches(words),
+        *shown.name_search(words, *options),
+        Listing(
+            [
+                student_rows.linked_row(student, student_rows.reasons(student, found))
+                for student in shown.items
+            ]
+        ),
+        *notes,
+        buttons=action_buttons(chat, [student.username for student in found.rows]),
+    )

@@ -1,0 +1,113 @@
+"""/students: those who meet some conditions, with their number and their average."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import cast
+from urllib.parse import parse_qsl, urlencode
+
+from bot.arguments.kept_lists import KEPT_LISTS
+from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
+from bot.arguments.selection import CONDITIONS, Conditions, parsed_conditions, selection_of, typed_conditions
+from bot.chat import Chat
+from bot.client import Selection, StudentList, StudentRow
+from bot.commands.students import router
+from bot.core.blocks import Badge, Listing, Row
+from bot.core.command import STAFF, ButtonOption
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply
+from bot.replies import PAGE, button, paginate, student_rows
+from bot.replies.student_actions import action_buttons
+
+KEPT = ButtonOption("kept")
+"""Stands for all conditions, which do not fit into the button for another page."""
+
+
+class StudentsArgs(Conditions):
+    section: str | None
+    page: int | None
+    kept: str | None
+
+
+@router.command(
+    "students",
+    N_("list the students who meet some conditions"),
+    "/students assignment=A1 below=60%",
+    STAFF,
+    # Without labels there is no form: in a page, the table's filters take its place.
+    *(replace(option, label=None) for option in CONDITIONS),
+    SECTION,
+    PAGE,
+    KEPT,
+    aside=True,
+    title=N_("Students"),
+)
+async def list_students(chat: Chat, values: StudentsArgs) -> Reply:
+    if values["kept"]:
+        typed = dict(parse_qsl(KEPT_LISTS.expanded(chat.username, values["kept"]))) | _typed(values)
+        values = cast(StudentsArgs, {**values, **parsed_conditions(typed), "section": typed.get("section")})
+    return await _list(chat, values)
+
+
+@by_section("students")
+async def _list(chat: Chat, values: StudentsArgs) -> Reply:
+    chosen, typed = await selection_of(chat, values), _typed(values)
+    found = await chat.lms.select_students(chosen.selection)
+    shown = paginate(found.rows, values["page"], "students", *_in_button(chat, typed))
+    search = typed.pop("search", "")
+    conditions = _("Conditions: {conditions}", conditions=" · ".join(chosen.words.values()))
+    actions = action_buttons(chat, [student.username for student in found.rows], values["assignment"] or "")
+    return shown.card(
+        _headline(found),
+        *([conditions] if chosen.words else []),
+        *student_rows.averages(found),
+        *shown.name_search(search, *_in_button(chat, typed)),
+        Listing([_row(student, found, chosen.selection) for student in shown.items]),
+        *student_rows.left_out_work(found),
+        buttons=actions or [button(_("Students"), "progress")],
+    )
+
+
+keep_section_in_buttons("students", unless=(f"{KEPT.name}=",))
+
+
+def _typed(values: StudentsArgs) -> dict[str, str]:
+    section = {"section": values["section"]} if values["section"] else {}
+    return typed_conditions(values) | section
+
+
+def _in_button(chat: Chat, typed: dict[str, str]) -> list[str]:
+    return [f"{KEPT.name}={KEPT_LISTS.word_for(chat.username, [urlencode(typed)])}"] if typed else []
+
+
+def _headline(found: StudentList) -> str:
+    if not found.class_size:
+        return _("There are no students yet.")
+    if not found.rows:
+        return _("No student meets these conditions.")
+    return ngettext(
+        "{selected} of {count} student",
+        "{selected} of {count} students",
+        found.class_size,
+        selected=len(found.rows),
+    )
+
+
+def _row(student: StudentRow, found: StudentList, selection: Selection) -> Row:
+    """Shows the figures that the conditions are about. The first is the badge."""
+    figures = []
+    if student.work and found.assignment:
+        if student.work.score is not None:
+            figures.append(student_rows.score_of(student.work.score, found.assignment.maximum))
+        figures.append(student_rows.work_state(student.work))
+        if student.extension:
+            figures.append(_("with an extension"))
+    figures += [student_rows.total(student), *student_rows.reasons(student, found)]
+    if student.missing and not student.concerns and (selection.missing or not student.work):
+        figures.append(ngettext("{count} missing", "{count} missing", student.missing))
+    if selection.absences or selection.attendance or selection.register_id or selection.sort_by == "absences":
+        figures.append(student_rows.absences(student))
+    if selection.inactive_days or selection.sort_by == "inactive_days":
+        figures.append(student_rows.activity(student))
+    badge, *details = dict.fromkeys(figures)
+    return student_rows.linked_row(student, details, Badge(badge))
