@@ -1,0 +1,108 @@
+"""Who is falling behind, and what counts as activity."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pytest
+
+from lms_cluster.classroom.times import DAY_MS
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.selection.reading import selected, usernames
+from tests.lms_cluster.classroom.syllabus.test_grading_rules import exam, record
+from tests.lms_cluster.classroom.test_papers import match, stack
+from tests.lms_cluster.classroom.test_polls import lecture
+from tests.lms_cluster.course import Course, at
+
+CLASS = ("ann", "bob", "cleo", "dan", "eve", "finn")
+
+
+@pytest.fixture(autouse=True)
+def six_students(course: Course) -> None:
+    for name in CLASS[2:]:
+        course.add(name, lms.ROLE_STUDENT)
+
+
+def homework(course: Course, done_by: Sequence[str], **points: int) -> str:
+    task = course.assignment()
+    for student in done_by:
+        course.grade(course.submission(student, task), points.get(student, 20))
+    course.now_ms += DAY_MS
+    return task
+
+
+def behind(course: Course, **selection: object) -> list[tuple[str, ...]]:
+    def kind(concern: lms.Concern) -> str:
+        return lms.ConcernKind.Name(concern.kind).removeprefix("CONCERN_KIND_").lower()
+
+    return [(row.username, *map(kind, row.concerns)) for row in selected(course, behind={}, **selection).rows]
+
+
+def test_work_that_nearly_nobody_has_done_singles_nobody_out(course: Course) -> None:
+    homework(course, CLASS[1:])
+    skipped = homework(course, ["bob"])
+    assert behind(course) == behind(course, usernames=["ann", "bob"]) == [("ann", "missing_work")]
+    assert behind(course, usernames=["bob", "cleo"]) == []
+    assert selected(course, behind={}).left_out_ids == [skipped]
+    assert len(selected(course, states=[lms.CELL_STATE_MISSING]).rows) == 5
+
+
+def test_a_missed_exam_is_a_reason_once_half_of_the_results_are_in(course: Course) -> None:
+    homework(course, CLASS)
+    midterm = course.accepted("grace", create_assignment=exam(course, -DAY_MS)).item.id
+    for student in ("ann", "bob"):
+        record(course, midterm, student, points=50)
+    assert behind(course) == []
+    record(course, midterm, "cleo", excused=True)
+    record(course, midterm, "dan", points=15)
+    record(course, midterm, "finn", points=0)
+    assert behind(course) == [
+        ("eve", "missed_exam"),
+        ("finn", "zero_in_exam", "low_total"),
+        ("dan", "low_total"),
+    ]
+
+
+def test_the_gravest_come_first(course: Course) -> None:
+    homework(course, CLASS[:5], bob=11, cleo=2)
+    homework(course, CLASS[:5], bob=11, cleo=2)
+    homework(course, CLASS[1:5], bob=11, cleo=2)
+    assert usernames(selected(course, behind={})) == ["finn", "cleo", "bob", "ann"]
+
+
+def test_one_slip_or_a_quiet_time_alone_is_no_reason(course: Course) -> None:
+    for _ in range(5):
+        homework(course, CLASS)
+    homework(course, CLASS[1:])
+    assert behind(course) == []
+    course.now_ms += 20 * DAY_MS
+    assert behind(course) == [], "everybody is on holiday"
+    lecture(course, *CLASS[2:])
+    assert behind(course) == [("ann", "missing_work", "inactive", "often_absent")], "Bob owes nothing"
+
+
+def test_the_column_for_attendance_is_no_exam(course: Course) -> None:
+    homework(course, CLASS)
+    lecture(course, *CLASS[1:])
+    course.now_ms += DAY_MS
+    course.accepted("grace", grade_attendance={"title": "Attendance", "points": 2})
+    assert behind(course) == []
+
+
+def test_what_staff_do_for_a_student_is_no_activity(course: Course) -> None:
+    """A scanned paper has the time 0, which was shown as 20819 days without activity."""
+    roster = [
+        {"username": name, "display_name": name, "role": "ROLE_STUDENT"} for name in ("xia", "yan", "zoe")
+    ]
+    course.accepted("root", import_roster={"rows": roster})
+    course.accepted("grace", create_assignment=exam(course, -DAY_MS))
+    course.now_ms += 20 * DAY_MS
+    course.accepted("grace", add_papers=stack(course, "a", b"first"))
+    match(course, "X1", "xia")
+    record(course, "A1", "yan", points=40)
+    work = {"assignment_id": course.assignment(), "text": "By mail.", "received_at": at(course.now_ms)}
+    course.accepted("grace", submit_for_student={"student": "zoe", **work})
+    for name in ("xia", "yan", "zoe"):
+        assert not course.one("grace", lms.KIND_BEHIND, name).behind.HasField("active_at")
+        (row,) = selected(course, usernames=[name]).rows
+        assert (row.inactive_days, row.was_active) == (20, False)
