@@ -43,6 +43,7 @@ def _reads(course: Course, size: Size) -> None:
         lms.KIND_GRADE,
         lms.KIND_PROGRESS,
         lms.KIND_BEHIND,
+        lms.KIND_STUDENT_LIST,
         lms.KIND_JOIN_REQUEST,
     ):
         course.get(INSTRUCTOR, "a page", lms.GetRequest(kind=kind, page_size=limits.PAGE_SIZE_MAX))

@@ -10,7 +10,7 @@ from bot.arguments.all_assignments import ALL, all_choice, all_missing_button, o
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import ImportedGrade, User
+from bot.client import CellState, ImportedGrade, Selection, StudentRow, User
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
@@ -18,7 +18,6 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
-from bot.commands.assignments.staff_tasks import message_buttons
 from bot.commands.gradebook.grade_requests import import_zeros
 from bot.commands.gradebook.open_work import missing_work_buttons
 from bot.commands.grading import router
@@ -32,6 +31,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.people_lists import first_rows, nobody_matches, users_in_order
+from bot.replies.student_actions import action_buttons
 from protos.shared.name_order import by_family_name, name_list
 
 STUDENTS_SHOWN = 50
@@ -62,37 +62,43 @@ async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
     if assignment.rules.on_paper:
         return card(refusal(assignment, chat.calendar), buttons=[button(_("Gradebook"), "gradebook")])
     label = assignment.label
-    missing = await chat.lms.students_without_work(assignment.id, with_zeros=True)
+    words = values["search"] or ""
+    selection = Selection(assignment_id=assignment.id, states=(CellState.OUTSTANDING,), words=words)
+    missing = (await chat.lms.select_students(selection)).rows
     submissions = menu_button("submissions", assignment.id)
-    if not missing:
+    if not missing and not words:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
     is_required = not (assignment.withdrawn or assignment.extra_credit)
     is_over = is_required and assignment.past_due
-    words = values["search"] or ""
-    found = users_in_order(missing, words)
     shown = paginate(
-        found, values["page"], "outstanding", assignment.id, *searched(words), size=STUDENTS_ON_PAGE
+        missing, values["page"], "outstanding", assignment.id, *searched(words), size=STUDENTS_ON_PAGE
     )
-    still_has_time = Badge(_("Extended, still has time"))
+    headline = ngettext(
+        "{count} student has not handed in {assignment}",
+        "{count} students have not handed in {assignment}",
+        len(missing),
+        assignment=label,
+    )
+    is_current = not (assignment.withdrawn or assignment.past_term)
+    usernames = [student.username for student in missing]
+    actions = action_buttons(chat, usernames, assignment.id) if is_current else []
     return shown.card(
-        ngettext(
-            "{count} student has not handed in {assignment}",
-            "{count} students have not handed in {assignment}",
-            len(missing),
-            assignment=label,
-        ),
+        headline if missing else nobody_matches(words),
         facts((_("Due"), chat.calendar.due(assignment.everybodys_due))),
         *shown.name_search(words, assignment.id),
-        Listing(
-            [Row(each.name, badge=still_has_time if each.has_more_time else None) for each in shown.items]
-        ),
-        *([] if found else [nobody_matches(words)]),
+        Listing([*map(_outstanding_row, shown.items)]),
         buttons=[
-            *message_buttons(chat, assignment),
+            *actions[:1],
             submissions,
             *([button(_("Missing work"), "missing", assignment.id)] if is_over else []),
+            *actions[1:],
         ],
     )
+
+
+def _outstanding_row(student: StudentRow) -> Row:
+    has_more_time = student.work is not None and student.work.has_more_time
+    return Row(student.name, badge=Badge(_("Extended, still has time")) if has_more_time else None)
 
 
 class MissingArgs(Prepared):

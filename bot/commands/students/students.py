@@ -17,6 +17,7 @@ from bot.core.command import STAFF, ButtonOption
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import PAGE, button, paginate, student_rows
+from bot.replies.people_lists import nobody_matches
 from bot.replies.student_actions import action_buttons
 
 KEPT = ButtonOption("kept")
@@ -58,7 +59,7 @@ async def _list(chat: Chat, values: StudentsArgs) -> Reply:
     conditions = _("Conditions: {conditions}", conditions=" · ".join(chosen.words.values()))
     actions = action_buttons(chat, [student.username for student in found.rows], values["assignment"] or "")
     return shown.card(
-        _headline(found),
+        nobody_matches(search) if search and not found.rows else _headline(found),
         *([conditions] if chosen.words else []),
         *student_rows.averages(found),
         *shown.name_search(search, *_in_button(chat, typed)),

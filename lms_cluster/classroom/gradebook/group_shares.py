@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from fractions import Fraction
+from functools import lru_cache
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
@@ -167,7 +168,13 @@ def weight_of(group: lms.GradeGroup) -> int:
 
 
 def numbers_of(assignment_ids: Sequence[str]) -> list[int]:
-    return [ids.ASSIGNMENT.number(each) or 0 for each in assignment_ids]
+    return list(map(_number_of, assignment_ids))
+
+
+@lru_cache(maxsize=1024)
+def _number_of(assignment_id: str) -> int:
+    """The total of each student reads the same ids."""
+    return ids.ASSIGNMENT.number(assignment_id) or 0
 
 
 def rounded(value: int | Fraction) -> int:

@@ -70,10 +70,9 @@ class Cells:
             states |= lms.CELL_STATE_EXCUSED
         if work and not work.is_graded:
             states |= lms.CELL_STATE_UNGRADED
-        due_ms = self._dates.due_ms(assignment, student)
-        if work and not work.excused and has_passed_ms(due_ms, work.submitted_ms):
+        if work and not work.excused and self._is_late(work, assignment, student):
             states |= lms.CELL_STATE_LATE
-        if self._is_overdue(assignment, student) and not assignment.on_paper:
+        if not work and not assignment.on_paper and self._is_overdue(assignment, student):
             states |= lms.CELL_STATE_MISSING
         return states
 
@@ -132,6 +131,12 @@ class Cells:
         for_attendance = set(values(AttendanceGrading.select(AttendanceGrading.assignment)))
         exams = [row for row in self._required.values() if row.on_paper and row.number not in for_attendance]
         return {number for number, turnout in self.turnouts(exams).items() if turnout.done >= turnout.overdue}
+
+    def _is_late(self, work: CellAttempt, assignment: Assignment, student: str) -> bool:
+        """Nobody's date is before the assignment's, which is faster to compare."""
+        if not has_passed_ms(assignment.due_ms, work.submitted_ms):
+            return False
+        return has_passed_ms(self._dates.due_ms(assignment, student), work.submitted_ms)
 
     def _is_overdue(self, assignment: Assignment, student: str) -> bool:
         number = assignment.number

@@ -68,11 +68,15 @@ async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Ch
     lists = {
         "pending": {"assignment": "A1"},
         "progress": {},
-        "behind": {"quiet": 3},
+        "behind": {},
+        "students": {},
         "latedays": {},
         "outstanding": {"assignment": "A2"},
         "sections": {"section": "B"},
     }
+    await grace.run("newassignment", title="Talk", points=10, due=grace.calendar.now() + timedelta(days=1))
+    for username in NAMES:
+        await grace.lms.put_grade(f"a-low-grade-for-{username}", f"A3 {username}", 1, "", 0)
     for command, values in lists.items():
         expected = [*NAMES.values()] if command == "pending" else IN_ORDER  # the oldest work first
         assert people_in((await grace.run(command, **values)).text) == expected, command

@@ -144,10 +144,8 @@ def figures(student: Student, task: str, everybody: list[Student]) -> dict[str, 
 def meets(student: Student, name: str, wanted: Any, task: str, everybody: list[Student]) -> bool:
     tasks = [task] if task else list(POINTS)
     match name:
-        case "usernames":
+        case "usernames" | "words":
             return student.name in wanted
-        case "words":
-            return student.name == wanted
         case "sections":
             return student.section in wanted
         case "teammate":
