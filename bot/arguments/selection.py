@@ -219,7 +219,7 @@ class Chosen:
     words: dict[str, str] = field(default_factory=dict)
     """Each condition in words, by the name of its option."""
 
-    def add(self, option: str, words: str, **fields: Any) -> None:
+    def add(self, option: str, words: str, /, **fields: Any) -> None:
         """`fields` are those of Selection."""
         self.words[option] = words
         self.selection = replace(self.selection, **fields)
