@@ -10323,6 +10323,7 @@ class Selection(_message.Message):
     BEHIND_FIELD_NUMBER: _builtins.int
     SORT_BY_FIELD_NUMBER: _builtins.int
     DESCENDING_FIELD_NUMBER: _builtins.int
+    WAS_ACTIVE_FIELD_NUMBER: _builtins.int
     words: _builtins.str
     """Part of the username or the name."""
     teammate: _builtins.str
@@ -10338,6 +10339,8 @@ class Selection(_message.Message):
     Empty: by family name, or with `behind` the gravest first.
     """
     descending: _builtins.bool
+    was_active: _builtins.bool
+    """Only the students with StudentRow.was_active."""
     @_builtins.property
     def usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -10384,10 +10387,11 @@ class Selection(_message.Message):
         behind: Global___BehindLimits | None = ...,
         sort_by: _builtins.str = ...,
         descending: _builtins.bool = ...,
+        was_active: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "attendance", b"attendance", "behind", b"behind", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "score", b"score", "score_percent", b"score_percent", "total", b"total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "assignment_id", b"assignment_id", "attendance", b"attendance", "behind", b"behind", "descending", b"descending", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "register_id", b"register_id", "score", b"score", "score_percent", b"score_percent", "sort_by", b"sort_by", "states", b"states", "teammate", b"teammate", "total", b"total", "usernames", b"usernames", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "assignment_id", b"assignment_id", "attendance", b"attendance", "behind", b"behind", "descending", b"descending", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "register_id", b"register_id", "score", b"score", "score_percent", b"score_percent", "sort_by", b"sort_by", "states", b"states", "teammate", b"teammate", "total", b"total", "usernames", b"usernames", "was_active", b"was_active", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__extension: _TypeAlias = _typing.Literal["extension"]  # noqa: Y015
     _WhichOneofArgType__extension: _TypeAlias = _typing.Literal["_extension", b"_extension"]  # noqa: Y015

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypedDict, cast
 from bot import arguments
 from bot.arguments import people
 from bot.arguments.letter_scales import exact_percent
+from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
 from bot.client import BehindLimits, Bounds, CellState, Selection
 from bot.core import phrases
@@ -89,9 +90,7 @@ def _choice(choices: Mapping[str, State | Order]) -> Parser[str]:
         for name, choice in choices.items():
             if word.strip().lower() in (name, str(choice.label).lower()):
                 return name
-        raise BadValue(
-            _("“{word}” is none of these: {choices}.", word=phrases.shorten(word), choices=", ".join(choices))
-        )
+        raise BadValue(phrases.not_a_choice(word))
 
     return Parser(parse, Input(Kind.CHOICE, tuple((name, choice.label) for name, choice in choices.items())))
 
@@ -132,6 +131,7 @@ CONDITIONS: tuple[Arg, ...] = (
     Option(
         "attendance", N_("Below which attendance? A percentage."), _percentage, label=N_("Attendance below")
     ),
+    replace(REGISTER, label=N_("Attendance register")),
     arguments.number_option(
         "inactive", N_("Inactive for at least how many days?"), 1, DAYS_MAX, N_("Days without activity")
     ),
@@ -181,6 +181,7 @@ class Conditions(TypedDict):
     missing: int | None
     absences: int | None
     attendance: Limit | None
+    register: str | None
     inactive: int | None
     active: int | None
     behind: bool | None
@@ -315,6 +316,10 @@ def _compared(side: str, limit: str) -> str:
 
 
 async def _add_attendance(chat: Chat, chosen: Chosen, values: Conditions) -> None:
+    if values["register"]:
+        with arguments.blaming("register"):
+            register = await find_register(chat, values["register"])
+        chosen.add("register", register_name(register), register_id=register.id)
     if count := values["absences"]:
         words = ngettext("at least {count} absence", "at least {count} absences", count)
         chosen.bound("absences", words, "absences", "at_least", count)
@@ -332,6 +337,7 @@ def _add_activity(chosen: Chosen, values: Conditions) -> None:
     if days := values["active"]:
         words = ngettext("active within {count} day", "active within {count} days", days)
         chosen.bound("active", words, "inactive_days", "below", days)
+        chosen.add("active", words, was_active=True)
 
 
 async def _add_people(chat: Chat, chosen: Chosen, values: Conditions) -> None:

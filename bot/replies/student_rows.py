@@ -36,6 +36,8 @@ def activity(student: StudentRow) -> str:
 
 
 def absences(student: StudentRow) -> str:
+    if not student.absences:
+        return _("never absent")
     return _("absent: {absent} of {count}", absent=student.absences, count=student.absences + student.present)
 
 

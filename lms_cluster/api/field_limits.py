@@ -81,7 +81,7 @@ LENGTHS: Mapping[str, int] = {
     "quotes": limits.TEXT_CHARACTERS_MAX,
     "resolved_names": limits.QUESTION_CHARACTERS_MAX,
     "reason": limits.REGRADE_REASON_CHARACTERS_MAX,
-    **dict.fromkeys(("sort_by", "teammate", "Selection.register_id"), NAME),
+    **dict.fromkeys(("sort_by", "teammate"), NAME),
     **dict.fromkeys(("seen_sha256", "seen_student", "stack_id"), NAME),
     "sourced_id": limits.SOURCED_ID_CHARACTERS_MAX,
     "stdout": limits.TEST_OUTPUT_CHARACTERS_MAX,

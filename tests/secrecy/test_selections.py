@@ -34,6 +34,7 @@ VALUES: dict[str, list[Any]] = {
     "register_id": ["K1"],
     "behind": [{"quiet_days": 1}],
     "sort_by": [*MEASURES, "A1"],
+    "was_active": [True],
     "descending": [True],
 }
 """A new field of Selection needs values here."""

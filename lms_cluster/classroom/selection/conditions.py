@@ -16,6 +16,7 @@ from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.people.accounts import is_in_class
 from lms_cluster.classroom.people.name_lists import in_name_order, usernames_fitting
 from lms_cluster.classroom.permissions import STAFF, wrong_role
+from lms_cluster.classroom.polls.registers import existing_register
 from lms_cluster.classroom.selection.behind import Concerns
 from lms_cluster.classroom.selection.records import Records
 from lms_cluster.errors import invalid_field
@@ -64,7 +65,10 @@ def select(selection: lms.Selection, search: Search) -> Selected:
         raise wrong_role(STAFF, lms.Kind.Name(lms.KIND_BEHIND))
     named = _named_assignment(selection, search)
     past_term = named.past_term if named else search.past_term
-    records = Records(_candidates(selection, search, past_term), search, past_term, named)
+    register = existing_register(selection.register_id).number if selection.register_id else None
+    records = Records(_candidates(selection, search, past_term), search, past_term, named, register)
+    if selection.was_active:
+        records.keep(lambda student: records.activity[student].was_active)
     if selection.HasField("extension"):
         records.keep(lambda student: (student in records.extended) == selection.extension)
     if selection.states:

@@ -121,7 +121,7 @@ class Records:
         return attendance_counts(self.past_term, self._register)
 
     def attendance(self, student: str) -> Counts:
-        return self._attendance.get(student, Counts(0, 0, 0))
+        return self._attendance.get(student, Counts())
 
     def absences(self, student: str) -> int:
         return self.attendance(student).absent

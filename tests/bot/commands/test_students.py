@@ -27,6 +27,7 @@ TYPED = {
     "extension": "no",
     "missing": "0",
     "absences": "0",
+    "register": "lectures",
     "inactive": "3",
     "active": "9",
     "behind": "yes",

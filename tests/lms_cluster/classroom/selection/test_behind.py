@@ -106,3 +106,11 @@ def test_what_staff_do_for_a_student_is_no_activity(course: Course) -> None:
         assert not course.one("grace", lms.KIND_BEHIND, name).behind.HasField("active_at")
         (row,) = selected(course, usernames=[name]).rows
         assert (row.inactive_days, row.was_active) == (20, False)
+    assert usernames(selected(course, was_active=True)) == list(CLASS)
+
+
+def test_absences_count_in_one_register_or_in_all(course: Course) -> None:
+    labs = course.accepted("grace", set_register={"name": "Labs"}).item.id
+    lecture(course, *CLASS[1:])
+    for register, absent in (("", ["ann"]), ("K1", ["ann"]), (labs, [])):
+        assert usernames(selected(course, register_id=register, absences={"above": 0})) == absent
