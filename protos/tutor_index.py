@@ -27,7 +27,7 @@ def passage_key(heading: str, text: str) -> bytes:
 
 def abridged(question: str) -> str:
     """Returns what the tutor and a search read of a long question: its beginning, and its end, where a
-    traceback names the error."""
+    traceback names the error. Apply depends on the result."""
     if len(question) <= QUERY_CHARS_MAX:
         return question
     half = (QUERY_CHARS_MAX - len(_OMISSION)) // 2

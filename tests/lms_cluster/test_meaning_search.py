@@ -24,6 +24,7 @@ from tests.lms_cluster.cluster import Person, RunningCluster, eventually
 from tests.lms_cluster.course import Course
 from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
+from tests.long_question import PROGRAM
 
 T = TypeVar("T")
 
@@ -93,6 +94,13 @@ async def test_the_faq_and_announcements_are_found_by_meaning(course: Course, se
     given = [each.material_id for each in await search.passages(QUESTION, course.now_ms)]
     assert given == ["Q1", "Q2", "N1", "N2"]
     assert len((await search.related_faq("car", course.now_ms, Deadline.after(10))).statements) == 2
+
+
+async def test_a_long_question_is_compared_and_grouped_by_meaning(search: MeaningSearch) -> None:
+    long = f"{QUESTION}\n{PROGRAM}"
+    known = [long, "Is there lunch?"]
+    assert (await search.similar(long, known, Deadline.after(60))).questions == (long,)
+    assert list((await search.groups(known, Deadline.after(60))).groups) == known
 
 
 async def test_a_similar_question_about_another_assignment_is_not_similar(

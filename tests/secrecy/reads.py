@@ -58,6 +58,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         yield {name: values.get(name, is_flag or 1)}
     if "similar" in collection.filters:
         yield {"similar": True, "words": "What is a quorum?"}
+        yield {"similar": True, "words": "What is a quorum?", "threads": lms.THREAD_SELECTION_OWN}
 
 
 def _get(story: Story, reader: Person, kind: lms.Kind.ValueType, **request: Any) -> lms.GetResponse:
@@ -101,7 +102,8 @@ def read_everything(story: Story, reader: Person) -> None:
         if collection.windows:
             _get(story, reader, kind, window={"newest_first": True})
         if kind == lms.KIND_THREAD:
-            _get(story, reader, kind, filter={"threads": lms.THREAD_SELECTION_WITH_TUTOR})
+            for selection in ("WITH_TUTOR", "OWN", "TIME_REQUESTS"):
+                _get(story, reader, kind, filter={"threads": f"THREAD_SELECTION_{selection}"})
         if collection.ids is None:
             _get(story, reader, kind, id=story.pick(story.students).username)
         # Names are also found by similar ones, and all markers are similar.

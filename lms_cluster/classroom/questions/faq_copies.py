@@ -16,11 +16,12 @@ from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.questions.outdated_answers import find_quote, mark_replaced
 from lms_cluster.classroom.questions.query_items import tutor_answers
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
-from lms_cluster.classroom.rules_versions import RETRACTED_QUOTES_VERSION
+from lms_cluster.classroom.rules_versions import LONG_POSTS_VERSION, RETRACTED_QUOTES_VERSION
 from lms_cluster.classroom.text_versions import ITEM
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Outcome
+from protos.tutor_index import abridged
 from storage.state.models.course import TextVersion
 from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.log import StoredOutcome
@@ -53,10 +54,17 @@ def require_current_wording(answer: lms.Answer, context: ApplyContext) -> None:
         if cited is None:
             continue
         entry = KnownAnswer.get_or_none(KnownAnswer.thread == number) if cited.for_class else None
-        if citation.heading not in ("", entry.question if entry else cited.faq_wording):
+        if citation.heading not in _headings_of(entry.question if entry else cited.faq_wording, context):
             raise lms_error("ANSWER_OUTDATED")
         if context.version >= RETRACTED_QUOTES_VERSION and _has_lost(cited, citation.quote):
             raise lms_error("ANSWER_OUTDATED")
+
+
+def _headings_of(question: str, context: ApplyContext) -> tuple[str, ...]:
+    """Returns the headings that a current citation of the question can have."""
+    if context.version >= LONG_POSTS_VERSION:
+        return "", question, abridged(question)
+    return "", question
 
 
 def _has_lost(cited: Thread, quote: str) -> bool:
@@ -120,7 +128,7 @@ def _retract_direct_quotes(number: int, question: str, replies: str, context: Ap
     id_ = ids.QUERY.id(number)
     cited = AnswerCitation.select(AnswerCitation.thread, AnswerCitation.heading, AnswerCitation.quote)
     copies = tuples(cited.where(AnswerCitation.material_id == id_))
-    is_same_question = all(heading in ("", question) for _, heading, _ in copies)
+    is_same_question = all(heading in _headings_of(question, context) for _, heading, _ in copies)
     changed = [thread for thread, _, quote in copies if quote != ERASED and not find_quote(replies, quote)]
     if changed or not is_same_question:
         mark_replaced(id_, replies)

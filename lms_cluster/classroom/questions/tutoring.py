@@ -22,7 +22,7 @@ from lms_cluster.classroom.times import timestamp, written
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import first_ms
-from protos.tutor_index import QUESTIONS_MAX
+from protos.tutor_index import QUESTIONS_MAX, abridged
 from protos.tutor_pb2 import Passage
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension
@@ -268,7 +268,7 @@ def _faq_passages(question: str, score: float, meaning: Meaning) -> list[Passage
         Passage(
             material_id=ids.QUERY.id(row.thread_id),
             material_title=KNOWN_ANSWERS_TITLE,
-            heading=row.question,
+            heading=abridged(row.question),
             text=row.answer,
             score=score if row.thread_id in by_words else 0.0,
             endorsed=True,

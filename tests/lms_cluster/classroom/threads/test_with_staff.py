@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from lms_cluster.classroom.questions.tutoring import passages_for
 from protos import lms_pb2 as lms
+from protos.tutor_index import QUERY_CHARS_MAX
 from tests.lms_cluster.classroom.threads.conftest import CLASS, INSTRUCTORS, QUESTION, STAFF, Forum
 from tests.lms_cluster.course import TUTOR, at
+from tests.long_question import PROGRAM
 
 
 @pytest.mark.parametrize(("version", "limit"), [(13, 2_000), (14, 10_000)])
@@ -82,3 +85,18 @@ def test_own_threads_and_turns_are_only_those_of_the_caller(forum: Forum) -> Non
         assert [forum.listed(reader, "OWN", **search) for reader in ("ann", "grace")] == [["Q3", "Q1"], []]
     assert forum.course.ids("ann", lms.KIND_TUTOR_TURN) == ["Q3"]
     assert forum.course.refusal("bob", lms.KIND_TUTOR_TURN, id="Q3").reason == "NO_SUCH_ITEM"
+
+
+def test_the_tutor_cites_a_long_question_and_keeps_it_when_the_thread_changes(forum: Forum) -> None:
+    course = forum.course
+    forum.start("ann", f"{QUESTION}\n{PROGRAM}")
+    forum.reply("grace", "They overlap.", endorse=True)
+    with course.classroom.reading():
+        (passage,) = passages_for(QUESTION, course.now_ms)
+    citation = {"material_id": "Q1", "heading": passage.heading, "quote": passage.text}
+    answer = {"text": passage.text, "citations": [citation]}
+    course.accepted("", record_tutor_answer={"query_id": course.question("bob", TUTOR), "answer": answer})
+    forum.reply("cem", "Off topic.")
+    forum.moderate("HIDE", 2)
+    assert forum.read("bob", "Q2").posts[1].citations[0].heading == passage.heading
+    assert len(passage.heading) <= QUERY_CHARS_MAX
