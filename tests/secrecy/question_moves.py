@@ -186,14 +186,11 @@ def follow_up(story: Story) -> None:
     question = _recent(story)
     author = question.asker if story.chance(0.8) else story.author_for("follow_up")
     files = _files(story, question, author)
-    story.send(
-        "follow_up",
-        author,
-        query_id=question.id,
-        text=_in_thread(story, question),
-        files=files,
-        with_earlier=True,
-    )
+    new = {"text": _in_thread(story, question), "files": files}
+    if story.chance():
+        story.send("follow_up", author, query_id=question.id, **new, with_earlier=True)
+    else:
+        story.send("reply_in_thread", author, thread_id=question.id, **new, handover={"with_earlier": True})
     question.pass_on()
 
 
@@ -221,25 +218,34 @@ def _answer_text(story: Story, given: Answer, edits: int = 0) -> str:
     return f"A quorum is {word}."
 
 
-@move(4)
+@move(8)
 def answer(story: Story) -> None:
     question, publish = _recent(story), story.chance(0.7)
     wording = _wording(story, question, question.wordings + 1) if publish and story.chance() else ""
     given, author = Answer(question), story.author_for("answer")
     new = {"text": _answer_text(story, given), "files": _files(story, question, author)}
-    story.send("answer", author, query_id=question.id, **new, publish=publish, wording=wording)
+    if story.chance():
+        story.send("answer", author, query_id=question.id, **new, publish=publish, wording=wording)
+    else:
+        story.send(
+            "reply_in_thread", author, thread_id=question.id, **new, endorse=publish, gap={"wording": wording}
+        )
     question.answers.append(given)
     question.wordings += bool(wording)
     if publish:
         question.in_faq = given
 
 
-@move()
+@move(2)
 def correct(story: Story) -> None:
     given = Answer(question := _answered_by_tutor(story))
     author = story.author_for("correct")
     files = _files(story, question, author)
-    story.send("correct", author, query_id=question.id, text=_answer_text(story, given), files=files)
+    new = {"text": _answer_text(story, given), "files": files}
+    if story.chance():
+        story.send("correct", author, query_id=question.id, **new)
+    else:
+        story.send("reply_in_thread", author, thread_id=question.id, **new, corrects_tutor=True)
     question.answers.append(given)
     if not question.private:
         question.in_faq = given
