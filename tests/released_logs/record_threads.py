@@ -24,7 +24,7 @@ class ThreadSteps:
             self.course.add(student, lms.ROLE_STUDENT)
         self.course.material("Raft", " ".join(QUOTES))
         self.course.assignment(due_ms=self.course.now_ms + 500 * HOUR_MS)
-        self.course.submission("ann", "A1")
+        self.course.grade(self.course.submission("ann", "A1"))
         self.files = {name: self.course.upload(name, name.encode()) for name in ("grace", "alan", *STUDENTS)}
         steps = [self.message, self.resolve, self.complete]
         steps += 2 * [self.start, self.mark, self.follow_up, self.answer, self.edit, self.rate, self.reword]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import lzma
 import re
 import sqlite3
 from contextlib import closing
@@ -11,7 +12,7 @@ from pathlib import Path
 import pytest
 from google.protobuf import text_format
 
-from lms_cluster.classroom.rules_versions import RULES_VERSION
+from lms_cluster.classroom.rules_versions import RULES_VERSION, SEVENTH_RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
 from protos.command_pb2 import Command, Outcome
 from raft import Entry, EntryKind
@@ -57,6 +58,24 @@ def test_the_log_of_a_release_gives_its_hashes_and_grades_and_the_upgrade_change
                 # 0.3.0 stored a late percentage with an excuse. A new version removes it, and says the same.
                 assert "excused" in line
                 assert _VERSION.sub("", line) == _VERSION.sub("", before)
+
+
+@pytest.mark.slow
+def test_threads_get_the_same_rows_whether_a_node_migrates_before_an_entry_or_after_it(tmp_path):
+    """With today's rules, the state hash covers the stored rows instead of the released ones."""
+    folder = Path(__file__).parent
+    head, log, _ = (folder / "0.7.0-threads.log.txt").read_text(encoding="utf-8").split("\n\n")
+    entries, version = log.splitlines(), SEVENTH_RULES_VERSION
+    (tmp_path / "late.db").write_bytes(lzma.decompress((folder / "0.7.0-threads.db.xz").read_bytes()))
+    hashes = set()
+    for name in ("early.db", "late.db"):
+        with closing(Classroom(tmp_path / name, apply_command)) as classroom:
+            for line in entries[classroom.applied().index :]:
+                _apply(classroom, version, line)
+            assert head == f"rules {version}, state {classroom.state_hash()}"
+            assert _apply(classroom, RULES_VERSION, '- 0 grace - announce { text: "Upgraded" }') == "ok"
+            hashes.add(classroom.state_hash())
+    assert len(hashes) == 1
 
 
 def test_every_release_has_a_log():

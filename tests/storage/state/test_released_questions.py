@@ -1,0 +1,63 @@
+"""The questions of schema 12 become threads, from which their old rows can still be read."""
+
+from __future__ import annotations
+
+import gzip
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from peewee import IntegrityError, SqliteDatabase
+
+from storage.sqlite import schema_version
+from storage.state.connection import bound_to, open_database
+from storage.state.models.personal_messages import UnmatchedAnswer
+from storage.state.released_questions.rows import covered_models, released_tables
+from storage.state.schema import SCHEMA
+from storage.state.sets import tuples
+
+RELEASED = Path(__file__).parents[1] / "fixtures" / "rules_13" / "classroom.db.gz"
+MESSAGE = 9_000
+
+
+def with_delayed_answer(folder: Path, packed: str) -> SqliteDatabase:
+    """A database of release 0.7.0, with a message as release 0.6.0 wrote it."""
+    path = folder / "classroom.db"
+    path.write_bytes(gzip.decompress(RELEASED.read_bytes()))
+    database = open_database(path, read_only=False)
+    database.execute_sql(
+        "INSERT INTO query (number, asker, text, recipient, answered, delay_reported, asked_ms, named, "
+        "opened_id) VALUES (?, 'ann', 'Answer: a)', 2, 0, 0, 1, 1, ?)",
+        (MESSAGE, packed),
+    )
+    return database
+
+
+@pytest.mark.parametrize("choices", ["", "0", "0,2"])
+def test_a_delayed_answer_is_unpacked_and_no_old_row_is_lost(tmp_path: Path, choices: str) -> None:
+    with closing(with_delayed_answer(tmp_path, f"A1/2/3/4/{choices}")) as database, bound_to(database):
+        before = {
+            table.name: set(database.execute_sql(f"SELECT * FROM {table.name}"))
+            for table in released_tables()
+        }
+        SCHEMA.migrate(database)
+        assert tuples(UnmatchedAnswer.select()) == [(MESSAGE, 1, 2, 3, 4, choices)]
+        for table in released_tables():
+            columns = [column.value for column in table.columns if column.since < 13]
+            assert set(tuples(table.rows.select(*columns))) == before[table.name], table.name
+
+
+def test_a_migration_that_fails_leaves_the_file_of_the_release(tmp_path: Path) -> None:
+    with closing(with_delayed_answer(tmp_path, "A9999/0/0/1/")) as database:
+        before = list(database.execute_sql("SELECT * FROM query"))
+        with pytest.raises(IntegrityError):
+            SCHEMA.migrate(database)
+        assert (schema_version(database), SCHEMA.matches(database)) == (12, True)
+        assert list(database.execute_sql("SELECT * FROM query")) == before
+
+
+def test_a_later_column_of_threads_is_in_the_export() -> None:
+    """If this fails, append the column to its table in `released_questions/rows.py`."""
+    listed = {column.field for table in released_tables() for column in table.columns}
+    fields = (field for model in covered_models() for field in model._meta.sorted_fields)
+    assert {field for field in fields if hasattr(field, "since")} <= listed
