@@ -67,6 +67,7 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
     },
     13: {
         "thread_waiting": "thread (answered, recipient)",
+        "post_author": "post (author, posted_ms)",
         "post_held": f"post (state) WHERE state = {POST_STATE_HELD}",
         "thread_mark_me_too": "thread_mark (thread, me_too) WHERE me_too = 1",
         "known_answer_newest": "known_answer (provisional, known_ms)",

@@ -14,7 +14,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.old_logs.delayed_answers import VERSIONS_MAX
 from lms_cluster.classroom.old_logs.held_answers import AGAIN_NOTE
 from lms_cluster.classroom.past_terms import last_ended_term
-from lms_cluster.classroom.questions.posts import create_thread, with_questions
+from lms_cluster.classroom.questions.posts import create_thread
 from lms_cluster.classroom.quiz_content.earlier_questions import stored_answer
 from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, chosen
 from lms_cluster.classroom.quizzes.answer_times import has_closed
@@ -43,7 +43,7 @@ def send_to_instructors(
     words = _letters(choices) if choices else answer or data.text
     question = {"version": data.version, "question": data.question, "attempt": data.attempt}
     of_quiz = Thread.select().where(Thread.asker == student, with_unmatched_answers(assignment.number))
-    earlier = with_questions(of_quiz)
+    earlier = list(of_quiz)
     same = UnmatchedAnswer.select(UnmatchedAnswer.thread).filter(**question)
     last = of_quiz.where(Thread.number.in_(same)).order_by(Thread.number.desc()).first()
     if last is not None and last.question.text.partition(_ANSWER)[2] == words:

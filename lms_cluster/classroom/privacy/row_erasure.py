@@ -14,7 +14,6 @@ from lms_cluster.classroom.papers.marks import GRADING, holding_marks
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.questions.faq_copies import replace_copies
-from lms_cluster.classroom.questions.posts import with_questions
 from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QUESTIONS_VERSION
 from lms_cluster.classroom.threads.deletion import class_threads, remove_posts
 from storage.state import blobs
@@ -123,7 +122,7 @@ def _erase_copies(questions: ModelSelect[Thread], context: ApplyContext) -> None
 def _erase_quotes_before_rules_10(questions: ModelSelect[Thread]) -> None:
     is_quoted = _QUESTION_ID.in_(AnswerCitation.select(AnswerCitation.material_id))
     quoted = questions.where(is_quoted, Thread.wording != of_question(Post.text))
-    for thread in with_questions(quoted.order_by(Thread.number)):
+    for thread in list(quoted.order_by(Thread.number)):
         cited = AnswerCitation.material_id == ids.QUERY.id(thread.number)
         quoting = AnswerCitation.select(AnswerCitation.thread).where(cited)
         for column, has_copy in (

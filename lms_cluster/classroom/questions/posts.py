@@ -30,7 +30,6 @@ REMOVED: Final = lms.POST_STATE_UNSPECIFIED
 _posts = CompiledSelect(
     Post.select().where(Post.thread.in_(LIST_PARAMETER)).order_by(Post.thread, Post.number)
 )
-_questions = CompiledSelect(Post.select().where(Post.thread.in_(LIST_PARAMETER), Post.number == 0))
 _post_count = CompiledSelect(Post.select(fn.COUNT(Post.number)).where(Post.thread == PARAMETER))
 _endorsed = CompiledSelect(
     KnownAnswer.select().where(KnownAnswer.thread.in_(LIST_PARAMETER), ~KnownAnswer.provisional)
@@ -90,14 +89,6 @@ def load_threads(rows: Sequence[Thread]) -> list[LoadedThread]:
 
 def load_thread(number: int) -> LoadedThread:
     return load_threads([Thread.get_by_id(number)])[0]
-
-
-def with_questions(threads: Iterable[Thread]) -> list[Thread]:
-    """Reads `question` of all the threads with one statement."""
-    rows = {row.number: row for row in threads}
-    for post in _questions.rows(list(rows)):
-        rows[post.thread_id].question = post
-    return list(rows.values())
 
 
 def posts_by_thread(numbers: Iterable[int]) -> Mapping[int, list[Post]]:

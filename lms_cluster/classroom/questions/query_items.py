@@ -18,9 +18,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.questions.attachments import files_by_post
 from lms_cluster.classroom.questions.next_steps import next_steps_of
 from lms_cluster.classroom.questions.quote_marks import marks_of
-from lms_cluster.classroom.questions.visibility import (
-    asker_pseudonym,
-)
+from lms_cluster.classroom.questions.visibility import pseudonym_of
 from lms_cluster.classroom.text_versions import edits_of
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
@@ -97,7 +95,7 @@ def _question(row: Thread, *, own: bool) -> lms.Query:
         text=row.question.text,
         recipient=lms.Recipient.ValueType(row.recipient),
         state=_state(row),
-        pseudonym=asker_pseudonym(row) or shown_name(row.asker),
+        pseudonym=pseudonym_of(row.question) or shown_name(row.asker),
         student=row.asker_id if row.is_personal else "",
         asked_at=timestamp(row.question.posted_ms),
         private=row.private,

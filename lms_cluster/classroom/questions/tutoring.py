@@ -9,7 +9,7 @@ from itertools import islice
 from operator import itemgetter
 from typing import Any
 
-from peewee import Expression, ModelSelect, fn
+from peewee import JOIN, Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -30,8 +30,16 @@ from storage.state.models.course import Announcement
 from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.materials import Material
 from storage.state.models.sections import SectionDue, is_for_class
-from storage.state.models.threads import IS_ANSWER, IS_STUDENT_REPLY, Post, Thread, has_post, of_question
-from storage.state.models.tutor import IS_TUTORS_POST, StudyRequest, TutorAnswer, Tutoring, TutorTurn
+from storage.state.models.threads import (
+    IS_ANSWER,
+    IS_BY_TUTOR,
+    IS_STUDENT_REPLY,
+    Post,
+    Thread,
+    has_post,
+    of_question,
+)
+from storage.state.models.tutor import StudyRequest, TutorAnswer, Tutoring, TutorTurn
 from storage.state.search import (
     PassageMatch,
     Wording,
@@ -328,8 +336,14 @@ def announced_passages() -> Iterator[tuple[Announcement, int, str]]:
 
 def logistics_faq() -> ModelSelect[KnownAnswer]:
     """Selects the questions of FAQ entries whose answers are about logistics."""
-    entries = KnownAnswer.select(KnownAnswer.thread).join(Post, on=IS_ENTRYS_POST)
-    return entries.join(TutorAnswer, on=IS_TUTORS_POST).where(TutorAnswer.model == LOGISTICS_MODEL)
+    # CROSS JOIN makes SQLite begin with the entries, which are far fewer than the tutor's answers.
+    entries = KnownAnswer.select(KnownAnswer.thread).join(TutorAnswer, JOIN.CROSS).join(Post, JOIN.CROSS)
+    return entries.where(
+        TutorAnswer.thread == KnownAnswer.thread,
+        TutorAnswer.model == LOGISTICS_MODEL,
+        IS_ENTRYS_POST,
+        IS_BY_TUTOR,
+    )
 
 
 _pending_count = CompiledSelect(Thread.select(fn.COUNT(Thread.number)).where(_pending()))

@@ -33,13 +33,13 @@ from storage.state.models.threads import (
     IS_PERSONAL,
     NO_TERM,
     Post,
+    ShownAs,
     Thread,
     has_post,
 )
 
 CLASSMATE: Final = Principal("", "", lms.ROLE_STUDENT)
 """A student who has written nothing."""
-_STAFF: Final = Principal("", "", lms.ROLE_INSTRUCTOR)
 
 
 class SeenPost(NamedTuple):
@@ -132,15 +132,14 @@ def seen_posts(thread: LoadedThread, reader: Principal) -> list[SeenPost]:
         first = first_posts.setdefault(post.author_id, post.number)
         is_addressed = reader.username == (asker if post.state == PRIVATE else post.author_id)
         if post.state == SHOWN or (post.state != REMOVED and (reader.is_staff or is_addressed)):
-            name = "" if post.shows_name else pseudonym(thread.row.number, first)
-            seen.append(SeenPost(post, name))
+            seen.append(SeenPost(post, pseudonym_of(post, first)))
     return seen
 
 
-def asker_pseudonym(row: Thread) -> str:
-    """Returns what `seen_posts` shows every reader of the question: empty for the asker's own name."""
-    seen = seen_posts(LoadedThread(row, [row.question], None), _STAFF)
-    return seen[0].pseudonym if seen else pseudonym(row.number)
+def pseudonym_of(post: Post, first_post: int = 0) -> str:
+    """Returns what every reader of the post gets instead of a name; empty if they get the name. `first_post`
+    is the number of the author's first post in the thread."""
+    return pseudonym(post.thread_id, first_post) if post.shown_as == ShownAs.PSEUDONYM else ""
 
 
 def _readable_row(thread_id: str, reader: Principal) -> Thread:

@@ -74,7 +74,7 @@ def delete_posts(data: lms.NewPostDeletion, context: ApplyContext) -> lms.PostRe
 
 
 def remove_posts(authors: Any, threads: Any, context: ApplyContext) -> None:
-    """Takes lists or threads of usernames and of the numbers of class threads. A post keeps its row, so that
+    """Takes lists or queries of usernames and of the numbers of class threads. A post keeps its row, so that
     the later ones keep their numbers. A thread without posts disappears."""
     asked = class_threads().where(Thread.number.in_(threads), Thread.asker.in_(authors))
     questions = sorted(values(asked.where(of_question(Post.text) != "")))

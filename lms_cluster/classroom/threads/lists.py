@@ -30,7 +30,7 @@ from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
 from storage.state.models.faq import KnownAnswer, KnownAnswerIndex
 from storage.state.models.forum import ListedThread, PostReport, ThreadIndex, ThreadMark
-from storage.state.models.threads import IS_FOR_CLASS, Post, Thread, of_question
+from storage.state.models.threads import IS_FOR_CLASS, IS_QUESTION, Post, Thread, of_question
 from storage.state.search import match_all
 from storage.state.sets import among, tuples, values
 
@@ -133,7 +133,8 @@ def _listed() -> ModelSelect[Any]:
 
 def _tutor_chats(search: Search) -> ModelSelect[Any]:
     """The questions that only the tutor has got. They are not in the index."""
-    return Thread.select(0, of_question(Post.posted_ms), Thread.number).where(
+    questions = Thread.select(0, Post.posted_ms, Thread.number).join(Post, on=IS_QUESTION)
+    return questions.where(
         reads_thread(search.principal, of_class=False),
         search.may_read(Thread.past_term),
         ~fn.EXISTS(ListedThread.select(1).where(ListedThread.number == Thread.number)),

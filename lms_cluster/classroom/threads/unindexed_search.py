@@ -9,31 +9,32 @@ from typing import Any
 from peewee import ModelSelect
 
 from lms_cluster.classroom.names import shown_names
-from lms_cluster.classroom.questions.posts import with_questions
-from lms_cluster.classroom.questions.visibility import asker_pseudonym
+from lms_cluster.classroom.questions.visibility import pseudonym_of
 from protos.shared import fixed_unicode
 from storage.state.models.assignments import Assignment
 from storage.state.models.personal_messages import TimeRequest
-from storage.state.models.threads import Thread
-from storage.state.sets import among, tuples
+from storage.state.models.threads import Post, Thread
+from storage.state.sets import among, records, tuples
 
 
 def unindexed_matches(threads: ModelSelect[Any], words: str, *, in_words: bool) -> list[int]:
     """Returns the numbers of the `threads` that have all the words, with `in_words` also inside others."""
     border = ("", "") if in_words else ("(?<![a-z0-9])", "(?![a-z0-9])")
     patterns = [re.compile(re.escape(each).join(border)) for each in set(fixed_unicode.lower(words).split())]
-    rows = with_questions(Thread.select().where(Thread.number.in_(threads.select(Thread.number))))
-    pseudonyms = {row.number: asker_pseudonym(row) for row in rows}
-    names = shown_names(row.asker_id for row in rows if not pseudonyms[row.number])
+    rows = Post.select(Post.thread, Post.shown_as, Post.text).where(Post.number == 0)
+    questions = records(rows.where(Post.thread.in_(threads.select(Thread.number))))
+    pseudonyms = {post.thread_id: pseudonym_of(post) for post in questions}
+    named = [number for number, pseudonym in pseudonyms.items() if not pseudonym]
+    askers = dict(tuples(Thread.select(Thread.number, Thread.asker).where(among(Thread.number, named))))
+    names = shown_names(askers.values())
     requests = TimeRequest.select(TimeRequest.thread, Assignment.title).join(Assignment)
-    titles = dict(
-        tuples(requests.where(among(TimeRequest.thread, [row.number for row in rows if row.is_personal])))
-    )
+    titles = dict(tuples(requests.where(among(TimeRequest.thread, named))))
     found = []
-    for row in rows:
+    for post in questions:
+        number = post.thread_id
         # The question of an erased asker has no text, and shows no name.
-        if text := f"{row.question.text} {titles.get(row.number, '')}".strip():
-            shown = fixed_unicode.lower(f"{pseudonyms[row.number] or names[row.asker_id]} {text}")
-            if all(each.search(shown) for each in patterns):
-                found.append(row.number)
+        if text := f"{post.text} {titles.get(number, '')}".strip():
+            shown = fixed_unicode.lower(f"{pseudonyms[number] or names[askers[number]]} {text}")
+            if all(pattern.search(shown) for pattern in patterns):
+                found.append(number)
     return found

@@ -107,14 +107,14 @@ class Post(BaseModel):
     """From 0 within the thread, without gaps."""
     kind = IntegerField()
     """PostKind."""
-    author = ForeignKeyField(User, column_name="author", null=True)
+    author = ForeignKeyField(User, column_name="author", null=True, index=False)
     author_id: str | None
     """None for the tutor."""
     shown_as = IntegerField()
     """ShownAs."""
     state = IntegerField(default=lms.POST_STATE_SHOWN)
     """lms.v1.PostState."""
-    posted_ms = PastTimeField()
+    posted_ms = PastTimeField(index=True)
     edited_ms = PastTimeField(default=0)
     outdated = IntegerField(default=0)
     """lms.v1.Outdated: why an answer is outdated. 0 if it is not."""
