@@ -108,6 +108,7 @@ ACTIONS = {
     "mark_thread": "follow threads",
     "mark_uptime": "note that the cluster is up",
     "match_paper": "give papers to students",
+    "message_students": "write to students",
     "moderate_thread": "moderate threads",
     "move_files": "move files",
     "open_poll": "open polls",

@@ -68,6 +68,9 @@ def _chosen(course: Course, size: Size) -> None:
     case, usernames = "the longest list", size.usernames[: limits.CHOSEN_STUDENTS_MAX]
     extensions = lms.NewExtensionList(assignment_id=TEAMWORK, usernames=usernames, due=on_day(90))
     course.send(INSTRUCTOR, case, grant_extensions=extensions)
+    course.send(
+        INSTRUCTOR, case, message_students=lms.NewStaffMessage(usernames=usernames, text=prose(2_000, 1))
+    )
 
 
 def _large_team(course: Course, size: Size) -> None:

@@ -250,6 +250,8 @@ class _Line:
         cuts = [_Cut(quoted[1], quoted.end())] if quoted else self._cuts(at, NAME_WORDS_MAX)
         if not cuts or _OPTION.match(cuts[0].words):
             return
+        if (following := self._following(arg)) and following.rest and people.with_commas and not quoted:
+            cuts = [cut for cut in cuts if ": " not in cut.words]  # the text begins after a colon
         lines = {cut: self._with(start, parser.quote(item + cut.words), cut) for cut in cuts}
         valid = [cut for cut in cuts if self._is_valid(lines[cut], arg)]
         self._body = lines[await self._end_of_name(arg, people, cuts, valid) if cuts[1:] else cuts[0]]

@@ -288,6 +288,8 @@ class Query(QueryFields):
 
     @property
     def _lacks_staff_answer(self) -> bool:
+        if self.sender:
+            return False
         return self.with_instructors and all(each.by_tutor and not each.endorsed_by for each in self.answers)
 
 
@@ -389,6 +391,11 @@ class User(UserFields):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Thread(ThreadFields):
+    @property
+    def is_staff_message(self) -> bool:
+        """Whether staff have begun it with one student."""
+        return self.query is not None and bool(self.query.sender)
+
     def __post_init__(self) -> None:
         if self.query is not None:
             object.__setattr__(self, "query", replace(self.query, id=self.id))

@@ -59,7 +59,7 @@ class ThreadCalls(Calls):
     async def latest_own_thread(self) -> Thread | None:
         """Returns the thread with staff or tutor that the student has started last."""
         active = await self.threads(RECENT_THREADS, lms.THREAD_SELECTION_OWN)
-        return max(active, key=_number, default=None)
+        return max((thread for thread in active if not thread.is_staff_message), key=_number, default=None)
 
     async def waiting_time_requests(self) -> list[Thread]:
         """Returns the requests for more time that wait for a decision, the oldest first."""
@@ -154,6 +154,10 @@ class ThreadCalls(Calls):
         gap = lms.GapAnswer(same_query_ids=others, wording=wording)
         new = lms.NewReply(thread_id=first, text=text, endorse=bool(wording), gap=gap)
         return await self._write_thread(request_id, new)
+
+    async def message_students(self, request_id: str, students: Sequence[str], text: str) -> Receipt[str]:
+        """The receipt has an id only for one student."""
+        return await self._write_thread(request_id, lms.NewStaffMessage(usernames=students, text=text))
 
     async def edit_post(
         self,

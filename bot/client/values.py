@@ -1397,6 +1397,7 @@ class QueryFields:
     earlier: tuple[Turn, ...] = ()
     student: str = ""
     time_request: TimeRequest | None = None
+    sender: str = ""
     spelling_corrected: bool = False
     about_id: str = ""
     study_ids: tuple[str, ...] = ()

@@ -22,7 +22,7 @@ MATERIALS = Topic(
     "materials",
     N_("Materials"),
     (
-        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "message", "edit"),
         *("week", "publishweek", "scheduled", "sync"),
     ),
 )

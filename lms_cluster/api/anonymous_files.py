@@ -70,7 +70,7 @@ class AnonymousFiles:
 def _shows_name(request: lms.PostRequest, student: Principal) -> bool:
     number = ids.QUERY.number(request.reply.thread_id or request.follow_up.query_id)
     for thread in load_threads(list(Thread.select().where(Thread.number == number))):
-        if first := thread.first_post_of(student.username):
+        if first := thread.naming_post_of(student.username):
             return first.shows_name
     is_personal = request.thread.audience == lms.THREAD_AUDIENCE_INSTRUCTORS
     return request.thread.named or request.reply.named or is_personal

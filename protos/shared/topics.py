@@ -16,6 +16,7 @@ _EVENTS: Final = {
     ),
     "answers": (
         lms.EVENT_KIND_QUERY_ANSWERED,
+        lms.EVENT_KIND_MESSAGE_RECEIVED,
         lms.EVENT_KIND_THREAD_REPLIED,
         lms.EVENT_KIND_THREAD_MODERATED,
         lms.EVENT_KIND_TIME_REQUEST_DECIDED,

@@ -82,3 +82,18 @@ def test_a_kept_list_is_only_for_its_owner_and_ends_with_an_erasure() -> None:
     clear_text_caches()
     with pytest.raises(BadValue, match="too old"):
         lists.expanded("grace", key)
+
+
+async def test_a_message_loses_no_word_to_its_recipients() -> None:
+    async with mid_term() as course:
+        for typed, students, text in (
+            ("Ada, please come", "ada", "please come"),
+            ("Dora Dahl: Linus, Ada and I wait", "dora", "Linus, Ada and I wait"),
+            ("ada Hello, Linus waits", "ada", "Hello, Linus waits"),
+            ("Dora: Dahl is on my list", "dora", "Dahl is on my list"),
+            ("Ada, Dora Dahl Come at 10:15", "ada,dora", "Come at 10:15"),
+        ):
+            await course.play(f"grace: /message {typed}")
+            assert course.store.load("grace").dialog.words == {"students": students, "text": text}
+        assert "their own sections" in await said(course, "tess: /message edsger, ada")
+        assert "Sent to Edsger" in await said(course, "tess: edsger | Hello. | [Send]")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from protos import lms_pb2 as lms
+from storage.state.models.threads import Thread as ThreadRow
 from tests.secrecy.model import Person, Post, Question, Thread, is_staff
 from tests.secrecy.question_moves import SUBJECT
 from tests.secrecy.story import Story, move
@@ -67,6 +68,31 @@ def _start_private_thread(story: Story) -> None:
     question.id = story.send("start_thread", question.asker, audience=audience, text=text).item.id
     story.questions.append(question)
     story.send("reply_in_thread", story.pick(story.students), thread_id=question.id, text=reply)
+
+
+@move(2)
+def message_students(story: Story) -> None:
+    """All recipients read the text, but a reply stays in its own thread."""
+    author = story.pick(filter(is_staff, story.people))
+    readers = (
+        (lambda reader: reader.role == lms.ROLE_INSTRUCTOR)
+        if author.role == lms.ROLE_INSTRUCTOR
+        else is_staff
+    )
+    students = {student.username: student for student in (story.pick(story.students) for _ in "12")}
+    threads = [Question(student, readers, private=True, is_personal=True) for student in students.values()]
+    text = story.mark(
+        *(thread.shows_thread for thread in threads),
+        is_erased=lambda: all(thread.asker.erased for thread in threads),
+    )
+    story.send("message_students", author, usernames=list(students), text=text)
+    with story.course.classroom.reading():
+        for thread in threads:
+            own = ThreadRow.select().where(ThreadRow.asker == thread.asker.username)
+            thread.id = f"Q{max(row.number for row in own)}"
+    story.questions += threads
+    reply = story.mark(threads[0].shows_thread, is_erased=lambda: threads[0].asker.erased)
+    story.send("reply_in_thread", story.pick(students.values()), thread_id=threads[0].id, text=reply)
 
 
 @move(6)

@@ -4,12 +4,19 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import signal
+import sqlite3
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, RosterRow
+from bot.client.long_work import long_work
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from protos import lms_pb2 as lms
+from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect
 from tests.system.handing_in import new_assignment, texts_of
 from tests.world import sign_in
@@ -86,3 +93,50 @@ async def test_leaders_killed_under_load_lose_nothing_and_repeat_nothing(
     assert found.keys() <= record.acknowledged | record.unknown, "never posted"
     for each in posters:
         await each.close()
+
+
+async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster, client: LmsClient) -> None:
+    """One leader dies before it has a majority for the message, and the next after it has confirmed it."""
+    students, text = [f"student{number:03}" for number in range(500)], "Please come to my office."
+    root, grace = [client.as_user(await sign_in(client, username)) for username in ("root", "grace")]
+    rows = [RosterRow(username=student, display_name=student, role="student") for student in students]
+    with long_work():
+        await root.import_roster("the-roster", rows, dry_run=False)
+        leader = await asyncio.to_thread(cluster.wait_for_leader)
+        followers = [cluster.node(node) for node in cluster.nodes if node != leader]
+        try:
+            for follower in followers:
+                follower.signal(signal.SIGSTOP)
+            sending = asyncio.create_task(grace.message_students("the-message", students, text))
+            with suppress(TimeoutError):  # on a busy machine, the leader may step down first
+                async with asyncio.timeout(5):
+                    while not await asyncio.to_thread(_is_in_a_log, cluster, text):  # noqa: ASYNC110
+                        await asyncio.sleep(0.02)
+            await asyncio.to_thread(cluster.node(leader).kill)
+        finally:
+            for follower in followers:
+                follower.signal(signal.SIGCONT)
+        receipt = await sending
+        cluster.node(leader).start()
+        await asyncio.to_thread(cluster.wait_ready, [cluster.node(leader)], [cluster.address(leader)])
+        leader = await asyncio.to_thread(cluster.wait_for_leader)
+        await asyncio.to_thread(cluster.node(leader).kill)
+        assert await grace.message_students("the-message", students, text) == receipt
+        cluster.node(leader).start()
+        await asyncio.to_thread(cluster.wait_ready, [cluster.node(leader)], [cluster.address(leader)])
+        threads = await grace.threads(2_000, lms.THREAD_SELECTION_SENT)
+        assert await grace.threads(1) == []
+    await asyncio.to_thread(cluster.wait_equal_state)
+    assert sorted(thread.query.student for thread in threads) == students
+    expected = sorted((thread.query.student, thread.id) for thread in threads)
+    assert [_notified(state) for state in cluster.folder.rglob(STATE_FILE)] == [expected] * 3
+
+
+def _is_in_a_log(cluster: LocalCluster, text: str) -> bool:
+    return any(text.encode() in file.read_bytes() for file in cluster.folder.rglob(f"{LOG_FILE}*"))
+
+
+def _notified(state: Path) -> list[tuple[str, str]]:
+    with closing(sqlite3.connect(f"file:{state}?mode=ro", uri=True)) as database:
+        kind = lms.EVENT_KIND_MESSAGE_RECEIVED
+        return sorted(database.execute("SELECT username, item_id FROM event WHERE kind = ?", [kind]))

@@ -16,7 +16,7 @@ from bot.commands.materials.scheduled import scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS, Arg, BadValue, Option
+from bot.core.command import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS, Arg, BadValue, ButtonOption
 from bot.core.context import SECTIONS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -204,11 +204,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
     ),
     SECTION,
     MATERIAL_SETTINGS["at"].arg(),
-    Option(
-        "outstanding",
-        N_("Only for those who have not handed in which assignment?"),
-        parse=arguments.item_id("A"),
-    ),
+    ButtonOption("outstanding", arguments.item_id("A")),  # released; lists now lead to /message
     confirm=preview_announcement,
     recipient=lambda words, item: _("Announcement"),
     title=N_("Announcement"),

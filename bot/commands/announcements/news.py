@@ -97,6 +97,8 @@ class StaffAnswer:
     author: str
     text: str
     at: datetime
+    is_message: bool = False
+    """It is the first post of a thread that staff have begun."""
 
 
 def staff_answer(item: Thread | Query) -> StaffAnswer | None:
@@ -105,6 +107,8 @@ def staff_answer(item: Thread | Query) -> StaffAnswer | None:
         answer = next((each for each in reversed(item.answers) if not each.by_tutor), None)
         if answer and answer.answered_at:
             return StaffAnswer(item.id, item.text, answer.author, item.preview_of(answer), answer.answered_at)
+        if item.sender:
+            return StaffAnswer(item.id, item.text, item.sender, "", item.asked_at, is_message=True)
     elif item.query:
         return staff_answer(item.query)
     elif (post := item.staff_reply) and post.posted_at:
@@ -173,8 +177,9 @@ async def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime)
 
 async def _for_student(chat: Chat, since: datetime) -> dict[str, list[Row]]:
     grades = await chat.lms.grades()
-    answers = await read_staff_answers(chat, NEWEST_READ)
+    answers = [answer for answer in await read_staff_answers(chat, NEWEST_READ) if answer.at >= since]
     return {
         _("New grades"): [grade_row(each) for each in reversed(grades) if released_at(each) >= since],
-        _("Answered by an instructor"): [answer_row(each) for each in answers if each.at >= since],
+        _("Messages for you"): [answer_row(answer) for answer in answers if answer.is_message],
+        _("Answered by an instructor"): [answer_row(answer) for answer in answers if not answer.is_message],
     }

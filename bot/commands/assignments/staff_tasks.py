@@ -13,7 +13,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import list_button, waiting_requests
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_ANNOUNCE, MAY_RELEASE
+from bot.core.command import MAY_RELEASE
 from bot.core.context import SECTIONS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
@@ -78,13 +78,6 @@ async def staff_tasks(
         ),
     ]
     return [task for task in tasks if task.count]
-
-
-def message_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
-    """Writes to those who have not handed it in. Without the permission, an assistant needs a section."""
-    if assignment.withdrawn or assignment.past_term or not (chat.roles & MAY_ANNOUNCE or SECTIONS.get()):
-        return []
-    return [button(_("Message these students"), "announce", f"outstanding={assignment.id}")]
 
 
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:

@@ -10,17 +10,20 @@ from bot.arguments.sections import chosen_sections, describe_sections, only_sect
 from bot.chat import Chat
 from bot.client import Assignment, Event, Part
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import join_tasks, message_buttons, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
+from bot.core.command import MAY_ANNOUNCE
+from bot.core.context import SECTIONS
 from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.overview import Place, Screen
 from bot.core.richtext import plain
 from bot.replies import button
+from bot.replies.student_actions import message_buttons
 from protos.shared.name_order import name_list
 
 FRESH = timedelta(seconds=30)
@@ -92,19 +95,20 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
-    if not missing.total:
+    missing = await chat.lms.students_without_work(assignment.id, with_zeros=True)
+    if not missing:
         return None
-    names = name_list(each.name for each in missing.items)
-    if others := missing.total - len(missing.items):
+    names = name_list(each.name for each in missing[:NAMES_SHOWN])
+    if others := len(missing[NAMES_SHOWN:]):
         names = _("{names} and {count} more", names=names, count=others)
+    may_write = chat.roles & MAY_ANNOUNCE or SECTIONS.get()
     return Row(
         assignment.label,
-        [ngettext("{count} student", "{count} students", missing.total)],
+        [ngettext("{count} student", "{count} students", len(missing))],
         chat.calendar.when_due(assignment.due, _("was due") if assignment.past_due else _("due")),
         body=plain(names),
         button=button(assignment.label, "outstanding", assignment.id),
-        actions=message_buttons(chat, assignment),
+        actions=message_buttons(chat, [student.username for student in missing]) if may_write else [],
     )
 
 

@@ -155,7 +155,10 @@ class StudentOverview:
             _Dated(announcement_row(chat, each, EXCERPT_CHARACTERS), each.announced_at)
             for each in announcements
         )
-        answers = (_Dated(answer_row(each, EXCERPT_CHARACTERS), each.at) for each in answered)
+        answers = (
+            _Dated(answer_row(each, EXCERPT_CHARACTERS), each.at) for each in answered if not each.is_message
+        )
+        messages = (_Dated(answer_row(message), message.at) for message in answered if message.is_message)
         heading, listed = _this_week(materials, now)
         to_read = [_Dated(material_row(each, heading), each.published_at) for each in listed]
         material_rows = [_marked(each.row) if is_new(each) else each.row for each in to_read]
@@ -163,6 +166,7 @@ class StudentOverview:
         to_do = sorted((each for each in assignments if _is_to_do(each, own)), key=lambda each: each.due)
         lists = [
             *_due_lists(chat, to_do, own),
+            news(_("Messages for you"), messages),
             news(_("Grades"), graded),
             news(_("Announcements"), announced),
             news(_("Answered by an instructor"), answers),

@@ -84,12 +84,16 @@ def _listed(chat: Chat, found: Sequence[Thread]) -> list[ListedThread]:
 
 @router.query("threads", MEMBERS)
 async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadList:
-    """A search covers all threads, or else the questions to the tutor, an assignment or a material."""
+    """A search covers all threads, or else those of its view: with the tutor, sent, or about an item."""
     forum, is_staff = await chat.lms.forum(), chat.role is Role.INSTRUCTOR
     counts = {"unread": forum.unread, "unanswered": forum.unanswered, "review": forum.needs_review}
     waiting = (each for each in ("review", "unanswered") if is_staff and counts[each])
     view = thread_lists.parse_view(request.view or next(waiting, "all"))
-    view = "all" if request.words and view in thread_lists.VIEWS and view != "tutor" else view
+    view = (
+        "all"
+        if request.words and view in thread_lists.VIEWS and view not in {"tutor", thread_lists.SENT}
+        else view
+    )
     count = min(request.count, thread_lists.LISTED_MAX)
     found = await thread_lists.read_view(chat, view, count + 1, request.words)
     is_cut, term = len(found) > thread_lists.LISTED_MAX, with_term(Reply(Text()), chat.state)
@@ -105,6 +109,7 @@ async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadL
             ThreadsTab(each, thread_lists.view_title(each), counts.get(each, 0))
             for each in thread_lists.VIEWS
             if each != "review" or forum.needs_review or view == each
+            if each != thread_lists.SENT or is_staff
         ],
         _listed(chat, found[:count]),
         len(found) > count and not is_cut,
@@ -196,7 +201,7 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         thread.own_name,
         any(each.own and each.anonymous for each in thread.posts),
         is_staff,
-        is_staff and thread.unanswered and thread.audience is not ThreadAudience.INSTRUCTORS,
+        is_staff and thread.unanswered and not (query and query.is_personal),
         TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX,
     )
 

@@ -9,7 +9,7 @@ from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button,
 from bot.commands.questions.attachments import file_lines
 from bot.commands.questions.thread_lists import label_of, view_button
 from bot.commands.questions.thread_steps import steps_of_post
-from bot.commands.questions.threads import links, reply_call, signed_post
+from bot.commands.questions.threads import links, reply_call, signed_post, typed_text
 from bot.commands.routing import Notice
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
@@ -49,6 +49,11 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     )
 
 
+@router.notification(Query, lms.EVENT_KIND_MESSAGE_RECEIVED)
+def message_received(event: Event, query: Query, calendar: Calendar) -> Notice:
+    return _in_thread(personal_threads.headline(query), typed_text(query.text), query)
+
+
 @router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
 def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.is_withdrawn:
@@ -56,6 +61,9 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None
     follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_up.text if follow_up else ""
     files = file_lines(follow_up.files if follow_up else ())
+    if query.sender:
+        headline = _("{name} has replied to {thread}", name=query.pseudonym, thread=query.label)
+        return _in_thread(headline, lines(quote(words), *files), query, "answer")
     if query.is_personal:
         headline = _("{name} adds to a personal message", name=query.pseudonym)
         return _in_thread(headline, lines(quote(words), *files), query, "answer")
@@ -84,6 +92,9 @@ def _doubted(query: Query) -> str:
 def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     answer = of_event(event, query.answers, lambda each: each.answered_at)
     files = file_lines(answer.files if answer else ())
+    if query.sender and answer is not None:
+        headline = _("Personal message from {name}", name=answer.author)
+        return _in_thread(headline, lines(quote(answer.text), *files), query)
     if query.is_personal and answer is not None:
         return _in_thread(
             _("{name} has answered your personal message", name=answer.author),

@@ -37,8 +37,19 @@ def readers(*, asks_for_time: bool) -> str:
     return _("Only the instructors can read it. Assistants and classmates never see it.")
 
 
+def message_readers(*, with_assistants: bool) -> str:
+    """Who reads a thread that staff have begun."""
+    if with_assistants:
+        return _("Only the student, the instructors and the assistants can read the thread.")
+    return _("Only the student and the instructors can read the thread.")
+
+
 def headline(query: Query) -> str:
     """Who has written, and what kind of message it is."""
+    if query.sender and query.own:
+        return _("Personal message from {name}", name=query.sender)
+    if query.sender:
+        return _("{sender} to {student}", sender=query.sender, student=query.pseudonym)
     if (request := query.time_request) is None:
         return (
             _("Your personal message")

@@ -70,7 +70,7 @@ class QuestionsArgs(TypedDict):
     WORD_SEARCH,
     Option(
         "show",
-        N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, or an id such as A1?"),
+        N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, sent, or an id such as A1?"),
         parse_view,
     ),
     Arg("words", WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),

@@ -19,6 +19,7 @@ from bot.client import (
     TimeRequestState,
     Window,
 )
+from bot.commands.questions import personal_threads
 from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES, list_label
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -32,6 +33,7 @@ from protos import lms_pb2 as lms
 LISTED_MAX = 600
 """Older threads are found by a search."""
 BESIDE_MAX = 5
+SENT = "sent"
 VIEWS = {
     "all": (N_("All threads"), lms.THREAD_SELECTION_UNSPECIFIED),
     "unread": (N_("Unread"), lms.THREAD_SELECTION_UNREAD),
@@ -40,6 +42,7 @@ VIEWS = {
     "mine": (N_("Following"), lms.THREAD_SELECTION_FOLLOWED),
     "faq": (N_("FAQ"), lms.THREAD_SELECTION_ENDORSED),
     "tutor": (N_("Questions to the tutor"), lms.THREAD_SELECTION_TUTOR),
+    SENT: (N_("Sent messages"), lms.THREAD_SELECTION_SENT),
 }
 WITH_TUTOR = ""
 """The view of /questions without `show`: both "all" and "tutor"."""
@@ -129,7 +132,7 @@ def state_badge(thread: Thread) -> Badge | None:
 
 
 def _tutor_badge(query: Query | None) -> Badge | None:
-    if query is None or _tutor_doubt(query):
+    if query is None or query.sender or _tutor_doubt(query):
         return None
     if query.state is QueryState.PENDING:
         return Badge(phrases.capitalize(_("waiting")), Tone.WARNING)
@@ -161,6 +164,13 @@ def _readers(thread: Thread) -> str:
     return "" if query.published or query.recipient is Recipient.TUTOR else _("Only the staff")
 
 
+def _people(thread: Thread) -> str:
+    query = thread.query
+    if query and query.sender:
+        return query.sender if query.own else personal_threads.headline(query)
+    return "" if query and query.own else thread.posts[0].author
+
+
 def thread_row(chat: Chat, thread: Thread) -> Row:
     query = thread.query
     details = (
@@ -168,7 +178,7 @@ def thread_row(chat: Chat, thread: Thread) -> Row:
         _("Unread") if thread.unread else "",
         _("Pinned") if thread.pinned else "",
         _readers(thread),
-        "" if query and query.own else thread.posts[0].author,
+        _people(thread),
         ngettext("{count} reply", "{count} replies", thread.reply_count) if thread.reply_count else "",
         me_too_count(thread),
     )

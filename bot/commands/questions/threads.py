@@ -130,15 +130,20 @@ def signed_post(post: ThreadPost) -> Text:
 def readers_of(thread: Thread) -> str:
     if thread.excerpt:
         return _("From the FAQ")
+    if thread.is_staff_message:
+        return personal_threads.message_readers(with_assistants=thread.audience is ThreadAudience.STAFF)
     if thread.audience is ThreadAudience.INSTRUCTORS:
         return personal_threads.readers(asks_for_time=thread.time_request is not None)
     if thread.posts[0].state is PostState.HELD:
         return _("The class sees it when the staff have approved it.")
     if thread.audience is ThreadAudience.ASKER:
         return _("Only you can read this thread.")
-    if thread.audience is ThreadAudience.CLASS and thread.started_for_class:
-        return _("The class can read this thread.")
-    return _("Only the asker and the staff can read this thread.")
+    is_public = thread.audience is ThreadAudience.CLASS and thread.started_for_class
+    return (
+        _("The class can read this thread.")
+        if is_public
+        else _("Only the asker and the staff can read this thread.")
+    )
 
 
 def state_line(thread: Thread) -> str:
@@ -196,7 +201,9 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None) -> Reply:
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
     listed = paginate(replies, page or unread // size + 1, "questions", thread.id, size=size)
     entry, changes = await faq_entry(chat, thread)
-    is_unanswered = not (thread.answers or request) and (thread.unanswered or query)
+    is_unanswered = not (thread.answers or request or thread.is_staff_message) and (
+        thread.unanswered or query
+    )
     shown = listed.card(
         _with_badges(_thread_headline(chat, thread), question),
         *(earlier_turns(query) if query else ()),
@@ -250,6 +257,8 @@ def _reply_text(chat: Chat, thread: Thread, post: ThreadPost) -> Text:
         return lines("", signed_post(post))
     if answer is None:
         heading = _("Follow-up, {when}:", when=_posted_at(chat, post))
+        if thread.is_staff_message:
+            heading = _("From {author}:", author=post.author)
         return lines(*([italic(_with_badges(heading, post))] if post.text else []), *_body(thread, post))
     name = post.author
     heading = (
@@ -288,9 +297,9 @@ async def command_buttons(chat: Chat, thread: Thread) -> Buttons:
 def _student_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
     query = thread.query
     rows = answer_buttons(query, withdrawn) if query and query.recipient is Recipient.TUTOR else ()
-    label = _("Follow up") if thread.own else _("Write a reply")
+    label = _("Follow up") if thread.own and not thread.is_staff_message else _("Write a reply")
     last = [button(label, "followup", thread.id)] if thread.may_reply else []
-    if thread.own and not thread.closed:
+    if thread.own and not (thread.closed or thread.is_staff_message):
         withdrawals = personal_threads.withdrawal_buttons(query) if query else []
         last += withdrawals or [button(_("Resolved"), "resolve", thread.id)]
     return (*rows, *([tuple(last)] if last else []), (menu_button("questions"),))
@@ -306,7 +315,10 @@ def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
         rows += _review_buttons(query) if query else []
     if thread.answered_by_staff if query else any(each.may_edit for each in thread.answers):
         rows.append(button(_("Edit the answer"), "edit", thread.id))
-    if not thread.closed and (not request.waits if request else thread.answers or thread.started_for_class):
+    may_resolve = (
+        thread.answers or thread.started_for_class or (thread.is_staff_message and thread.unanswered)
+    )
+    if not thread.closed and (not request.waits if request else may_resolve):
         rows.append(button(_("Resolve"), "resolve", thread.id))
     rows += source_buttons(thread.id, query.answers if query else (), withdrawn)
     asker = (

@@ -67,7 +67,11 @@ class LoadedThread:
         entry = self.entry or self.hidden_entry
         return entry is not None and entry.post == post.number
 
-    def first_post_of(self, student: str | None) -> Post | None:
+    def naming_post_of(self, student: str | None) -> Post | None:
+        """The post that decides between the student's name and a pseudonym: their first one, or that with
+        which staff have addressed them."""
+        if student == self.row.asker_id:
+            return self.posts[0]
         return next((post for post in self.posts if post.author_id == student and not post.is_answer), None)
 
     def change(self, **columns: object) -> None:

@@ -14,7 +14,7 @@ from lms_cluster.classroom.deadlines.time_requests import (
     as_text,
     time_requests_of,
 )
-from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.questions.attachments import files_by_post
 from lms_cluster.classroom.questions.next_steps import next_steps_of
 from lms_cluster.classroom.questions.quote_marks import marks_of
@@ -91,12 +91,15 @@ def question_items(rows: Sequence[Thread], *, own: bool) -> list[lms.Item]:
 
 
 def _question(row: Thread, *, own: bool) -> lms.Query:
+    author = row.question.author_id
+    sender = shown_names([author])[author] if author and author != row.asker_id else ""
     return lms.Query(
         text=row.question.text,
         recipient=lms.Recipient.ValueType(row.recipient),
         state=_state(row),
         pseudonym=pseudonym_of(row.question) or shown_name(row.asker),
-        student=row.asker_id if row.is_personal else "",
+        student=row.asker_id if row.is_personal or sender else "",
+        sender=sender,
         asked_at=timestamp(row.question.posted_ms),
         private=row.private,
         own=own,

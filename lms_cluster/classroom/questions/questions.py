@@ -31,6 +31,8 @@ from lms_cluster.classroom.questions.visibility import (
     existing_question,
     is_about_feedback,
     is_anonymous,
+    is_listed_for_staff,
+    is_staff_message,
     readable_question,
     readable_thread,
     reads_thread,
@@ -380,6 +382,7 @@ def require_below_limit(
     events=[
         lms.EVENT_KIND_QUERY_ASKED,
         lms.EVENT_KIND_QUERY_ANSWERED,
+        lms.EVENT_KIND_MESSAGE_RECEIVED,
         lms.EVENT_KIND_TUTOR_DELAYED,
         lms.EVENT_KIND_TUTOR_OFF,
         lms.EVENT_KIND_QUERY_FOLLOWED_UP,
@@ -406,6 +409,8 @@ def _find(search: Search, readable: Expression) -> list[lms.Item]:
     for_instructors = search.filter.pending and not search.own
     found = Thread.select(Thread, waiting_since().alias("waiting_ms")) if for_instructors else Thread.select()
     found = found.where(readable)
+    if search.keys is None and not search.own:
+        found = found.where(is_listed_for_staff())
     found = search.since(found, of_question(Post.posted_ms))
     if search.filter.pending:
         unanswered = ((Thread.answered == 0) & (Thread.resolved == 0)) | Thread.number.in_(waiting_requests())
@@ -496,7 +501,7 @@ def searched_questions(search: Search) -> list[Post]:
         .join(Thread, on=IS_QUESTION)
         .where(Thread.past_term == search.past_term)
     )
-    posts = posts.where(reads_thread(search.principal, of_class=False) & is_anonymous())
+    posts = posts.where(reads_thread(search.principal, of_class=False) & is_anonymous() & ~is_staff_message())
     return records(posts.order_by(Thread.number.desc()).limit(QUESTIONS_SEARCHED_MAX))
 
 

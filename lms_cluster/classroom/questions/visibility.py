@@ -31,11 +31,13 @@ from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.threads import (
     IS_FOR_CLASS,
     IS_PERSONAL,
+    IS_STUDENT_REPLY,
     NO_TERM,
     Post,
     ShownAs,
     Thread,
     has_post,
+    of_question,
 )
 
 CLASSMATE: Final = Principal("", "", lms.ROLE_STUDENT)
@@ -56,6 +58,18 @@ def is_anonymous() -> Expression:
 def is_shared() -> Expression:
     """A condition on Thread: all staff read it, and may use it outside its thread."""
     return Thread.audience == lms.THREAD_AUDIENCE_STAFF
+
+
+def is_staff_message() -> Expression:
+    """A condition on Thread: staff have begun it with its student."""
+    condition: Expression = Thread.private & (of_question(Post.author) != Thread.asker)
+    return condition
+
+
+def is_listed_for_staff() -> Expression:
+    """A condition on Thread. A message to a whole class must not bury the questions, so each of its threads
+    is listed only after a reply."""
+    return ~is_staff_message() | has_post(IS_STUDENT_REPLY)
 
 
 def is_about_feedback(thread: Thread) -> bool:

@@ -167,7 +167,7 @@ class _Page:
         seen = seen_posts(thread, reader)
         current = self._current(thread, seen)
         unread = self._unread(thread, current)
-        own = thread.first_post_of(reader.username)
+        own = thread.naming_post_of(reader.username)
         item = lms.Thread(
             audience=_audience(row),
             subject_id=row.subject_id,

@@ -19,7 +19,13 @@ from lms_cluster.classroom.operations import ItemFiles, collection, event_items
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
 from lms_cluster.classroom.questions.posts import HELD
 from lms_cluster.classroom.questions.questions import awaits_instructors, similar_questions, waiting_since
-from lms_cluster.classroom.questions.visibility import is_public, reads_entry, reads_thread
+from lms_cluster.classroom.questions.visibility import (
+    is_listed_for_staff,
+    is_public,
+    is_staff_message,
+    reads_entry,
+    reads_thread,
+)
 from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode
 from lms_cluster.classroom.threads.items import all_read_ms, excerpt_items, thread_items, title_of
 from lms_cluster.classroom.threads.suggestions import similar_threads
@@ -37,6 +43,8 @@ from storage.state.sets import among, tuples, values
 COUNT_MAX: Final = 100
 RECENT: Final = 300
 """So many of the newest threads are also found by their asker's name, or by a part of a word."""
+RECENT_SENT: Final = 2_000
+"""The same for sent messages, of which one can begin many threads."""
 RECENT_TO_TUTOR: Final = 2_000
 """A search reads so many of the newest questions to the tutor."""
 _ALL: Final = 2**31
@@ -209,7 +217,8 @@ def _with_words(search: Search, wildcard: str) -> list[int]:
     if _has_excerpts(search):
         readable = _is_excerpt(search) | (_reads_whole(search) & ~KnownAnswer.provisional)
         numbers += found(KnownAnswerIndex, KnownAnswer, KnownAnswer.thread, readable)
-    recent = _listed().where(_reads_whole(search)).order_by(ListedThread.active_ms.desc()).limit(RECENT)
+    recent = _listed().where(_reads_whole(search)).order_by(ListedThread.active_ms.desc())
+    recent = recent.limit(RECENT_SENT if search.filter.threads == lms.THREAD_SELECTION_SENT else RECENT)
     chats = _tutor_chats(search).order_by(Thread.number.desc()).limit(RECENT_TO_TUTOR)
     for rows in (recent, *([chats] if search.filter.threads in _WITH_TUTOR else [])):
         others = unindexed_matches(
@@ -242,7 +251,11 @@ def _selected(search: Search) -> Sequence[Expression]:
         if subject_id
         else [Thread.number.is_null(False)]
     )
+    if reader.is_staff and not (search.filter.student or search.filter.threads == lms.THREAD_SELECTION_SENT):
+        conditions.append(is_listed_for_staff())
     match search.filter.threads:
+        case lms.THREAD_SELECTION_SENT:
+            conditions.append(is_staff_message())
         case lms.THREAD_SELECTION_UNANSWERED:
             conditions.append(awaits_instructors())
         case lms.THREAD_SELECTION_UNREAD:

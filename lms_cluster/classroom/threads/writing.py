@@ -191,7 +191,7 @@ def _require_purpose(thread: LoadedThread, data: lms.NewReply, *, is_staff: bool
 
 def _chosen_name(thread: LoadedThread, data: lms.NewReply, context: ApplyContext) -> bool:
     """Whether the student's name is shown. Raises LmsError NAME_CHOSEN."""
-    first = thread.first_post_of(context.author.username)
+    first = thread.naming_post_of(context.author.username)
     if first is None:
         return data.named
     if data.HasField("named") and data.named != first.shows_name:

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, RosterRow
 from bot.replies import PAGE_ITEMS
 from tests.bot.course_folder.test_contents import zipped
 from tests.bot.telegram.chatting import Chatting
@@ -405,3 +405,31 @@ async def test_a_long_question_that_telegram_splits_reaches_the_staff_whole(
     await grace.hears("KeyError")
     thread = await classroom.client.as_user(await sign_in(classroom.client, "grace")).thread("Q1")
     assert [post.text for post in thread.posts] == [LONG_QUESTION]
+
+
+async def test_a_button_holds_500_students_and_a_reply_returns_to_its_thread(
+    classroom: SoloClassroom, server: BotApiServer, ada: Person
+) -> None:
+    root, linus = [classroom.client.as_user(classroom.open_session(name)) for name in ("root", "linus")]
+    names = [f"Student Number{number:03}" for number in range(497)]
+    rows = [RosterRow(username=f"student{name[-3:]}", display_name=name, role="student") for name in names]
+    await root.import_roster("the-roster", rows, dry_run=False)
+    grace = Person(server, 2001)
+    assignment = await set_assignment(grace)
+    await enter(ada, "ada")
+    grace.say(f"/outstanding {assignment}")
+    grace.tap(await grace.hears("500 students"), "Send a message")
+    await grace.hears("What is your message?")
+    grace.say("Do you need help?")
+    card = await grace.hears("can read the thread.")
+    shown = " ".join(message.text for message in grace.messages())
+    assert all(name.split()[1] in shown for name in names)
+
+    await linus.submit("linus-hands-in", assignment, "Done.", ())
+    classroom.seat("newcomer", "Newcomer", "student", "correct horse")
+    grace.tap(card, "Send")
+    await grace.hears("Sent to 500 students")
+    assert len(await linus.threads(9)) == 1
+    assert await classroom.client.as_user(classroom.open_session("newcomer")).threads(9) == []
+    ada.say("Yes, with the proof.", reply_to=await ada.hears("Personal message from Grace"))
+    assert "with the proof" in (await grace.hears("Ada has replied")).text

@@ -25,6 +25,7 @@ FILLED = {
     "/copyassignment": {"assignment": "A1", "title": "Sums again", "due": LATER, "opens": DUE},
     "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
     "/excuse": {"assignment": "A1", "students": "ada,linus"},
+    "/message": {"students": "ada,linus", "text": "Come by."},
     "/move": {"students": "ada,linus", "section": "Hall"},
     "/allowattempt": {"assignment": "A1", "student": "linus", "due": LATER},
     "/submitfor": {"assignment": "A1", "student": "ada", "received": "2020-01-06 09:30", "text": TEXT},

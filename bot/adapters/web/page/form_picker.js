@@ -18,6 +18,7 @@ import { html, useEffect, useLayoutEffect, useState } from "./ui.js";
  */
 
 const RETRY_MILLISECONDS = 3000;
+const CHIPS_MAX = 12;
 
 /** @param {GridColumn} [column] */
 export function useChoices(column) {
@@ -69,6 +70,8 @@ export function Picker(props) {
   const { column, input, value, onChange, choices } = props;
   const [{ typed, isOpen, at }, setState] = useState({ typed: "", isOpen: false, at: 0 });
   const chosen = value.split(" ").filter(Boolean);
+  const [showsAll, setShowsAll] = useState(false);
+  const isShortened = Boolean(column.people) && !showsAll && chosen.length > CHIPS_MAX;
   const found = isOpen ? matching(props, typed) : [];
   const list = `${input.id}-list`;
   const active = found[at] && `${list}-${at}`;
@@ -113,6 +116,11 @@ export function Picker(props) {
     setState({ typed: target.value, isOpen: true, at: offersAll ? 1 : 0 });
   }
 
+  function showAll() {
+    setShowsAll(true);
+    document.getElementById(input.id)?.focus();
+  }
+
   /** @param {string} word */
   function chip(word) {
     const name = choices.find((each) => each.value === word)?.label ?? word;
@@ -126,7 +134,11 @@ export function Picker(props) {
 
   return html`
     <div class="picker">
-      ${chosen.map(chip)}
+      ${(isShortened ? chosen.slice(-CHIPS_MAX) : chosen).map(chip)}
+      ${
+        isShortened &&
+        html`<button key="all" type="button" class="button" onClick=${showAll}>${_("Show all {count}", { count: chosen.length })}</button>`
+      }
       <input key="input" ...${input} class="input" type="text" dir="auto" autocomplete="off" value=${typed} placeholder=${_("Type or choose…")}
         role="combobox" aria-autocomplete="list" aria-expanded=${found.length > 0} aria-controls=${active && list}
         aria-activedescendant=${active} onKeyDown=${onKeyDown} onClick=${() => show(!isOpen)} onBlur=${() => show(false)}

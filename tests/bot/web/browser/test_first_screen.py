@@ -148,12 +148,13 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     await expect(grace.history).to_be_hidden()
     await grace.screenshot("overview-staff-phone")
 
-    await row.get_by_role("button", name="Message these students").click()
+    await row.get_by_role("button", name="Send a message").click()
     await grace.task.locator("textarea").fill("It is due soon.")
-    await grace.press("Continue", f"Send this to 2 students who have not handed in {TITLES[0]}?")
-    await grace.press("Confirm", "Sent announcement")
+    await grace.press("Continue", "Send this to 2 students?")
+    await grace.task.get_by_role("button", name="Send").click()
+    await expect(grace.task).to_contain_text("Sent to 2 students")
     await edsger.shows("It is due soon.")
-    assert "due soon" not in text_of(await linus.say("/announcements"))
+    assert "due soon" not in text_of(await linus.say("/questions"))
 
 
 async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(site) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
+from bot.client import RosterRow
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course, png
 from tests.bot.web.test_threads import posts, result
@@ -150,3 +151,46 @@ async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
     await ada.view.get_by_role("button", name="Delete", exact=True).tap()
     await expect(ada.view.locator("#row-Q1")).to_be_visible()
     assert await posts(linus) == ["Why?"]
+
+
+async def test_staff_write_to_a_student_from_a_new_thread_and_get_the_reply(site) -> None:
+    grace, ada = await site.open("grace", fragment="#questions/new"), await site.open("ada", **PHONE)
+    await grace.check_screen("message-offer")
+    await grace.view_button("Write privately to students").click()
+    await grace.task.get_by_role("combobox").fill("ada")
+    await grace.task.get_by_role("option", name="Ada").click()
+    await grace.task.locator("textarea").fill("Please come by.")
+    await grace.press("Continue", "Send this to Ada?")
+    await grace.task.get_by_role("button", name="Send").click()
+    await expect(grace.task).to_contain_text("Sent to Ada")
+    await grace.task.get_by_role("button", name="Open the conversation").click()
+    await ada.overview.get_by_text("Please come by.").tap()
+    await ada.view.get_by_label("Your reply").fill("On Thursday?")
+    await ada.check_screen("message-received-phone")
+    await ada.view.locator(".button.primary").tap()
+    await expect(grace.view.locator(".post").last).to_contain_text("On Thursday?")
+    await grace.screenshot("message-replied")
+
+
+async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
+    await Course(site.client).assign()
+    rows = [
+        RosterRow(username=f"s{at:03}", display_name=f"Student Number{at}", role="student")
+        for at in range(497)
+    ]
+    root = site.client.as_user(site.classroom.open_session("root"))
+    await root.import_roster("the-roster", rows, dry_run=False)
+    grace = await site.open("grace", **PHONE)
+    await grace.say("/outstanding A1", "500 students")
+    await grace.press("Grant an extension", "Show all 500")
+    await grace.page.locator("[type=date]").fill("2039-01-01")
+    await grace.check_screen("list-extension-phone")
+    await grace.press("Continue", "for 500 students?")
+    await grace.screenshot("list-card-phone")
+    await grace.press("Confirm", "500 students have until")
+    await grace.press("Excuse", "Excuse 500 students")
+    await grace.press("Confirm", "Excused 500 students")
+    await grace.press("Move to a section", "Show all 500")
+    await grace.page.get_by_role("textbox", name="Section").fill("Lab C")
+    await grace.press("Continue", "Move 500 students to Lab C?")
+    await grace.press("Confirm", "Moved 500 students")

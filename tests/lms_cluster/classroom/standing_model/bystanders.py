@@ -140,6 +140,7 @@ def _questions(run: Run) -> Iterator[Example]:
     yield "grace", "moderate_thread", {**thread, "post": 1, "action": lms.MODERATION_ENDORSE}
     yield "ann", "delete_posts", thread
     yield "grace", "set_forum_mode", {"mode": lms.FORUM_MODE_HELD}
+    yield "grace", "message_students", {"usernames": [run.username("ann")], "text": "Come by."}
 
 
 def _accounts(run: Run) -> Iterator[Example]:

@@ -1,8 +1,10 @@
 // The form for a new thread.
 
 import { act, actions } from "../actions.js";
+import { ReplyButton } from "../blocks.js";
 import { isTouch } from "../focus.js";
 import { navigation, redirect } from "../navigation.js";
+import { CONTROLS } from "../overview.js";
 import { useChanges } from "../store.js";
 import { _ } from "../texts.js";
 import { html } from "../ui.js";
@@ -59,6 +61,11 @@ export function NewThread({ subject: opened }) {
   }
   return html`
     <div class="summary"><${BackToList} /><h2>${_("New thread")}</h2></div>
+    ${
+      isStaff &&
+      html`<p class="thread-audience">${_("The class can read this thread.")}
+        <${ReplyButton} button=${{ label: _("Write privately to students"), data: "message" }} controls=${CONTROLS} /></p>`
+    }
     <${PostForm} draft=${pinned} label=${isStaff ? _("Your post") : _("Your question")} submit=${audiences[audience][2]}
       limit=${charactersMax} send=${send} isQuestion=${!isPersonal && !isStaff} isAnonymous=${!named} takesFocus=${!isTouch()}>
       ${

@@ -1,0 +1,83 @@
+"""/message: staff begin a private thread with one student, or with each of several."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from secrets import token_hex
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments.student_lists import STUDENT_LIST, names_of
+from bot.chat import Chat
+from bot.client import LmsError
+from bot.commands.questions import router
+from bot.commands.questions.personal_threads import message_readers
+from bot.commands.questions.thread_lists import SENT, view_button
+from bot.commands.questions.threads import typed_text
+from bot.core.command import MAY_ANNOUNCE, STAFF, BadValue
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply, Role
+from bot.replies import button, card, saved_card
+from bot.replies.student_actions import name_lines, name_or_count
+from protos.limits import FIRST_POST_CHARACTERS_MAX
+
+
+class MessageArgs(TypedDict):
+    students: list[str]
+    text: str
+
+
+async def _check_recipients(chat: Chat, students: list[str]) -> None:
+    """An assistant learns that the nodes would refuse it before writing the text."""
+    await names_of(chat, students)
+    if chat.roles & MAY_ANNOUNCE:
+        return
+    try:
+        await chat.lms.previewing.message_students(token_hex(16), students, "…")
+    except LmsError as error:
+        if error.reason != "NOT_OWN_SECTIONS":
+            raise
+        raise BadValue(str(error.message)) from error
+
+
+async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
+    names = await names_of(chat, values["students"])
+    return card(
+        _("Send this to {students}?", students=name_or_count(names)),
+        typed_text(values["text"]),
+        *name_lines(names),
+        *([_("Each gets a thread of their own, and does not see the others.")] if len(names) > 1 else []),
+        message_readers(with_assistants=Role.ASSISTANT in chat.roles),
+    )
+
+
+@router.command(
+    "message",
+    N_("write privately to one student or several"),
+    "/message ada,linus Please come to my office hours.",
+    STAFF,
+    replace(STUDENT_LIST, check=_check_recipients),
+    replace(
+        arguments.text_arg(
+            "text", N_("What is your message?"), FIRST_POST_CHARACTERS_MAX, label=N_("Message")
+        ),
+        grows_on_card=True,
+    ),
+    confirm=preview_message,
+    confirm_label=N_("Send"),
+    label=N_("Write to students"),
+    title=N_("Private message"),
+    recipient=lambda words, item: _("Private message"),
+)
+async def send_message(chat: Chat, values: MessageArgs) -> Reply:
+    names = await names_of(chat, values["students"])
+    receipt = await chat.lms.message_students(chat.request_id, values["students"], values["text"])
+    opens = (
+        button(_("Open the conversation"), "questions", receipt.item) if receipt.item else view_button(SENT)
+    )
+    return saved_card(
+        receipt,
+        _("Sent to {students}", students=name_or_count(names)),
+        _("You will be notified of replies."),
+        buttons=[opens],
+    )
