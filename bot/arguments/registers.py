@@ -60,5 +60,7 @@ REGISTER = Option(
     choices=_choices,
     check=find_register,
 )
-ASKED_REGISTER = replace(REGISTER, required=True, known=_only_register, label=N_("Attendance register"))
+ASKED_REGISTER = replace(
+    REGISTER, required=True, known=_only_register, needs_choice=True, label=N_("Attendance register")
+)
 """The bot asks for it only if the course has several."""

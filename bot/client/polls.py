@@ -10,6 +10,10 @@ from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence, Registe
 from protos import lms_pb2
 
 
+def presence_value(presence: Presence | None) -> lms_pb2.Presence.ValueType:
+    return lms_pb2.Presence.Value(f"PRESENCE_{presence.name if presence else 'UNSPECIFIED'}")
+
+
 class PollCalls(Calls):
     async def poll(self, poll_id: str) -> LivePoll:
         return await self._one(LivePoll, lms_pb2.KIND_LIVE_POLL, poll_id)
@@ -73,20 +77,14 @@ class PollCalls(Calls):
     async def set_presence(
         self, request_id: str, lecture_id: str, student: str, presence: Presence
     ) -> Receipt[None]:
-        value = lms_pb2.Presence.Value(f"PRESENCE_{presence.name}")
-        new = lms_pb2.NewAttendance(lecture_id=lecture_id, student=student, presence=value)
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, student=student, presence=presence_value(presence))
         return receipt(await self._post(post_request(request_id, new)), None)
 
     async def count_lecture(self, request_id: str, lecture_id: str, *, counts: bool) -> Receipt[None]:
         new = lms_pb2.NewAttendance(lecture_id=lecture_id, counts=counts)
         return receipt(await self._post(post_request(request_id, new)), None)
 
-    async def grade_attendance(
-        self, request_id: str, title: str, points: int, free_absences: int | None, polls_percent: int | None
-    ) -> Receipt[int]:
+    async def grade_attendance(self, request_id: str, new: lms_pb2.NewAttendanceGrades) -> Receipt[int]:
         """Returns the number of new drafts."""
-        new = lms_pb2.NewAttendanceGrades(
-            title=title, points=points, free_absences=free_absences, polls_percent=polls_percent
-        )
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.changed)

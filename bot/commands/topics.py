@@ -66,7 +66,11 @@ TUTOR = Topic(
     N_("Tutor and FAQ"),
     ("publish", "rephrase", "endorse", "correct", "tutor", "gaps", "answergap", "dismissgap"),
 )
-POLLS = Topic("polls", N_("Polls"), ("poll", "polls", "vote", "groupquiz", "attendance", "gradeattendance"))
+POLLS = Topic(
+    "polls",
+    N_("Polls"),
+    ("poll", "polls", "vote", "groupquiz", "attendance", "takeattendance", "gradeattendance"),
+)
 PEOPLE = Topic(
     "people",
     N_("People"),

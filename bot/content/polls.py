@@ -51,6 +51,7 @@ class PollView:
     bars: Sequence[ShownBar]
     right_answer: Text
     explanation: Text
+    is_graded: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +82,7 @@ def poll_view(poll: LivePoll) -> PollView:
         shown_bars(poll),
         _typed_key(poll),
         lines(*explanation_lines(question)),
+        poll.graded,
     )
 
 
@@ -122,7 +124,9 @@ def poll_text(poll: LivePoll) -> Text:
     """The question, with its choices or its result."""
     question, key = poll.question, _typed_key(poll)
     if poll.open:
-        return with_choices(question)
+        return lines(
+            with_choices(question), *([_("A right answer counts for your grade.")] if poll.graded else [])
+        )
     bars = [
         lines(
             in_a_row(

@@ -249,6 +249,7 @@ class Forms:
             args = [arg for arg in args if arg.required or arg.name in present.words]
         args.sort(key=lambda arg: not _is_basic(arg, present))
         values = steps.values(command, dialog, {})
+        args = [arg for arg in args if await self._needs_field(command, arg, values)]
         fields = [await self._field(command, dialog, arg, values, present) for arg in args]
         is_explained = self._rejected and self._rejected.keys() <= {arg.name for arg in args}
         others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
@@ -274,6 +275,9 @@ class Forms:
             note="",
             buttons=(),
         )
+
+    async def _needs_field(self, command: Command, arg: Arg, values: Mapping[str, object]) -> bool:
+        return not arg.needs_choice or len(await self._choices(command, arg, values)) != 1
 
     async def _field(
         self,

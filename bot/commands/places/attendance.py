@@ -22,10 +22,11 @@ async def attendance(chat: Chat, request: PlaceRequest) -> PlaceView:
         found = await (of_student(chat, item) if item or chat.role is Role.STUDENT else of_term(chat))
     return PlaceView(
         found.title,
-        details(found.summary),
+        details() if is_lecture else details(*found.summary),
         found.buttons,
         menu_button("attendance") if item else None,
         search=_("Search by name") if is_lecture else "",
         groups=[Listing(found.rows[part.skip : part.skip + part.size])],
+        checklist=item if is_lecture else "",
         has_more=has_more(part, len(found.rows)),
     )

@@ -85,6 +85,8 @@ class PlaceView:
     """The page reads the place again after this time. 0: only after a change."""
     report: Blocks | None = None
     """Charts and lists below the buttons. With a report, the chosen section applies to the whole place."""
+    checklist: str = ""
+    """The id of a meeting. The page shows its list to tick instead of the search and `groups`."""
 
 
 def name_term(chat: ChatConversation, reply: Reply) -> Reply:

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import TypedDict, get_args
 
 from bot import arguments
+from bot.arguments.registers import REGISTER, find_register
 from bot.arguments.sections import SECTION, chosen_sections, listed, section_option
 from bot.chat import Chat
 from bot.client import LivePoll, Part, Receipt
@@ -38,6 +39,7 @@ class PollArgs(Asked):
     number: int | None
     code: bool | None
     section: str | None
+    register: str | None
     page: int | None
 
 
@@ -56,6 +58,7 @@ async def _usual_choices(chat: Chat, values: object) -> list[Choice]:
     arguments.number_option("number", N_("Which of its questions? Its number."), 1, QUIZ_POOL_MAX),
     arguments.yes_no_option("code", N_("Does attendance need a code that is shown in the room? Yes or no.")),
     replace(SECTION, prompt=N_("Which section? Its name, or all.")),
+    REGISTER,
     PAGE,
     ButtonOption("prepared", PREPARED_ID),
     label=N_("New poll"),
@@ -65,6 +68,8 @@ async def open_poll(chat: Chat, values: PollArgs) -> Reply:
     if len(sections) > 1:
         raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
     new = lms.NewPoll(sections=sections, has_code=values["code"])
+    if values["register"]:
+        new.register_id = (await find_register(chat, values["register"])).id
     if values["prepared"]:
         new.prepared_poll_id = values["prepared"]
     elif not values["quiz"]:
@@ -75,6 +80,7 @@ async def open_poll(chat: Chat, values: PollArgs) -> Reply:
     else:
         options = [f"section={section_option(sections)}"] if values["section"] else []
         options += [] if values["code"] is None else [f"code={'yes' if values['code'] else 'no'}"]
+        options += [f"register={new.register_id}"] if new.register_id else []
         return await _prepared_questions(chat, values["quiz"], values["page"], options)
     receipt = await chat.lms.post_poll(chat.request_id, new)
     return as_saved(poll_card(chat, receipt.item, is_new=True), receipt)

@@ -1,30 +1,32 @@
-"""/attendance shows and corrects who was present, and /gradeattendance puts that into the gradebook."""
+"""/attendance shows and corrects who was present."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments import assignment_rules, people
-from bot.arguments.registers import translated_name
+from bot.arguments import people
+from bot.arguments.registers import register_name, translated_name
 from bot.chat import Chat
-from bot.client import AttendanceColumn, Attendee, Lecture, Presence
+from bot.client import Attendee, Lecture, Presence, Register
 from bot.commands.polls import router
 from bot.commands.routing import menu_button
-from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import MAY_ASSIGN, STAFF, STUDENTS, Arg, BadValue, ButtonOption, Option
-from bot.core.errors import unless_failed
-from bot.core.i18n import N_, _, percentage
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption
+from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
-from bot.core.phrases import item_label
+from bot.core.richtext import Content
 from bot.replies import PAGE, button, card, paginate, saved_card
 from bot.replies.people_lists import in_name_order
-from protos.limits import FREE_ABSENCES_MAX, POINTS_MAX
 
-_WORDS = {Presence.PRESENT: N_("present"), Presence.ABSENT: N_("absent"), Presence.EXCUSED: N_("excused")}
+PRESENCE_WORDS = {
+    Presence.PRESENT: N_("present"),
+    Presence.ABSENT: N_("absent"),
+    Presence.EXCUSED: N_("excused"),
+}
 _TONES = {Presence.PRESENT: Tone.GOOD, Presence.ABSENT: Tone.WARNING, Presence.EXCUSED: Tone.NEUTRAL}
 _CORRECTIONS = {
     Presence.PRESENT: N_("Mark present"),
@@ -38,16 +40,17 @@ class AttendanceList:
     """The content of a card, and of the place."""
 
     title: str
-    summary: str
+    summary: Sequence[Content]
     rows: Sequence[Row]
     buttons: Sequence[Button] = ()
 
 
-def _name(chat: Chat, lecture: Lecture) -> str:
-    return ", ".join(filter(None, (chat.calendar.day(lecture.started_at).words, lecture.section)))
+def meeting_name(chat: Chat, lecture: Lecture) -> str:
+    day = chat.calendar.day(lecture.started_at).words
+    return ", ".join(filter(None, (translated_name(lecture.register_name), day, lecture.section)))
 
 
-def _turnout(lecture: Lecture) -> str:
+def turnout(lecture: Lecture) -> str:
     present = _("{present} of {expected} present", present=lecture.present, expected=lecture.expected)
     return present if lecture.counts else f"{present} · {_('does not count')}"
 
@@ -59,14 +62,21 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
         and attendee.answered < attendee.polls
     )
     others = [each for each in Presence if is_partial or each is not attendee.presence]
+    if attendee.guest:
+        others = []
+    badge = Badge(str(PRESENCE_WORDS[attendee.presence]), _TONES[attendee.presence])
     answered = _("Polls answered: {answered} of {polls}", answered=attendee.answered, polls=attendee.polls)
     return Row(
         title,
-        [_("entered by staff") if attendee.corrected else "", answered if is_partial else ""],
-        badge=Badge(str(_WORDS[attendee.presence]), _TONES[attendee.presence]),
+        [
+            _("entered by staff") if attendee.corrected else "",
+            answered if is_partial else "",
+            _("guest") if attendee.guest else "",
+        ],
+        badge=Badge(_("made up"), Tone.GOOD) if attendee.made_up else badge,
         actions=[
             button(
-                _CORRECTIONS[each] if chat.incoming.draws_blocks else f"{title}: {_WORDS[each]}",
+                _CORRECTIONS[each] if chat.incoming.draws_blocks else f"{title}: {PRESENCE_WORDS[each]}",
                 *("attendance", f"day={lecture.id}", attendee.student, each.value),
             )
             for each in others
@@ -75,23 +85,54 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
     )
 
 
+def _graded_note(chat: Chat, register: Register) -> str:
+    if not (register.column and register.column.graded_at):
+        return ""
+    return _(
+        "The gradebook has the attendance as of {when}.",
+        when=chat.calendar.absolute(register.column.graded_at),
+    )
+
+
+def _register_row(chat: Chat, register: Register, has_meetings: bool) -> Row:
+    name, option = register_name(register), f"register={register.id}"
+    actions = [menu_button("takeattendance", option)]
+    if has_meetings:
+        actions.append(menu_button("gradeattendance", option))
+    return Row(
+        name,
+        [_("by section") if register.by_section else "", _graded_note(chat, register)],
+        button=button(name, "changeregister", register.id),
+        actions=actions
+        if chat.incoming.draws_blocks
+        else [replace(action, label=f"{name}: {action.label}") for action in actions],
+    )
+
+
 async def of_term(chat: Chat) -> AttendanceList:
-    lectures = (await chat.lms.lectures())[::-1]
+    lectures, registers = (await chat.lms.lectures())[::-1], await chat.lms.registers()
     rows = [
         Row(
-            _name(chat, each),
-            [_turnout(each)],
-            button=button(_name(chat, each), "attendance", f"day={each.id}"),
+            meeting_name(chat, lecture),
+            [turnout(lecture)],
+            button=button(meeting_name(chat, lecture), "attendance", f"day={lecture.id}"),
         )
-        for each in lectures
+        for lecture in lectures
     ]
-    summary = _("Students are present if they take part in one poll of a lecture.")
-    if lectures and (column := lectures[0].column) and column.graded_at:
-        summary = _(
-            "The gradebook has the attendance as of {when}.", when=chat.calendar.absolute(column.graded_at)
-        )
+    summary = _("Students are present if you tick them, or if they take part in a poll.")
+    other_day = button(_("Another day or section"), "takeattendance", "ask=yes")
+    settings = [menu_button("newregister").quiet, menu_button("changeregister").quiet]
+    if len(registers) > 1:
+        in_use = {lecture.register_id for lecture in lectures if lecture.counts}
+        listed = Listing([_register_row(chat, register, register.id in in_use) for register in registers])
+        return AttendanceList(_("Attendance"), [summary, listed], rows, [other_day.quiet, *settings])
+    buttons = [
+        menu_button("gradeattendance" if rows else "poll").quiet,
+        menu_button("takeattendance").primary,
+        other_day.quiet,
+    ]
     return AttendanceList(
-        _("Attendance"), summary, rows, [menu_button("gradeattendance" if rows else "poll")]
+        _("Attendance"), [_graded_note(chat, registers[0]) or summary], rows, [*buttons, *settings]
     )
 
 
@@ -101,11 +142,19 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
     label, value = (
         (_("Do not count this lecture"), "no") if lecture.counts else (_("Count this lecture"), "yes")
     )
+    day = f"day={lecture.id}"
+    buttons = [button(label, "attendance", day, f"counts={value}").quiet] if lecture.present else []
+    if not chat.incoming.draws_blocks:
+        buttons.append(menu_button("takeattendance", f"list={lecture.id}"))
+    for register in await chat.lms.registers():
+        if register.id != lecture.register_id and (lecture.section or not register.by_section):
+            move = _("Move to {register}", register=register_name(register))
+            buttons.append(button(move, "attendance", day, f"move={register.id}").quiet)
     return AttendanceList(
-        f"{_('Attendance')}: {_name(chat, lecture)}",
-        _turnout(lecture),
+        f"{_('Attendance')}: {meeting_name(chat, lecture)}",
+        [turnout(lecture)],
         [_row(chat, each.student_name, lecture, each) for each in attendees],
-        [button(label, "attendance", f"day={lecture.id}", f"counts={value}")] if lecture.present else [],
+        buttons,
     )
 
 
@@ -121,7 +170,7 @@ def _tally(lectures: Sequence[Lecture]) -> str:
     """Counts the meetings of one student."""
     seats = [lecture.attendees[0] for lecture in lectures]
     states = [Presence.PRESENT if seat.made_up else seat.presence for seat in seats if not seat.guest]
-    return " · ".join(f"{word}: {states.count(presence)}" for presence, word in _WORDS.items())
+    return " · ".join(f"{word}: {states.count(presence)}" for presence, word in PRESENCE_WORDS.items())
 
 
 async def student_rows(chat: Chat, student: str) -> list[Row]:
@@ -138,12 +187,14 @@ async def of_student(chat: Chat, student: str = "") -> AttendanceList:
     """Without `student`, it is the user's own."""
     title = f"{_('Attendance')}: {await people.student_name(chat, student)}" if student else _("Attendance")
     lectures = [each for each in reversed(await chat.lms.lectures(student)) if each.counts]
-    states = [each.attendees[0].presence for each in lectures]
-    summary = " · ".join(f"{word}: {states.count(each)}" for each, word in _WORDS.items())
+    summary = [
+        f"{name} · {_tally(group)}" if name else _tally(group)
+        for name, group in _by_register(lectures).items()
+    ]
     return AttendanceList(
         title,
-        summary,
-        [_row(chat, _name(chat, each), each, each.attendees[0]) for each in lectures],
+        summary or [_tally(())],
+        [_row(chat, meeting_name(chat, each), each, each.attendees[0]) for each in lectures],
         [] if student else [button(_("Grades"), "grades")],
     )
 
@@ -153,22 +204,24 @@ class AttendanceArgs(TypedDict):
     student: str | None
     state: Presence | None
     counts: bool | None
+    move: str | None
     page: int | None
 
 
 def _presence(word: str) -> Presence:
-    return arguments.translated(_WORDS, N_("Type present, absent or excused."))(word)
+    return arguments.translated(PRESENCE_WORDS, N_("Type present, absent or excused."))(word)
 
 
 @router.command(
     "attendance",
-    N_("show the attendance of lectures"),
+    N_("show the attendance"),
     "/attendance",
     STAFF | STUDENTS,
     ButtonOption("day", arguments.item_id("D")),
     Arg("student", N_("Which student?"), people.person_name, required=False, people=People("students")),
     Arg("state", N_("Was the student present, absent or excused?"), _presence, required=False),
     ButtonOption("counts", arguments.yes_or_no),
+    ButtonOption("move", arguments.item_id("K")),
     PAGE,
     aside=True,
     label=N_("Attendance"),
@@ -182,7 +235,13 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
     if lecture and values["counts"] is not None:
         receipt = await chat.lms.count_lecture(chat.request_id, lecture, counts=values["counts"])
         changed = await chat.lms.lecture(lecture)
-        return saved_card(receipt, f"{_name(chat, changed)}: {_turnout(changed)}", buttons=_update(changed))
+        return saved_card(
+            receipt, f"{meeting_name(chat, changed)}: {turnout(changed)}", buttons=_update(changed)
+        )
+    if lecture and values["move"]:
+        receipt = await chat.lms.move_lecture(chat.request_id, lecture, values["move"])
+        moved = await chat.lms.lecture(lecture)
+        return saved_card(receipt, f"{meeting_name(chat, moved)}: {turnout(moved)}", buttons=_update(moved))
     if student or chat.role is Role.STUDENT:
         found = await of_student(chat, student)
     else:
@@ -194,7 +253,7 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
         *filter(None, [f"student={student}" if student else lecture and f"day={lecture}"]),
     )
     shown = card(
-        found.title, found.summary, Listing(page.items), *page.place, buttons=found.buttons, pager=page.pager
+        found.title, *found.summary, Listing(page.items), *page.place, buttons=found.buttons, pager=page.pager
     )
     return shown.at("attendance", item)
 
@@ -204,116 +263,15 @@ async def _correct(chat: Chat, lecture_id: str, student: str, presence: Presence
     name = await people.student_name(chat, student)
     lectures = [await chat.lms.lecture(lecture_id)] if lecture_id else await chat.lms.lectures(student)
     if not lectures:
-        raise BadValue(_("{student} has had no lecture with a poll yet.", student=name))
+        raise BadValue(_("{student} has had no meeting yet. Begin one with /takeattendance.", student=name))
     lecture = ([each for each in lectures if each.counts] or lectures)[-1]
     receipt = await chat.lms.set_presence(chat.request_id, lecture.id, student, presence)
     return saved_card(
-        receipt, f"{name}, {_name(chat, lecture)}: {_WORDS[presence]}", buttons=_update(lecture)
+        receipt,
+        f"{name}, {meeting_name(chat, lecture)}: {PRESENCE_WORDS[presence]}",
+        buttons=_update(lecture),
     )
 
 
 def _update(lecture: Lecture) -> list[Button]:
-    return [menu_button("gradeattendance")] if lecture.column else []
-
-
-async def _column(chat: Chat) -> AttendanceColumn | None:
-    lectures = await chat.lms.lectures()
-    if not any(each.counts for each in lectures):
-        raise BadValue(_("No lecture counts for attendance yet. Open a poll first."))
-    return lectures[0].column
-
-
-async def _points_of_column(chat: Chat, values: object) -> str | None:
-    return str(column.points) if (column := await _column(chat)) else None
-
-
-async def _free_of_column(chat: Chat, values: object) -> str | None:
-    return str(column.free_absences) if (column := await _column(chat)) else None
-
-
-async def _percent_of_column(chat: Chat, values: object) -> str | None:
-    return str(column.polls_percent) if (column := await _column(chat)) else None
-
-
-class GradeAttendanceArgs(TypedDict):
-    points: int
-    free: int | None
-    answered: int | None
-
-
-async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
-    column, points = await _column(chat) or AttendanceColumn(), str(values["points"])
-    if column.assignment_id and column.points != values["points"]:
-        raise BadValue(
-            _(
-                "{assignment} has {points} points. Use these, or change the assignment first.",
-                assignment=item_label(column.assignment_id),
-                points=column.points,
-            )
-        )
-    free = column.free_absences if values["free"] is None else values["free"]
-    percent = column.polls_percent if values["answered"] is None else values["answered"]
-    return card(
-        _("Put the attendance so far into the gradebook?"),
-        facts(
-            (_("Points"), points),
-            (_("Absences that cost nothing"), str(free)),
-            (_("Polls to answer in each lecture"), percentage(percent) if percent else "1"),
-        ),
-        _("Students get the share of the lectures that they attended. Excused ones are left out."),
-    )
-
-
-@router.command(
-    "gradeattendance",
-    N_("put the attendance into the gradebook"),
-    "/gradeattendance 10 2",
-    MAY_ASSIGN,
-    Arg(
-        "points",
-        N_("How many points is full attendance worth?"),
-        arguments.whole_number(0, POINTS_MAX),
-        known=_points_of_column,
-        label=N_("Points"),
-    ),
-    Arg(
-        "free",
-        N_("How many absences cost nothing?"),
-        arguments.whole_number(0, FREE_ABSENCES_MAX),
-        required=False,
-        known=_free_of_column,
-        label=N_("Absences that cost nothing"),
-    ),
-    Option(
-        "answered",
-        N_(
-            "Which share of a lecture's polls must a student answer? For example 75%. With 0%, one is enough."
-        ),
-        assignment_rules.percent,
-        label=N_("Polls to answer in each lecture (%)"),
-        known=_percent_of_column,
-        is_prominent=True,
-    ),
-    confirm=_preview,
-    label=N_("Put into the gradebook"),
-)
-async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
-    receipt = await chat.lms.grade_attendance(
-        chat.request_id, _("Attendance"), values["points"], values["free"], values["answered"]
-    )
-    column, weights = await _column(chat), await unless_failed(chat.lms.grade_weights())
-    is_ungrouped = column and weights and column.assignment_id in weights.ungrouped
-    return saved_card(
-        receipt,
-        _("The gradebook has the attendance so far."),
-        _("Students see the grades when you release them. Repeat this after further lectures."),
-        *(
-            [_("It does not count in the course total yet. /weights adds it to a group.")]
-            if is_ungrouped
-            else []
-        ),
-        buttons=[
-            button(_("Gradebook"), "gradebook"),
-            *([button(_("Release"), "release", column.assignment_id)] if column else []),
-        ],
-    )
+    return [menu_button("gradeattendance", f"register={lecture.register_id}")] if lecture.column else []

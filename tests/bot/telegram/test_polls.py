@@ -133,6 +133,20 @@ async def test_the_polls_of_a_lecture_share_one_message_and_a_tap_adds_none(
     await toast(server, "Your vote: a\nYou are marked present.")
 
 
+async def test_attendance_is_ticked_in_one_message(server: BotApiServer, grace: Person) -> None:
+    await enter(grace, "grace")
+    grace.say("/takeattendance")
+    message = await grace.hears("Choose those who are present")
+    for name in ("Ada", "Ada", "Edsger"):  # faster than the message changes
+        grace.tap(message, name)
+    await server.until(lambda: "2 of 3 present" in message.text)
+    grace.tap(message, "✅ Ada")
+    await server.until(lambda: "1 of 3 present" in message.text)
+    grace.tap(message, "Mark the rest present")
+    await server.until(lambda: "2 of 3 present" in message.text)
+    assert grace.messages()[-1] is message
+
+
 async def test_a_tap_asks_for_the_room_code(ada: Person, grace: Person) -> None:
     await enter(ada, "ada")
     await enter(grace, "grace")

@@ -46,6 +46,7 @@ export interface Actions {
   start_thread: { data: StartThread; result: ChangedThread };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   take_over: { data: PieceRequest; result: DeskResult };
+  tick_attendance: { data: Ticks; result: Checklist };
   vote: { data: CastVote; result: Ballot };
   write_comment: { data: WriteCommentData; result: DeskResult };
 }
@@ -55,6 +56,7 @@ export interface Queries {
   assignments: { data: PlaceRequest; result: PlaceView };
   attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };
+  checklist: { data: ChecklistRequest; result: Checklist };
   course: { data: PlaceRequest; result: PlaceView };
   current_poll: { data: Record<string, never>; result: Ballot };
   gradebook: { data: GridRequest; result: GridView };
@@ -195,6 +197,26 @@ export interface CheckedWork {
   label: string;
   parts: GradedWorkPart[];
   comments: string[];
+}
+
+export interface Checklist {
+  rows: ChecklistRow[];
+  others: ChecklistRow[];
+  isLeftOut: boolean;
+}
+
+export interface ChecklistRequest {
+  lecture: string;
+  withOthers?: boolean;
+}
+
+export interface ChecklistRow {
+  student: string;
+  name: string;
+  mark: "present" | "absent" | "excused" | null;
+  hasVoted: boolean;
+  note: string;
+  isGuest: boolean;
 }
 
 export interface ColumnEdit {
@@ -817,6 +839,7 @@ export interface PlaceView {
   notesLook: boolean;
   freshSeconds: number;
   report: Block[] | null;
+  checklist: string;
 }
 
 export interface PollControl {
@@ -844,6 +867,7 @@ export interface PollView {
   bars: ShownBar[];
   rightAnswer: Span[];
   explanation: Span[];
+  isGraded: boolean;
 }
 
 export interface PostAdvice {
@@ -1203,9 +1227,20 @@ export interface ThreadsTab {
   count: number;
 }
 
+export interface Tick {
+  student: string;
+  mark: "present" | "absent" | "excused" | null;
+  seen: "present" | "absent" | "excused" | null;
+}
+
 export interface TickedStudents {
   students: string[];
   assignment?: string;
+}
+
+export interface Ticks {
+  lecture: string;
+  ticks: Tick[];
 }
 
 export interface UnsentPost {

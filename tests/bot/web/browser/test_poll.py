@@ -143,8 +143,8 @@ async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(s
 
     assert wall.problems == []
     await grace.page.goto(f"{site.served.url}#attendance/D1")
-    await grace.view.get_by_role("button", name="Mark absent").first.click()
-    await expect(grace.page.locator("#place")).to_contain_text("entered by staff")
+    await grace.view.get_by_role("checkbox", name="Ada").uncheck()
+    await expect(grace.page.locator("#place")).to_contain_text("Saved")
     await grace.screenshot("attendance")
 
 

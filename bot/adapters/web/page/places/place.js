@@ -58,12 +58,13 @@ export function Place({ address, isShown }) {
     <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure}
       aria-label=${view?.title ?? (failure || _("Loading…"))}>
       <div class="place-content" ref=${content} tabindex="-1">
-        ${failure && html`<p class="problem" role="alert">${problem}</p>`}
+        ${failure && !view?.checklist && html`<p class="problem" role="alert">${problem}</p>`}
         ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
+        ${view && html`<${Summary} visit=${visit} view=${view} />`}
+        ${view?.checklist && html`<${Attendance} lecture=${view.checklist} title=${view.title} />`}
         ${
-          view &&
-          html`<${Summary} visit=${visit} view=${view} />
-            ${!view.report && html`<${Filters} visit=${visit} view=${view} />`}
+          view && !view.checklist &&
+          html`${!view.report && html`<${Filters} visit=${visit} view=${view} />`}
             ${view.outline ? html`<${Weeks} outline=${view.outline} />` : html`<${Rows} visit=${visit} />`}`
         }
       </div>
@@ -162,4 +163,12 @@ function Weeks({ outline }) {
   }, []);
   if (board) return html`<${board.Board} outline=${outline} />`;
   return html`<p class="quiet-text">${state === "failed" ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>`;
+}
+
+/** @param {{lecture: string, title: string}} props */
+function Attendance({ lecture, title }) {
+  const [list, setList] = useState(/** @type {typeof import("../attendance/checklist.js") | "failed" | null} */ (null));
+  useEffect(() => void importInTurn(() => import("../attendance/checklist.js")).then(setList, () => setList("failed")), []);
+  if (list && list !== "failed") return html`<${list.Checklist} lecture=${lecture} title=${title} />`;
+  return html`<p class="quiet-text">${list ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>`;
 }

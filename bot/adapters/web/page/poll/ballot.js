@@ -7,7 +7,7 @@ import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useState } from "../ui.js";
 import { current, showPoll } from "./current.js";
-import { Answers, Question } from "./result.js";
+import { Answers, noteOn, Question } from "./result.js";
 
 /** @param {{poll: import("../action_types.js").PollView}} props */
 export function Ballot({ poll }) {
@@ -56,7 +56,7 @@ export function Ballot({ poll }) {
         html`<${Entry} label=${_("Your answer") + (poll.unit && ` (${poll.unit})`)} value=${own?.answer?.number || own?.answer?.text}
           onSend=${(/** @type {string} */ words) => send({ words })} />`
       }
-      <p class="poll-note" role="status"><span key=${status}>${status || _("Nobody sees what you choose.")}</span></p>
+      <p class="poll-note" role="status"><span key=${status}>${status || noteOn(poll)}</span></p>
       ${
         needsCode &&
         html`<${Entry} key="code ${code}" label=${_("To be marked present, type the room code.")} value=${code} inputmode="numeric"

@@ -63,3 +63,11 @@ export function Answers({ poll, chosen, onChoose }) {
       </button>`,
   );
 }
+
+/**
+ * A grade can reveal a vote, so a graded poll promises no secrecy.
+ * @param {{isGraded: boolean}} poll
+ */
+export function noteOn({ isGraded }) {
+  return isGraded ? _("A right answer counts for your grade.") : _("Nobody sees what you choose.");
+}

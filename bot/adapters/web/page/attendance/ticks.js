@@ -1,0 +1,100 @@
+// The rows of a meeting's list, and the ticks on their way. Unsaved ticks are drawn from the queue, so they
+// outlast a lost connection and a reload.
+
+import { act, actions, query } from "../actions.js";
+import { RequestError } from "../api.js";
+import { Store } from "../store.js";
+
+/** @import { ChecklistRow, Tick } from "../action_types.js" */
+/** @import { Item } from "../actions.js" */
+
+const ACTION = "tick_attendance";
+const TICKS_IN_ACTION_MAX = 500;
+/** The ticks of colleagues and the votes of students cause no event. */
+const READ_SECONDS = 4;
+
+/** @param {ChecklistRow} row */
+export const isPresent = ({ mark, hasVoted }) => (mark ? mark === "present" : hasVoted);
+
+/** @extends {Store<{rows: ChecklistRow[] | null, others: ChecklistRow[], isLeftOut: boolean, failure: string}>} */
+export class Meeting extends Store {
+  /** @type {Map<string, ChecklistRow | undefined>} saved since the last read began, so newer than its result */
+  #saved = new Map();
+  #isReading = false;
+
+  /** @param {string} lecture */
+  constructor(lecture) {
+    super({ rows: null, others: [], isLeftOut: false, failure: "" });
+    this.lecture = lecture;
+  }
+
+  /** Keeps the rows current until the returned function is called. */
+  follow() {
+    const unsubscribe = actions.subscribe((before) => {
+      const { done } = actions.state;
+      if (done === before.done || !done?.outcome.result || !this.#isOwn(done.item)) return;
+      for (const { student } of done.item.data.ticks) this.#saved.set(student, undefined);
+      for (const row of done.outcome.result.rows) this.#saved.set(row.student, row);
+      if (this.state.rows) this.set({ rows: this.#withSaved(this.state.rows) });
+    });
+    const timer = setInterval(() => document.hidden || this.#read(), READ_SECONDS * 1000);
+    void this.#read();
+    return () => {
+      unsubscribe();
+      clearInterval(timer);
+    };
+  }
+
+  /** The actions of this list that have no outcome yet. */
+  waiting() {
+    return actions.state.items.filter((item) => this.#isOwn(item) && !item.failure);
+  }
+
+  /**
+   * Ticks join the last action until that is sent, so a large class cannot fill the queue.
+   * @param {Tick[]} ticks
+   * @param {string} label names the list if they fail
+   */
+  send(ticks, label) {
+    for (const tick of ticks) {
+      const last = this.waiting().at(-1);
+      if (!last || last.postedMs || last.data.ticks.length >= TICKS_IN_ACTION_MAX) {
+        void act(ACTION, { lecture: this.lecture, ticks: [{ ...tick }] }, { label });
+        continue;
+      }
+      const earlier = last.data.ticks.find((/** @type {Tick} */ { student }) => student === tick.student);
+      if (earlier) earlier.mark = tick.mark;
+      else last.data.ticks.push({ ...tick });
+    }
+    actions.set({});
+  }
+
+  /** @param {Item} item */
+  #isOwn({ name, data }) {
+    return name === ACTION && data.lecture === this.lecture;
+  }
+
+  /** @param {ChecklistRow[]} rows */
+  #withSaved(rows) {
+    /** @type {Map<string, ChecklistRow | undefined>} */
+    const byStudent = new Map(rows.map((row) => [row.student, row]));
+    for (const [student, row] of this.#saved) byStudent.set(student, row);
+    return [...byStudent.values()].filter((row) => row !== undefined);
+  }
+
+  async #read() {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    this.#saved.clear();
+    try {
+      const withOthers = !this.state.rows;
+      const { rows, others, isLeftOut } = await query("checklist", { lecture: this.lecture, withOthers });
+      this.set({ rows: this.#withSaved(rows), isLeftOut, failure: "", ...(withOthers && { others }) });
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.set({ failure: error.message });
+    } finally {
+      this.#isReading = false;
+    }
+  }
+}

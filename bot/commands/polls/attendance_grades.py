@@ -1,0 +1,170 @@
+"""/gradeattendance puts a register into the gradebook."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
+from bot.chat import Chat
+from bot.client import AttendanceColumn, Register
+from bot.commands.polls import router
+from bot.core.blocks import facts
+from bot.core.command import MAY_ASSIGN, Arg, BadValue, Option
+from bot.core.errors import unless_failed
+from bot.core.i18n import N_, _, percentage
+from bot.core.messages import Reply
+from bot.core.phrases import item_label
+from bot.replies import button, card, saved_card
+from protos import lms_pb2 as lms
+from protos.limits import FREE_ABSENCES_MAX, POINTS_MAX
+
+
+class InRegister(TypedDict):
+    register: str | None
+
+
+async def _register(chat: Chat, values: InRegister) -> Register:
+    """Raises BadValue if there is nothing to grade."""
+    register = await find_register(chat, values["register"] or FIRST_ID)
+    if not any(
+        lecture.counts and lecture.register_id == register.id for lecture in await chat.lms.lectures()
+    ):
+        raise BadValue(_("No lecture counts for attendance yet. Use /takeattendance, or open a poll."))
+    return register
+
+
+async def _column(chat: Chat, values: InRegister) -> AttendanceColumn | None:
+    """Returns the present settings for the questions and the form, once the register is known."""
+    if values["register"]:
+        with suppress(BadValue):
+            return (await find_register(chat, values["register"])).column
+    return None
+
+
+async def _only_graded_register(chat: Chat, values: object) -> str | None:
+    if len(await chat.lms.registers()) > 1:
+        return None
+    return (await _register(chat, {"register": FIRST_ID})).id
+
+
+async def _title(chat: Chat, register: Register) -> str:
+    if len(await chat.lms.registers()) == 1:
+        return _("Attendance")
+    return f"{_('Attendance')}: {register_name(register)}"
+
+
+async def _points_of_column(chat: Chat, values: InRegister) -> str | None:
+    return str(column.points) if (column := await _column(chat, values)) else None
+
+
+async def _free_of_column(chat: Chat, values: InRegister) -> str | None:
+    return str(column.free_absences) if (column := await _column(chat, values)) else None
+
+
+async def _percent_of_column(chat: Chat, values: InRegister) -> str | None:
+    return str(column.polls_percent) if (column := await _column(chat, values)) else None
+
+
+class GradeAttendanceArgs(InRegister):
+    points: int
+    free: int | None
+    answered: int | None
+
+
+async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
+    register = await _register(chat, values)
+    column, points = register.column or AttendanceColumn(), str(values["points"])
+    if column.assignment_id and column.points != values["points"]:
+        raise BadValue(
+            _(
+                "{assignment} has {points} points. Use these, or change the assignment first.",
+                assignment=item_label(column.assignment_id),
+                points=column.points,
+            )
+        )
+    free = column.free_absences if values["free"] is None else values["free"]
+    percent = column.polls_percent if values["answered"] is None else values["answered"]
+    return card(
+        _("Put the attendance so far into the gradebook?"),
+        facts(
+            (
+                _("Column"),
+                item_label(column.assignment_id) if column.assignment_id else await _title(chat, register),
+            ),
+            (_("Points"), points),
+            (_("Absences that cost nothing"), str(free)),
+            (_("Polls to answer in each lecture"), percentage(percent) if percent else "1"),
+            (
+                _("Credit for right answers"),
+                percentage(register.right_percent) if register.right_percent else None,
+            ),
+        ),
+        _("Students get the share of the meetings that they attended. Excused ones are left out."),
+    )
+
+
+@router.command(
+    "gradeattendance",
+    N_("put the attendance into the gradebook"),
+    "/gradeattendance 10 2",
+    MAY_ASSIGN,
+    replace(ASKED_REGISTER, known=_only_graded_register, is_fixed_by_button=True),
+    Arg(
+        "points",
+        N_("How many points is full attendance worth?"),
+        arguments.whole_number(0, POINTS_MAX),
+        known=_points_of_column,
+        label=N_("Points"),
+    ),
+    Arg(
+        "free",
+        N_("How many absences cost nothing?"),
+        arguments.whole_number(0, FREE_ABSENCES_MAX),
+        required=False,
+        known=_free_of_column,
+        label=N_("Absences that cost nothing"),
+    ),
+    Option(
+        "answered",
+        N_(
+            "Which share of a lecture's polls must a student answer? For example 75%. With 0%, one is enough."
+        ),
+        assignment_rules.percent,
+        label=N_("Polls to answer in each lecture (%)"),
+        known=_percent_of_column,
+        is_prominent=True,
+    ),
+    confirm=_preview,
+    label=N_("Put into the gradebook"),
+)
+async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
+    register = await find_register(chat, values["register"] or FIRST_ID)
+    new = lms.NewAttendanceGrades(
+        title=await _title(chat, register),
+        points=values["points"],
+        free_absences=values["free"],
+        polls_percent=values["answered"],
+        register_id="" if register.id == FIRST_ID else register.id,
+    )
+    receipt = await chat.lms.grade_attendance(chat.request_id, new)
+    column = (await find_register(chat, register.id)).column
+    weights = await unless_failed(chat.lms.grade_weights())
+    is_ungrouped = column and weights and column.assignment_id in weights.ungrouped
+    return saved_card(
+        receipt,
+        _("The gradebook has the attendance so far."),
+        _("Students see the grades when you release them. Repeat this after further meetings."),
+        *(
+            [_("It does not count in the course total yet. /weights adds it to a group.")]
+            if is_ungrouped
+            else []
+        ),
+        buttons=[
+            button(_("Gradebook"), "gradebook"),
+            *([button(_("Release"), "release", column.assignment_id)] if column else []),
+        ],
+    )

@@ -1,0 +1,129 @@
+"""The list of a meeting that staff tick, as the page reads and writes it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Annotated
+
+from bot import arguments
+from bot.arguments.people import students_except
+from bot.chat import Chat
+from bot.client import Attendee, Lecture, Presence, Receipt
+from bot.client.polls import presence_value
+from bot.commands.polls import router
+from bot.core import phrases
+from bot.core.actions import ActionRefused
+from bot.core.command import STAFF
+from bot.core.i18n import _
+from bot.replies.people_lists import in_name_order
+from protos import lms_pb2 as lms
+
+LECTURE_ID = arguments.item_id("D")
+NAMES_SHOWN = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Tick:
+    student: Annotated[str, arguments.username]
+    mark: Presence | None
+    """None removes the mark."""
+    seen: Presence | None
+    """The mark that the list showed. A colleague's later one is not replaced."""
+
+
+def mark_of(attendee: Attendee) -> Presence | None:
+    return attendee.presence if attendee.corrected else None
+
+
+async def save_ticks(chat: Chat, lecture_id: str, ticks: Sequence[Tick]) -> Receipt[str]:
+    marks = [
+        lms.AttendanceMark(
+            student=tick.student, presence=presence_value(tick.mark), seen=presence_value(tick.seen)
+        )
+        for tick in ticks
+    ]
+    return await chat.lms.take_attendance(
+        chat.request_id, lms.NewAttendanceMarks(lecture_id=lecture_id, marks=marks)
+    )
+
+
+def conflict_note(lecture: Lecture, ticks: Sequence[Tick]) -> str:
+    """Names the students whose ticks the nodes have skipped. Empty if there are none."""
+    seats = {attendee.student: attendee for attendee in lecture.attendees}
+    names = []
+    for tick in ticks:
+        seat = seats.get(tick.student)
+        if seat and mark_of(seat) is not tick.mark:
+            names.append(seat.student_name)
+        elif not seat and tick.mark is Presence.PRESENT:
+            names.append(tick.student)
+    if not names:
+        return ""
+    listed = ", ".join(phrases.first_lines(names, NAMES_SHOWN))
+    return _(
+        "Somebody else has changed {names} meanwhile, and that stays. Your other ticks are saved.",
+        names=listed,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class ChecklistRow:
+    student: str
+    name: str
+    mark: Presence | None = None
+    has_voted: bool = False
+    """The student has no mark, and is present by a poll."""
+    note: str = ""
+    is_guest: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Checklist:
+    rows: Sequence[ChecklistRow]
+    others: Sequence[ChecklistRow] = ()
+    """The students who are not expected, if the request asks for them."""
+    is_left_out: bool = False
+
+
+def _row(seat: Attendee) -> ChecklistRow:
+    has_voted, note = seat.presence is Presence.PRESENT and not seat.corrected, ""
+    if has_voted:
+        note = _("Polls answered: {answered} of {polls}", answered=seat.answered, polls=seat.polls)
+    return ChecklistRow(seat.student, seat.student_name, mark_of(seat), has_voted, note, seat.guest)
+
+
+@dataclass(frozen=True, slots=True)
+class ChecklistRequest:
+    lecture: Annotated[str, LECTURE_ID]
+    with_others: bool = False
+
+
+@router.query("checklist", STAFF)
+async def checklist(chat: Chat, request: ChecklistRequest) -> Checklist:
+    lecture = await chat.lms.lecture(request.lecture)
+    rows = in_name_order(map(_row, lecture.attendees), lambda row: (row.name, row.student))
+    expected = {row.student for row in rows if not row.is_guest}
+    users = await students_except(chat, expected) if request.with_others else []
+    others = [
+        ChecklistRow(user.username, user.name, is_guest=lecture.section not in ("", *user.sections))
+        for user in users
+    ]
+    return Checklist(rows, others, is_left_out=bool(lecture.present) and not lecture.counts)
+
+
+@dataclass(frozen=True, slots=True)
+class Ticks:
+    lecture: Annotated[str, LECTURE_ID]
+    ticks: tuple[Tick, ...]
+
+
+@router.action("tick_attendance", STAFF)
+async def tick_attendance(chat: Chat, request: Ticks) -> Checklist:
+    """Returns only the rows of the ticked students."""
+    await save_ticks(chat, request.lecture, request.ticks)
+    lecture, ticked = await chat.lms.lecture(request.lecture), {tick.student for tick in request.ticks}
+    result = Checklist([_row(seat) for seat in lecture.attendees if seat.student in ticked])
+    if note := conflict_note(lecture, request.ticks):
+        raise ActionRefused(note, result)
+    return result

@@ -1,0 +1,163 @@
+"""/newregister and /changeregister: the registers of attendance, such as lectures and labs."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TypedDict
+
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
+from bot.chat import Chat
+from bot.client import Register
+from bot.commands.polls import router
+from bot.commands.routing import menu_button
+from bot.core.blocks import Facts, facts
+from bot.core.command import MAY_ASSIGN, Option, Present
+from bot.core.errors import BadArgument, LmsError
+from bot.core.i18n import N_, _, percentage
+from bot.core.inputs import Input, Kind
+from bot.core.messages import Reply
+from bot.replies import button, card, saved_card
+from protos import lms_pb2 as lms
+from protos.limits import REGISTER_CHARACTERS_MAX
+
+_BY_SECTION_LABEL = N_("Each section meets on its own")
+_NAME = arguments.text_arg(
+    "name", N_("What is the register called? For example: Labs"), REGISTER_CHARACTERS_MAX, label=N_("Name")
+)
+_BY_SECTION = Option(
+    "sections",
+    N_("Does each section meet on its own? Yes or no."),
+    arguments.yes_or_no,
+    label=_BY_SECTION_LABEL,
+)
+_RIGHT = Option(
+    "right",
+    N_("Which share of a meeting's credit is for right answers in polls? For example 50%."),
+    assignment_rules.percent,
+    label=N_("Credit for right answers (%)"),
+    hint=N_(
+        "It applies to the polls that you ask from a quiz from now on. Students are told that they count."
+    ),
+    is_prominent=True,
+)
+
+
+def _settings(register: Register) -> Facts:
+    return facts(
+        (_BY_SECTION_LABEL, _("yes") if register.by_section else _("no")),
+        (_("Credit for right answers"), percentage(register.right_percent)),
+    )
+
+
+async def _save(chat: Chat, new: lms.NewRegister) -> Reply:
+    try:
+        receipt = await chat.lms.set_register(chat.request_id, new)
+    except LmsError as error:
+        if error.reason == "REGISTER_EXISTS":
+            raise BadArgument("name", str(error.message)) from error
+        raise
+    register = receipt.item
+    return saved_card(
+        receipt,
+        _("Saved the register {name}", name=register_name(register)),
+        _settings(register),
+        *([str(_RIGHT.hint)] if new.right_percent else []),
+        buttons=[menu_button("takeattendance", f"register={register.id}")],
+    )
+
+
+async def _no_without_sections(chat: Chat, values: object) -> str | None:
+    return None if await chat.lms.sections() else "no"
+
+
+class NewArgs(TypedDict):
+    name: str
+    sections: bool
+    right: int | None
+
+
+@router.command(
+    "newregister",
+    N_("keep attendance separately, such as for labs"),
+    "/newregister Labs sections=yes",
+    MAY_ASSIGN,
+    _NAME,
+    replace(
+        _BY_SECTION,
+        required=True,
+        known=_no_without_sections,
+        choices=arguments.fixed_choices({"yes": N_("Yes"), "no": N_("No")}),
+    ),
+    _RIGHT,
+    label=N_("Add a register"),
+    submit_label=N_("Add"),
+)
+async def new_register(chat: Chat, values: NewArgs) -> Reply:
+    new = lms.NewRegister(name=values["name"], by_section=values["sections"], right_percent=values["right"])
+    return await _save(chat, new)
+
+
+class WhichRegister(TypedDict):
+    register: str
+
+
+class ChangeArgs(WhichRegister):
+    name: str | None
+    sections: bool | None
+    right: int | None
+    remove: bool | None
+
+
+async def _present(chat: Chat, values: WhichRegister) -> Present:
+    register = await find_register(chat, values["register"])
+    words = {
+        "name": register_name(register),
+        "sections": "yes" if register.by_section else "no",
+        "right": str(register.right_percent),
+    }
+    return Present(words, opens=True)
+
+
+def _changes_nothing(chat: Chat, values: ChangeArgs) -> bool:
+    return not (values["name"] or values["remove"]) and values["sections"] is None and values["right"] is None
+
+
+@router.command(
+    "changeregister",
+    N_("change a register of attendance, or count right answers in polls"),
+    "/changeregister Lectures right=50%",
+    MAY_ASSIGN,
+    replace(ASKED_REGISTER, named=False, rest=True, input=Input(Kind.LINE)),
+    replace(_NAME, required=False, named=True, rest=False),
+    _BY_SECTION,
+    _RIGHT,
+    arguments.yes_no_option("remove", N_("Remove the register? Yes or no.")),
+    present=_present,
+    only_shows=_changes_nothing,
+    label=N_("Attendance settings"),
+)
+async def change_register(chat: Chat, values: ChangeArgs) -> Reply:
+    register = await find_register(chat, values["register"])
+    if _changes_nothing(chat, values):
+        removal = button(_("Remove the register"), "changeregister", "remove=yes", register.id).dangerous
+        example = f"/changeregister {register_name(register)} right=50%"
+        return card(
+            register_name(register),
+            _settings(register),
+            _("To change it, add name=, sections= or right=. For example: {example}", example=example),
+            buttons=[] if register.id == FIRST_ID else [removal],
+        )
+    if values["remove"]:
+        receipt = await chat.lms.set_register(
+            chat.request_id, lms.NewRegister(register_id=register.id, removed=True)
+        )
+        return saved_card(receipt, _("Removed the register {name}", name=register_name(register)))
+    change = lms.NewRegister(
+        register_id=register.id,
+        name=values["name"],
+        by_section=values["sections"],
+        right_percent=values["right"],
+    )
+    return await _save(chat, change)

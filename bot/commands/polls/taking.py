@@ -1,0 +1,286 @@
+"""/takeattendance begins the list of a meeting, and marks students by name or by a button for each."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime, time, timedelta
+from typing import Final, TypedDict
+
+from bot import arguments
+from bot.arguments import people
+from bot.arguments.days import TODAY, day_of
+from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register
+from bot.arguments.sections import ALL, SECTION, chosen_sections, handle, listed
+from bot.chat import Chat
+from bot.client import Attendee, Lecture, Presence, Register
+from bot.client.polls import presence_value
+from bot.commands.polls import router
+from bot.commands.polls.attendance import PRESENCE_WORDS, meeting_name, turnout
+from bot.commands.polls.checklist import LECTURE_ID, Tick, conflict_note, mark_of, save_ticks
+from bot.core import phrases
+from bot.core.blocks import facts
+from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
+from bot.core.dates import Calendar, date_arg
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.inputs import Input, Kind
+from bot.core.messages import Button, Reply
+from bot.core.naming import People
+from bot.core.richtext import Content
+from bot.replies import PAGE, as_saved, button, card, in_rows, paginate
+from bot.replies.people_lists import in_name_order
+from protos import lms_pb2 as lms
+
+PAGE_STUDENTS = 30
+_COMMAND = "takeattendance"
+_STUDENTS = People("students", several=True)
+_GROUPS: Final = ("present", "absent", "excused")
+_YESTERDAY = words_in_all_languages(N_("yesterday"))
+_LETTERS = {None: "n", Presence.PRESENT: "p", Presence.ABSENT: "a", Presence.EXCUSED: "e"}
+"""A button has 64 bytes, and a username can take half of them."""
+_TICK = re.compile(r"(D\d{1,9}) ([npae])([pa]) (\S+)")
+
+
+def _usernames(words: str) -> Sequence[str]:
+    return [people.person_name(name) for name in re.findall(r"[^\s,;+]+", words)]
+
+
+async def _require_students(chat: Chat, usernames: Sequence[str]) -> None:
+    names = await people.student_names(chat.lms, usernames)
+    for username in usernames:
+        people.require_student(names, username)
+
+
+def _read_tick(words: str) -> tuple[str, Tick]:
+    """Reads the meeting, the seen and the new mark, and the student: "D3 np ada"."""
+    if not (found := _TICK.fullmatch(words)):
+        raise BadValue(phrases.not_a_choice(words))
+    marks = {letter: presence for presence, letter in _LETTERS.items()}
+    return found[1], Tick(arguments.username(found[4]), marks[found[3]], marks[found[2]])
+
+
+def _tick_button(lecture: Lecture, seat: Attendee) -> Button:
+    label, wanted = seat.student_name, Presence.PRESENT
+    if seat.presence is Presence.PRESENT:
+        label, wanted = f"✅ {label}", Presence.ABSENT
+    elif seat.corrected:
+        label = f"{label} ({PRESENCE_WORDS[seat.presence]})"
+    return button(
+        label, _COMMAND, f"tick={lecture.id} {_LETTERS[mark_of(seat)]}{_LETTERS[wanted]} {seat.student}"
+    )
+
+
+class Meeting(TypedDict):
+    register: str | None
+    ask: bool | None
+
+
+async def _today(chat: Chat, values: Meeting) -> str | None:
+    return None if values["ask"] else TODAY
+
+
+def _day(calendar: Calendar) -> Arg:
+    def beginning(words: str) -> datetime:
+        if words.strip().lower() in _YESTERDAY:
+            day = day_of(calendar.now(), calendar) - timedelta(days=1)
+        else:
+            day = day_of(calendar.parse_since(words), calendar)
+        return datetime.combine(day, time(), calendar.zone)
+
+    prompt = N_("On which day? For example today, yesterday, mon or 30 nov.")
+    return replace(
+        date_arg(calendar, "day", prompt, named=True, label=N_("Day")),
+        parse=beginning,
+        canonical=lambda moment: moment.date().isoformat(),
+        input=Input(Kind.DAY),
+        required=True,
+        known=_today,
+        preset=TODAY,
+        replaced_by=("list", "tick"),
+    )
+
+
+async def _chosen_register(chat: Chat, values: Meeting) -> Register | None:
+    if values["register"]:
+        return await find_register(chat, values["register"])
+    first, *others = await chat.lms.registers()
+    return None if others else first
+
+
+async def _audiences(chat: Chat, values: Meeting) -> list[Choice]:
+    register, own = await _chosen_register(chat, values), await chosen_sections(chat, None)
+    sections = own or [section.id for section in await chat.lms.sections()]
+    choices = [Choice(handle(name), name) for name in sections]
+    if choices and register and register.by_section:
+        return choices
+    return [Choice(ALL, _("The whole class")), *choices]
+
+
+async def _usual_audience(chat: Chat, values: Meeting) -> str | None:
+    """A wrong guess would make students absent, so the whole class is assumed only where it usually meets."""
+    if len(choices := await _audiences(chat, values)) == 1:
+        return choices[0].value
+    if values["ask"] or (register := await _chosen_register(chat, values)) is None or register.by_section:
+        return None
+    if any(other.by_section for other in await chat.lms.registers()):
+        return ALL
+    if own := await chosen_sections(chat, None):
+        return handle(own[0]) if len(own) == 1 else None
+    lectures = await chat.lms.lectures()
+    met = {lecture.section for lecture in lectures if lecture.counts and lecture.register_id == register.id}
+    return ALL if met == {""} else None
+
+
+class TakeArgs(Meeting):
+    day: datetime | None
+    section: str | None
+    present: Sequence[str] | None
+    absent: Sequence[str] | None
+    excused: Sequence[str] | None
+    rest: bool | None
+    list: str | None
+    tick: tuple[str, Tick] | None
+    page: int | None
+
+
+@router.command(
+    _COMMAND,
+    N_("tick who is present, or name them"),
+    "/takeattendance ada, linus day=yesterday",
+    STAFF,
+    _day,
+    replace(ASKED_REGISTER, replaced_by=("list", "tick")),
+    replace(
+        SECTION,
+        prompt=N_("Which section? Its name, or all."),
+        required=True,
+        choices=_audiences,
+        known=_usual_audience,
+        needs_choice=True,
+        replaced_by=("list", "tick"),
+    ),
+    Arg(
+        "present",
+        N_("Who was present? Names, with commas."),
+        _usernames,
+        required=False,
+        rest=True,
+        people=_STUDENTS,
+        check=_require_students,
+    ),
+    replace(
+        arguments.list_arg("absent", N_("Who was absent?"), _usernames, _STUDENTS), check=_require_students
+    ),
+    replace(
+        arguments.list_arg("excused", N_("Who is excused?"), _usernames, _STUDENTS), check=_require_students
+    ),
+    Option(
+        "rest",
+        N_("Was everybody else present? Then type present."),
+        arguments.translated(
+            {True: PRESENCE_WORDS[Presence.PRESENT], False: PRESENCE_WORDS[Presence.ABSENT]}
+        ),
+    ),
+    ButtonOption("ask", arguments.yes_or_no),
+    ButtonOption("list", LECTURE_ID),
+    ButtonOption("tick", _read_tick, replaces_message=True),
+    PAGE,
+    label=N_("Take attendance"),
+    submit_label=N_("Open the list"),
+)
+async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
+    if values["tick"]:
+        return await _tick(chat, *values["tick"])
+    marks = _named_marks(values)
+    if values["list"] and not (marks or values["rest"]):
+        return _list_card(chat, await chat.lms.lecture(values["list"]), values["page"])
+    new = await _request(chat, values)
+    for student, presence in marks.items():
+        new.marks.add(student=student, presence=presence_value(presence))
+    receipt = await chat.lms.take_attendance(chat.request_id, new)
+    lecture = await chat.lms.lecture(receipt.item)
+    reply = _marked_card(chat, lecture, marks) if marks else _list_card(chat, lecture, values["page"])
+    return as_saved(reply, receipt)
+
+
+def _named_marks(values: TakeArgs) -> dict[str, Presence]:
+    marks: dict[str, Presence] = {}
+    for group in _GROUPS:
+        for student in values[group] or ():
+            if marks.setdefault(student, Presence(group)) is not Presence(group):
+                raise BadValue(_("You gave {student} two marks. Name each student once.", student=student))
+    return marks
+
+
+async def _request(chat: Chat, values: TakeArgs) -> lms.NewAttendanceMarks:
+    new = lms.NewAttendanceMarks(lecture_id=values["list"], rest_present=values["rest"])
+    if values["list"] or not values["day"]:
+        return new
+    register = await find_register(chat, values["register"] or FIRST_ID)
+    with arguments.blaming("section"):
+        sections = await chosen_sections(chat, values["section"])
+    if len(sections) > 1:
+        raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
+    new.register_id, new.sections[:] = register.id, sections
+    new.day.FromDatetime(values["day"])
+    return new
+
+
+async def _tick(chat: Chat, lecture_id: str, tick: Tick) -> Reply:
+    await save_ticks(chat, lecture_id, [tick])
+    lecture = await chat.lms.lecture(lecture_id)
+    students = [seat.student for seat in _in_order(lecture)]
+    place = students.index(tick.student) if tick.student in students else 0
+    return _list_card(
+        chat, lecture, place // PAGE_STUDENTS + 1, *filter(None, [conflict_note(lecture, [tick])])
+    )
+
+
+def _in_order(lecture: Lecture) -> list[Attendee]:
+    return in_name_order(lecture.attendees, lambda seat: (seat.student_name, seat.student))
+
+
+def _rest_buttons(lecture: Lecture, *options: str) -> list[Button]:
+    if all(seat.corrected or seat.presence is Presence.PRESENT for seat in lecture.attendees):
+        return []
+    return [button(_("Mark the rest present"), _COMMAND, f"list={lecture.id}", "rest=present", *options)]
+
+
+def _card(chat: Chat, lecture: Lecture, *details: Content) -> Reply:
+    """A reply to the card names further students who are present."""
+    count = turnout(lecture) if lecture.present else _("The meeting counts once somebody is present.")
+    shown = card(f"{_('Attendance')}: {meeting_name(chat, lecture)}", count, *details)
+    return replace(shown, on_reply=f"{_COMMAND}:list={lecture.id}")
+
+
+def _list_card(chat: Chat, lecture: Lecture, number: int | None, *notes: str) -> Reply:
+    page = paginate(_in_order(lecture), number, _COMMAND, f"list={lecture.id}", size=PAGE_STUDENTS)
+    how = _("Choose those who are present. Each tick is saved at once.")
+    rows = (
+        *in_rows([_tick_button(lecture, seat) for seat in page.items], 2),
+        *in_rows(_rest_buttons(lecture, f"page={number or 1}")),
+        *filter(None, [page.pager]),
+    )
+    return replace(_card(chat, lecture, *notes, how, *page.place), buttons=rows).at("attendance", lecture.id)
+
+
+def _marked_card(chat: Chat, lecture: Lecture, marks: dict[str, Presence]) -> Reply:
+    names: dict[Presence, list[str]] = {presence: [] for presence in Presence}
+    for seat in _in_order(lecture):
+        if seat.student in marks:
+            names[seat.presence].append(
+                f"{seat.student_name} ({_('guest')})" if seat.guest else seat.student_name
+            )
+    marked = facts(
+        *(
+            (
+                phrases.capitalize(PRESENCE_WORDS[presence]),
+                ", ".join(phrases.first_lines(group, PAGE_STUDENTS)),
+            )
+            for presence, group in names.items()
+        )
+    )
+    buttons = [button(_("Open the list"), _COMMAND, f"list={lecture.id}"), *_rest_buttons(lecture)]
+    return replace(_card(chat, lecture, marked), buttons=in_rows(buttons))
