@@ -200,7 +200,12 @@ class DialogRunner:
             await self._report_bug(dialog)
 
     async def _next_question(self, command: Command, dialog: Dialog, again: Arg | None = None) -> Arg | None:
-        arg = steps.earliest(command, again, steps.next_missing(command, dialog, self._secrets))
+        missing = steps.next_missing(command, dialog, self._secrets)
+        if again and missing and missing.named and missing.known:
+            known = await missing.known(self._conversation, steps.values(command, dialog, self._secrets))
+            if known is not None:
+                missing = None  # a mistake elsewhere is no reason to ask for this option
+        arg = steps.earliest(command, again, missing)
         arg = (
             await self._questions.incomplete(command, dialog, arg)
             or arg

@@ -150,17 +150,6 @@ class TakeArgs(Meeting):
     N_("tick who is present, or name them"),
     "/takeattendance ada, linus day=yesterday",
     STAFF,
-    _day,
-    replace(ASKED_REGISTER, replaced_by=("list", "tick")),
-    replace(
-        SECTION,
-        prompt=N_("Which section? Its name, or all."),
-        required=True,
-        choices=_audiences,
-        known=_usual_audience,
-        needs_choice=True,
-        replaced_by=("list", "tick"),
-    ),
     Arg(
         "present",
         N_("Who was present? Names, with commas."),
@@ -182,6 +171,17 @@ class TakeArgs(Meeting):
         arguments.translated(
             {True: PRESENCE_WORDS[Presence.PRESENT], False: PRESENCE_WORDS[Presence.ABSENT]}
         ),
+    ),
+    _day,
+    replace(ASKED_REGISTER, replaced_by=("list", "tick")),
+    replace(
+        SECTION,
+        prompt=N_("Which section?"),
+        required=True,
+        choices=_audiences,
+        known=_usual_audience,
+        needs_choice=True,
+        replaced_by=("list", "tick"),
     ),
     ButtonOption("ask", arguments.yes_or_no),
     ButtonOption("list", LECTURE_ID),

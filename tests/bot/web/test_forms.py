@@ -45,6 +45,9 @@ FILLED = {
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
+    "/takeattendance ask=yes": {"day": "2026-03-02", "section": "Nowhere"},
+    "/newregister": {"name": "Lectures", "sections": "yes", "right": "25"},
+    "/changeregister": {"name": "Talks", "sections": "no", "right": "50"},
     "/preparepoll": {"question": TEXT, "choices": "a) 1 / 2\nb) x=1"},
     "/changepoll F1": {"poll": "F1", "question": "Which? a / b", "choices": "a) - 1\nb) - 2"},
     "/publishweek W1": {"week": "W1", "when": DUE},
@@ -197,13 +200,18 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         if line in {"/latedays", "/regradewindow", "/weights", "/letters", "/finalgrade ada"}:
             assert column(reply, "value") == words
             reply = await page.press("Confirm")
-        if line.startswith(("/finalgrade", "/publishweek")):
+        if line.startswith(("/finalgrade", "/publishweek", "/changeregister")):
             reply = await page.say(line)
         if line.startswith(("/preparepoll", "/changepoll")):
             reply = await page.say("/changepoll F1", blocks=True)
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
-        refused = {"/tests A1 set": {"files"}, "/team": {"partners"}}.get(line, {"username", "file"})
+        refused = {
+            "/tests A1 set": {"files"},
+            "/team": {"partners"},
+            "/takeattendance ask=yes": {"section"},
+            "/newregister": {"name"},
+        }.get(line, {"username", "file"})
         assert column(reply, "error").keys() <= refused, line
         assert empty["id"] not in page.messages
         await page.say("/cancel")

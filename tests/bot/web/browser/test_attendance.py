@@ -22,10 +22,10 @@ async def test_the_ticks_of_a_large_class_outlast_an_outage_a_reload_and_a_colle
     ]
     await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows, dry_run=False)
     grace, alan = await site.open("grace", **PHONE), await site.other("alan")
-    await grace.view_button("Take attendance").click()
+    await grace.button("Take attendance").click()
     boxes, status = grace.page.locator(".checklist input"), grace.page.locator(".checklist-bar p")
     await expect(status).to_contain_text("0 of 213 present")
-    is_down = True
+    is_down, grace.failures_allowed = True, "ERR_"
     await grace.route(
         "api/actions/tick_attendance", lambda route: route.abort() if is_down else route.fallback()
     )
@@ -55,7 +55,7 @@ async def test_a_register_is_added_ticked_for_an_earlier_day_and_graded_by_butto
     await alan.say("/sections South add=edsger")
     grace = await site.open("grace", viewport={"width": 1366, "height": 768})
     page, status = grace.page, grace.page.locator(".checklist-bar p")
-    await grace.view_button("Attendance").click()
+    await grace.overview.get_by_role("button", name="Attendance", exact=True).click()
     await expect(grace.view).to_contain_text("if you tick them")
     await grace.screenshot("attendance-empty")
     await grace.view_button("Add a register").click()

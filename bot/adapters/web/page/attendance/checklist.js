@@ -55,7 +55,10 @@ export function Checklist({ lecture, title }) {
    * @param {Tick["mark"]} mark
    */
   function markAll(students, mark) {
-    meeting.send(students.map((row) => ({ student: row.student, mark, seen: row.mark })), title);
+    meeting.send(
+      students.map((row) => ({ student: row.student, mark, seen: row.mark })),
+      title,
+    );
   }
   function markRest() {
     setMarkedTogether(rest.map(({ student }) => student));
@@ -63,7 +66,10 @@ export function Checklist({ lecture, title }) {
   }
   function undo() {
     setMarkedTogether([]);
-    markAll(listed.filter(({ student, mark }) => mark === "present" && markedTogether.includes(student)), null);
+    markAll(
+      listed.filter(({ student, mark }) => mark === "present" && markedTogether.includes(student)),
+      null,
+    );
   }
   /** @param {KeyboardEvent} event */
   function markOnlyMatch({ key, isComposing }) {
@@ -72,7 +78,10 @@ export function Checklist({ lecture, title }) {
     setWords("");
   }
 
-  const count = _("{present} of {expected} present", { present: listed.filter(isPresent).length, expected: listed.length });
+  const count = _("{present} of {expected} present", {
+    present: listed.filter(isPresent).length,
+    expected: listed.length,
+  });
   const isDelayed = meeting.waiting().some(({ isWaiting }) => isWaiting);
   let progress = listed.some(({ mark }) => mark) ? _("Saved") : "";
   if (isDelayed) progress = _("Ticks that wait for the connection: {count}", { count: unsaved });

@@ -63,7 +63,8 @@ export function Place({ address, isShown }) {
         ${view && html`<${Summary} visit=${visit} view=${view} />`}
         ${view?.checklist && html`<${Attendance} lecture=${view.checklist} title=${view.title} />`}
         ${
-          view && !view.checklist &&
+          view &&
+          !view.checklist &&
           html`${!view.report && html`<${Filters} visit=${visit} view=${view} />`}
             ${view.outline ? html`<${Weeks} outline=${view.outline} />` : html`<${Rows} visit=${visit} />`}`
         }
@@ -167,8 +168,14 @@ function Weeks({ outline }) {
 
 /** @param {{lecture: string, title: string}} props */
 function Attendance({ lecture, title }) {
-  const [list, setList] = useState(/** @type {typeof import("../attendance/checklist.js") | "failed" | null} */ (null));
-  useEffect(() => void importInTurn(() => import("../attendance/checklist.js")).then(setList, () => setList("failed")), []);
+  const [list, setList] = useState(
+    /** @type {typeof import("../attendance/checklist.js") | "failed" | null} */ (null),
+  );
+  useEffect(
+    () =>
+      void importInTurn(() => import("../attendance/checklist.js")).then(setList, () => setList("failed")),
+    [],
+  );
   if (list && list !== "failed") return html`<${list.Checklist} lecture=${lecture} title=${title} />`;
   return html`<p class="quiet-text">${list ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>`;
 }
