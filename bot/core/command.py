@@ -239,7 +239,7 @@ class Arg:
     is_fixed_by_button: bool = False
     """If a button has given the value, the form shows it and does not ask again."""
     needs_choice: bool = False
-    """The form leaves out its field while there is only one choice, which `known` must return."""
+    """Forms and cards leave it out while there is only one choice, which `known` must return."""
     is_name: bool = False
     """The value is a name that the bot cannot look up, so it cannot tell where that begins."""
     people: People | None = None

@@ -9,6 +9,7 @@ from bot.chat import Chat
 from bot.client import LmsError
 from bot.core import phrases
 from bot.core.chat_state import Dialog
+from bot.core.dialog import values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
@@ -35,7 +36,13 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
         word = dialog.words.get(arg.name)
         if not word or word == implied.get(arg.name) or (dialog.asks_on_card and arg.name == dialog.asking):
             continue
-        if arg.rest:
+        if arg.needs_choice and arg.choices:
+            labels = {
+                choice.value: choice.label for choice in await arg.choices(chat, values(command, dialog, {}))
+            }
+            if [word] != list(labels):
+                details.append(f"{arg.label}: {labels.get(word, word)}")
+        elif arg.rest:
             details.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
         elif arg.name in _NAMED:
             details.append(f"{_NAMED[arg.name]}: {word}")

@@ -121,15 +121,15 @@ async def of_term(chat: Chat) -> AttendanceList:
     ]
     summary = _("Students are present if you tick them, or if they take part in a poll.")
     other_day = button(_("Another day or section"), "takeattendance", "ask=yes")
-    settings = [menu_button("newregister").quiet, menu_button("changeregister").quiet]
+    settings = [menu_button("newregister"), menu_button("changeregister")]
     if len(registers) > 1:
         in_use = {lecture.register_id for lecture in lectures if lecture.counts}
         listed = Listing([_register_row(chat, register, register.id in in_use) for register in registers])
-        return AttendanceList(_("Attendance"), [summary, listed], rows, [other_day.quiet, *settings])
+        return AttendanceList(_("Attendance"), [summary, listed], rows, [other_day, *settings])
     buttons = [
-        menu_button("gradeattendance" if rows else "poll").quiet,
+        menu_button("gradeattendance" if rows else "poll"),
         menu_button("takeattendance").primary,
-        other_day.quiet,
+        other_day,
     ]
     return AttendanceList(
         _("Attendance"), [_graded_note(chat, registers[0]) or summary], rows, [*buttons, *settings]
@@ -139,11 +139,12 @@ async def of_term(chat: Chat) -> AttendanceList:
 async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> AttendanceList:
     lecture = await chat.lms.lecture(lecture_id)
     attendees = in_name_order(lecture.attendees, lambda each: (each.student_name, each.student), words)
-    label, value = (
-        (_("Do not count this lecture"), "no") if lecture.counts else (_("Count this lecture"), "yes")
-    )
     day = f"day={lecture.id}"
-    buttons = [button(label, "attendance", day, f"counts={value}").quiet] if lecture.present else []
+    # An empty list has this button too. Otherwise the first tick would move the rows.
+    if lecture.present and not lecture.counts:
+        buttons = [button(_("Count this lecture"), "attendance", day, "counts=yes").quiet]
+    else:
+        buttons = [button(_("Do not count this lecture"), "attendance", day, "counts=no").quiet]
     if not chat.incoming.draws_blocks:
         buttons.append(menu_button("takeattendance", f"list={lecture.id}"))
     for register in await chat.lms.registers():

@@ -13,7 +13,7 @@ from bot.client import Register
 from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, facts
-from bot.core.command import MAY_ASSIGN, Option, Present
+from bot.core.command import MAY_ASSIGN, Choice, Option, Present
 from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import N_, _, percentage
 from bot.core.inputs import Input, Kind
@@ -68,6 +68,11 @@ async def _save(chat: Chat, new: lms.NewRegister) -> Reply:
     )
 
 
+async def _section_answers(chat: Chat, values: object) -> list[Choice]:
+    no = Choice("no", _("No"))
+    return [Choice("yes", _("Yes")), no] if await chat.lms.sections() else [no]
+
+
 async def _no_without_sections(chat: Chat, values: object) -> str | None:
     return None if await chat.lms.sections() else "no"
 
@@ -88,7 +93,8 @@ class NewArgs(TypedDict):
         _BY_SECTION,
         required=True,
         known=_no_without_sections,
-        choices=arguments.fixed_choices({"yes": N_("Yes"), "no": N_("No")}),
+        choices=_section_answers,
+        needs_choice=True,
     ),
     _RIGHT,
     label=N_("Add a register"),

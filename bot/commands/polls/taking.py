@@ -11,7 +11,7 @@ from typing import Final, TypedDict
 from bot import arguments
 from bot.arguments import people
 from bot.arguments.days import TODAY, day_of
-from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register
+from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
 from bot.arguments.sections import ALL, SECTION, chosen_sections, handle, listed
 from bot.chat import Chat
 from bot.client import Attendee, Lecture, Presence, Register
@@ -223,6 +223,11 @@ async def _request(chat: Chat, values: TakeArgs) -> lms.NewAttendanceMarks:
         sections = await chosen_sections(chat, values["section"])
     if len(sections) > 1:
         raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
+    if register.by_section and not sections and await chat.lms.sections():
+        raise BadArgument(
+            "section",
+            _("In {register}, each section meets on its own. Choose one.", register=register_name(register)),
+        )
     new.register_id, new.sections[:] = register.id, sections
     new.day.FromDatetime(values["day"])
     return new

@@ -84,7 +84,7 @@ export function Checklist({ lecture, title }) {
   });
   const isDelayed = meeting.waiting().some(({ isWaiting }) => isWaiting);
   let progress = listed.some(({ mark }) => mark) ? _("Saved") : "";
-  if (isDelayed) progress = _("Ticks that wait for the connection: {count}", { count: unsaved });
+  if (isDelayed) progress = _("Not sent yet: {count}", { count: unsaved });
   else if (unsaved > 0) progress = _("Saving…");
   else if (failure) progress = _("Waiting for the connection");
   else if (isLeftOut) progress = _("does not count");
@@ -92,7 +92,7 @@ export function Checklist({ lecture, title }) {
   return html`
     <div class="filters checklist-bar">
       <div class="search">
-        <input type="search" maxlength="100" aria-label=${_("Search by name")} placeholder=${_("Search by name")} value=${words}
+        <input type="search" maxlength="100" aria-label=${_("Search by name")} placeholder=${_("Search")} value=${words}
           onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setWords(target.value)} onKeyDown=${markOnlyMatch} />
       </div>
       <button type="button" class="button" disabled=${wanted.length > 0 || !(canUndo || rest.length > 0)} onClick=${canUndo ? undo : markRest}>
