@@ -132,7 +132,7 @@ def _changes_nothing(chat: Chat, values: ChangeArgs) -> bool:
 
 @router.command(
     "changeregister",
-    N_("change a register of attendance, or count right answers in polls"),
+    N_("change a register of attendance"),
     "/changeregister Lectures right=50%",
     MAY_ASSIGN,
     replace(ASKED_REGISTER, named=False, rest=True, input=Input(Kind.LINE)),
