@@ -381,7 +381,7 @@ class DialogRunner:
         if arg.known and not (error or unclear):
             known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
-            self._unasked = known
+            self._unasked = "" if arg.needs_choice else known
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
         if isinstance(arg, ButtonOption) and not (arg.decides or arg.label):

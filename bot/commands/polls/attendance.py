@@ -162,7 +162,7 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
 def _by_register(lectures: Sequence[Lecture]) -> dict[str, list[Lecture]]:
     """Groups meetings by the name of their register, which is empty if the course has only one."""
     groups: dict[str, list[Lecture]] = {}
-    for lecture in sorted(lectures, key=lambda lecture: arguments.number_of(lecture.register_id)):
+    for lecture in sorted(lectures, key=lambda lecture: lecture.register_id):
         groups.setdefault(translated_name(lecture.register_name), []).append(lecture)
     return groups
 
