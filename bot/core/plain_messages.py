@@ -25,7 +25,6 @@ from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import cancels, confirms, is_button_word, is_short
 from protos.shared.scripts import word_count
-from protos.shared.typed_text import has_traceback
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 
@@ -140,7 +139,7 @@ class PlainMessages:
             await self.conversation.send(
                 draft_questions.whether_work(self.conversation, line, self.now, *others)
             )
-        elif collector and is_work and is_too_long and not (is_code or has_traceback(line)):
+        elif collector and is_work and is_too_long and not (is_code or self._incoming.has_traceback):
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
             await self.guesses.ask_whether_work(collector, line, reading)

@@ -181,7 +181,7 @@ class Course:
                         found[model, *(row[key] for key in keys)] = dict(row)
         # A file under a pseudonym is stored as a copy with random blanks at its end.
         for key, row in found.items():
-            if key[0].__name__ == "QuestionFile" and row["name"].startswith("file-"):
+            if key[0].__name__ == "PostFile" and row["name"].startswith("file-"):
                 with self.classroom.reading():
                     row["file_sha256"] = b"".join(read_file(row["file_sha256"])).rstrip()
         # The rules are independent of each other, but share a row.

@@ -39,7 +39,9 @@ def test_everybody_reads_what_they_read_before_the_upgrade(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize(
+    "release", [*(pytest.param(old, marks=pytest.mark.long) for old in RELEASES[:-1]), RELEASES[-1]]
+)
 def test_a_replayed_log_and_a_migrated_file_agree_after_the_upgrade(release: str, tmp_path: Path) -> None:
     recording = Recording(Path(__file__).parent / release)
     with (
