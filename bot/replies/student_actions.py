@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.chat import Chat
@@ -12,8 +13,22 @@ from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_EXTEND, STAFF
 from bot.core.context import PAST_TERM
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
+from bot.core.richtext import Block, Content, Text, plain
 from bot.replies import button
 from protos.shared.name_order import by_family_name, name_list
+
+NAMES_IN_A_PARAGRAPH = 30
+
+
+@dataclass(frozen=True, slots=True)
+class Names(Block):
+    """A page lets them scroll, so that the card's warnings and buttons stay in view."""
+
+    names: str
+
+    @property
+    def text(self) -> Text:
+        return plain(self.names)
 
 
 def action_buttons(chat: Chat, usernames: Sequence[str], assignment_id: str = "") -> list[Button]:
@@ -52,6 +67,8 @@ def name_or_count(names: Mapping[str, str]) -> str:
     )
 
 
-def name_lines(names: Mapping[str, str]) -> list[str]:
+def name_lines(names: Mapping[str, str]) -> list[Content]:
     """The names that `name_or_count` has only counted."""
+    if len(names) > NAMES_IN_A_PARAGRAPH:
+        return [Names(all_names(names))]
     return [all_names(names)] if len(names) > 1 else []

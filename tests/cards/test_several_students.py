@@ -97,3 +97,10 @@ async def test_a_message_loses_no_word_to_its_recipients() -> None:
             assert course.store.load("grace").dialog.words == {"students": students, "text": text}
         assert "their own sections" in await said(course, "tess: /message edsger, ada")
         assert "Sent to Edsger" in await said(course, "tess: edsger | Hello. | [Send]")
+
+
+async def test_a_sentence_begins_a_message() -> None:
+    async with mid_term() as course:
+        for script in ("write to Dora: Ada has your keys", "send a message to Dora | Ada has your keys"):
+            card = await said(course, f"grace: /cancel | {script}")
+            assert card.startswith("Send this to Dora Dahl?\nAda has your keys\n")

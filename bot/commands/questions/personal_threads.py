@@ -37,11 +37,11 @@ def readers(*, asks_for_time: bool) -> str:
     return _("Only the instructors can read it. Assistants and classmates never see it.")
 
 
-def message_readers(*, with_assistants: bool) -> str:
+def message_readers(student: str, *, with_assistants: bool) -> str:
     """Who reads a thread that staff have begun."""
     if with_assistants:
-        return _("Only the student, the instructors and the assistants can read the thread.")
-    return _("Only the student and the instructors can read the thread.")
+        return _("Only {student}, the instructors and the assistants can read the thread.", student=student)
+    return _("Only {student} and the instructors can read the thread.", student=student)
 
 
 def headline(query: Query) -> str:

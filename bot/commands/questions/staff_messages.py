@@ -47,7 +47,10 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
         typed_text(values["text"]),
         *name_lines(names),
         *([_("Each gets a thread of their own, and does not see the others.")] if len(names) > 1 else []),
-        message_readers(with_assistants=Role.ASSISTANT in chat.roles),
+        message_readers(
+            _("that student") if len(names) > 1 else name_or_count(names),
+            with_assistants=Role.ASSISTANT in chat.roles,
+        ),
     )
 
 

@@ -130,8 +130,10 @@ def signed_post(post: ThreadPost) -> Text:
 def readers_of(thread: Thread) -> str:
     if thread.excerpt:
         return _("From the FAQ")
-    if thread.is_staff_message:
-        return personal_threads.message_readers(with_assistants=thread.audience is ThreadAudience.STAFF)
+    if thread.query and thread.is_staff_message:
+        return personal_threads.message_readers(
+            thread.query.pseudonym, with_assistants=thread.audience is ThreadAudience.STAFF
+        )
     if thread.audience is ThreadAudience.INSTRUCTORS:
         return personal_threads.readers(asks_for_time=thread.time_request is not None)
     if thread.posts[0].state is PostState.HELD:

@@ -69,7 +69,8 @@ def is_staff_message() -> Expression:
 def is_listed_for_staff() -> Expression:
     """A condition on Thread. A message to a whole class must not bury the questions, so each of its threads
     is listed only after a reply."""
-    return ~is_staff_message() | has_post(IS_STUDENT_REPLY)
+    condition: Expression = ~is_staff_message() | has_post(IS_STUDENT_REPLY)
+    return condition
 
 
 def is_about_feedback(thread: Thread) -> bool:

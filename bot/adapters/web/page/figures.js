@@ -1,4 +1,4 @@
-// Key figures and charts. Every bar has its number as text beside it.
+// Key figures, charts and long lists of names. Every bar has its number as text beside it.
 
 import { Spans } from "./spans.js";
 import { _ } from "./texts.js";
@@ -58,4 +58,9 @@ export function Histogram({ block: { heading, ranges } }) {
       <h3>${heading}</h3>
       <div class="histogram">${ranges.map(column)}</div>
     </div>`;
+}
+
+/** @param {{block: {names: string}}} props */
+export function Names({ block: { names } }) {
+  return html`<div class="many-names" role="group" aria-label=${_("Students")} tabindex="0">${names}</div>`;
 }

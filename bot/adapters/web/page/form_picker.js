@@ -19,6 +19,7 @@ import { html, useEffect, useLayoutEffect, useState } from "./ui.js";
 
 const RETRY_MILLISECONDS = 3000;
 const CHIPS_MAX = 12;
+const CHIPS_OF_LONG_LIST = 3;
 
 /** @param {GridColumn} [column] */
 export function useChoices(column) {
@@ -134,7 +135,7 @@ export function Picker(props) {
 
   return html`
     <div class="picker">
-      ${(isShortened ? chosen.slice(-CHIPS_MAX) : chosen).map(chip)}
+      ${(isShortened ? chosen.slice(-CHIPS_OF_LONG_LIST) : chosen).map(chip)}
       ${
         isShortened &&
         html`<button key="all" type="button" class="button" onClick=${showAll}>${_("Show all {count}", { count: chosen.length })}</button>`

@@ -18,6 +18,7 @@ Object.assign(MODULES, {
   PollPreview: () => import("./poll/preview.js"),
   Histogram: () => import("./figures.js"),
   KeyFigures: () => import("./figures.js"),
+  Names: () => import("./figures.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
   Writers: () => import("./writers.js"),
