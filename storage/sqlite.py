@@ -9,13 +9,16 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
-from peewee import SCOPE_VALUES, SQL, Context, Database, Field, FieldAlias, Select, SqliteDatabase
+from peewee import Database, SqliteDatabase
 from peewee import __exception_wrapper__ as peewee_errors  # type: ignore[attr-defined]
 
 from storage.errors import UnsupportedSchema
+from storage.sql_context import SqlContext
 
 BUSY_SECONDS: Final = 10
 """How long a statement waits for another connection's lock."""
+CACHED_STATEMENTS: Final = 512
+"""For each connection. With Python's 128, SQLite would compile the same statements again and again."""
 
 Migration = Callable[[Database], None]
 """Written in SQL, not with models: they describe the newest schema, and a released migration never
@@ -24,41 +27,8 @@ changes."""
 _Shape = frozenset[tuple[Any, ...]]
 
 
-class _SqlContext(Context):
-    """Translates queries to SQL. Most of a query are names of columns, and Peewee makes a dozen calls for
-    each. This shortcut saves a third of the time of a typical read."""
-
-    __slots__ = ()
-
-    def sql(self, obj: Any) -> Context:
-        translate = getattr(type(obj), "__sql__", None)
-        if translate is Field.__sql__:
-            return self._column(obj.model._meta.table, obj.column_name)
-        if translate is FieldAlias.__sql__:
-            return self._column(obj.source, obj.field.column_name)
-        return super().sql(obj)  # type: ignore[no-any-return, no-untyped-call]
-
-    def as_new(self) -> Context:
-        return _EmptinessCheck(**self.state.settings)
-
-    def _column(self, table: object, name: str) -> Context:
-        is_alone = self.state.scope == SCOPE_VALUES  # in INSERT and UPDATE
-        self.literal(f'"{name}"' if is_alone else f'"{self.alias_manager[table]}"."{name}"')
-        return self
-
-
-class _EmptinessCheck(_SqlContext):
-    """Peewee translates the right side of every IN a second time, to see whether it is `()`. A subquery never
-    is."""
-
-    __slots__ = ()
-
-    def sql(self, obj: Any) -> Context:
-        return super().sql(SQL("SELECT") if isinstance(obj, Select) else obj)
-
-
 class Connection(SqliteDatabase):
-    context_class = _SqlContext
+    context_class = SqlContext
 
     def execute_sql(self, sql: str, params: Sequence[object] | None = None) -> Any:
         """Skips Peewee's log and hooks, which take longer than SQLite needs for a small statement."""
@@ -85,6 +55,7 @@ def connection(path: Path | str, pragmas: Mapping[str, object], *, uri: bool = F
         autoconnect=False,
         check_same_thread=False,
         timeout=BUSY_SECONDS,
+        cached_statements=CACHED_STATEMENTS,
         uri=uri,
     )
 

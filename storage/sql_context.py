@@ -1,0 +1,105 @@
+"""Shortcuts for Peewee's translation of queries to SQL, which takes longer than SQLite needs to run most of
+them. The SQL is the same as Peewee's own."""
+
+from __future__ import annotations
+
+from typing import Any, Final, Self
+
+from peewee import OP, SCOPE_VALUES, SQL, Context, Field, FieldAlias, Node, NodeList, Select
+
+# Peewee finds its operators and settings with `__getattr__`, which Python calls only after it has built an
+# AttributeError. Real attributes are many times faster.
+vars(OP).update(OP)
+_USUALLY_UNSET: Final = dict.fromkeys(
+    ("bare_subquery", "converter", "in_expr", "in_function", "in_projection", "subquery", "value_literals")
+)
+
+
+class _State:
+    """Like Peewee's State, but each setting is a real attribute."""
+
+    __slots__ = ("__dict__", "parentheses", "scope", "settings")
+
+    def __init__(self, scope: int, parentheses: bool | None, settings: dict[str, Any]) -> None:
+        self.scope = scope
+        self.parentheses = parentheses
+        self.settings = self.__dict__ = settings
+
+    def __getattr__(self, unset: str) -> None:
+        return None
+
+
+class SqlContext(Context):
+    __slots__ = ()
+    state: Any
+    stack: list[Any]
+    _sql: list[str]
+
+    def __init__(self, **settings: Any) -> None:
+        super().__init__(**settings)  # type: ignore[no-untyped-call]
+        self.state = _State(self.state.scope, self.state.parentheses, _USUALLY_UNSET | self.state.settings)
+
+    def __call__(self, scope: int | None = None, parentheses: bool | None = None, **changes: Any) -> Self:
+        outer = self.state
+        self.stack.append(outer)
+        settings = outer.settings | changes if changes else outer.settings
+        self.state = _State(outer.scope if scope is None else scope, parentheses, settings)
+        return self
+
+    def __enter__(self) -> Self:
+        if self.state.parentheses:
+            self._sql.append("(")
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        if self.state.parentheses:
+            self._sql.append(")")
+        self.state = self.stack.pop()
+
+    def sql(self, obj: Any) -> Any:
+        """Most of a query are names of columns, and Peewee makes a dozen calls for each."""
+        if not isinstance(obj, Node):
+            return super().sql(obj)  # type: ignore[no-untyped-call]
+        node: Any = obj
+        translate = type(node).__sql__
+        if translate is Field.__sql__:
+            self._sql.append(f'{self._prefix(node.model._meta.table)}"{node.column_name}"')
+        elif translate is FieldAlias.__sql__:
+            self._sql.append(f'{self._prefix(node.source)}"{node.field.column_name}"')
+        elif translate is NodeList.__sql__ and not node.parens:
+            self._list(node.nodes, node.glue)
+        else:
+            return translate(node, self)
+        return self
+
+    def as_new(self) -> Context:
+        return _EmptinessCheck(**self.state.settings)
+
+    def _list(self, nodes: list[Any], glue: str) -> None:
+        """Looks the alias of a table up once for all of its columns that follow each other."""
+        model, prefix = None, ""
+        with self(parentheses=False):
+            for place, node in enumerate(nodes):
+                if place:
+                    self._sql.append(glue)
+                if getattr(type(node), "__sql__", None) is not Field.__sql__:
+                    model = None
+                    self.sql(node)
+                    continue
+                if node.model is not model:
+                    model, prefix = node.model, self._prefix(node.model._meta.table)
+                self._sql.append(f'{prefix}"{node.column_name}"')
+
+    def _prefix(self, table: object) -> str:
+        is_alone = self.state.scope == SCOPE_VALUES  # in INSERT and UPDATE
+        return "" if is_alone else f'"{self.alias_manager.add(table)}".'
+
+
+class _EmptinessCheck(SqlContext):
+    """Peewee translates the right side of every IN a second time, to see whether it is `()`. A subquery never
+    is."""
+
+    __slots__ = ()
+
+    def sql(self, obj: Any) -> Any:
+        return super().sql(SQL("SELECT") if isinstance(obj, Select) else obj)
