@@ -45,6 +45,13 @@ startup = str(Path(__file__).with_name("startup"))
 os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (os.environ.get("PYTHONPATH"), startup)))
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """A quick run does not import the files of slow tests. None leaves the decision to pytest."""
+    if tiers.is_quick_run(config) and tiers.has_only_slow_tests(collection_path, config.rootpath):
+        return True
+    return None
+
+
 def pytest_collection_finish() -> None:
     """The modules and tests live until the end, so no collection needs to visit them."""
     gc.freeze()

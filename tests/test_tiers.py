@@ -25,6 +25,7 @@ def test_in_first_slice(): ...
 @mark.slow
 def test_in_second_slice(): ...
 """,
+    "tests/test_model.py": "import pytest\npytestmark = pytest.mark.slow\ndef test_in_slow_file(): ...",
     "tests/system/test_nodes.py": """
 from pytest import mark
 def test_in_slow_folder(): ...
@@ -33,7 +34,7 @@ def test_failover(): ...
 """,
 }
 QUICK = {"plain", "failover"}
-SLOW = {"marked", "in_slow_folder", "in_first_slice"}
+SLOW = {"marked", "in_slow_file", "in_slow_folder", "in_first_slice"}
 
 
 @pytest.mark.slow

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from statistics import fmean
 
 import pytest
@@ -15,6 +17,7 @@ SLOW_PATHS = ("tests/system/", "tests/bot/web/browser/", *WITH_PYTORCH)
 SLICES = 64
 TIMES_THE_MEAN_MAX = 40
 """For the duration of a quick test. A limit in seconds would depend on the machine."""
+_SLOW_FILE = re.compile(r"^pytestmark = \[?pytest\.mark\.slow\b", re.MULTILINE)
 
 
 def slice_for(commit: str, nodeids: Iterable[str]) -> set[str]:
@@ -27,6 +30,16 @@ def is_quick_run(config: pytest.Config) -> bool:
     """Whether no argument selects tests. Those that do select from both tiers."""
     has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
     return not (has_paths or any(config.getoption(name, None) for name in ("markexpr", "keyword", "lf")))
+
+
+def has_only_slow_tests(path: Path, root: Path) -> bool:
+    """Whether the text of a file shows that, without its import."""
+    if not path.match("test_*.py"):
+        return False
+    source = path.read_text("utf-8")
+    if _SLOW_FILE.search(source):
+        return True
+    return path.relative_to(root).as_posix().startswith(SLOW_PATHS) and "mark.quick" not in source
 
 
 def selected(config: pytest.Config, items: list[pytest.Item]) -> list[pytest.Item]:

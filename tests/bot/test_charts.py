@@ -27,6 +27,8 @@ from bot.replies.charts import (
     table,
 )
 
+pytestmark = pytest.mark.slow
+
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
@@ -46,7 +48,6 @@ async def test_a_picture_is_a_png_of_the_size_asked_for() -> None:
     assert size(drawn.content) == (330, 220)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["$\\frac{", "_^$", "漢字 😀", "x" * 500, "\u202e", "a\nb", ""])
 async def test_whatever_people_are_called_can_be_drawn(name: str) -> None:
     (drawn,) = await bars("p.png", name, [Bar(name, [(name, 2.0), (name, -1.0)])], legend=[name, name])
@@ -77,7 +78,6 @@ async def test_a_picture_speaks_the_readers_language() -> None:
     assert said == ["2 Versuche"]
 
 
-@pytest.mark.slow
 def test_a_bot_that_has_drawn_nothing_has_not_loaded_what_draws() -> None:
     program = "import sys, bot.app; print('matplotlib' in sys.modules)"
     done = subprocess.run(

@@ -18,6 +18,8 @@ from tests.bot.web.documents import LAB, SORT, notebook
 from tests.bot.web.spotted_files import GREEN, SPOT_OF_PHOTO, SPOTS_OF_SCAN, middle_of, photo, scan
 from tests.lms_cluster.course_files import pdf, zipped
 
+pytestmark = pytest.mark.slow
+
 LOHIT = Path("/usr/share/fonts/truetype/lohit-devanagari/Lohit-Devanagari.ttf")
 
 

@@ -14,6 +14,8 @@ from bot.__main__ import main
 from tests import programs
 from tests.unreachable import UNREACHABLE
 
+pytestmark = pytest.mark.slow
+
 # What needs no cluster must work without one.
 NODES = ("--nodes", UNREACHABLE)
 
@@ -22,7 +24,6 @@ def bot(*words: str, said: str = "", **variables: str) -> subprocess.CompletedPr
     return programs.run(main, *words, said=said, **variables)
 
 
-@pytest.mark.slow
 def test_replies_are_on_stdout_and_the_log_on_stderr(tmp_path: Path) -> None:
     ended = bot("console", *NODES, "--state", str(tmp_path), said="/nope\n/whoami\n")
     assert ended.returncode == 0
@@ -32,14 +33,12 @@ def test_replies_are_on_stdout_and_the_log_on_stderr(tmp_path: Path) -> None:
     assert event.startswith("/whoami done")
 
 
-@pytest.mark.slow
 def test_strict_makes_a_refusal_a_failure(tmp_path: Path) -> None:
     ended = bot("console", *NODES, "--state", str(tmp_path), "--strict", said="/nope\n/help\n")
     assert ended.returncode == 1
     assert len(ended.stdout.splitlines()) == 1
 
 
-@pytest.mark.slow
 def test_json_is_all_that_is_on_stdout(tmp_path: Path) -> None:
     ended = bot("console", *NODES, "--state", str(tmp_path), "--json", "--strict", said="/whoami\n/nope\n")
     assert ended.returncode == 1
@@ -47,7 +46,6 @@ def test_json_is_all_that_is_on_stdout(tmp_path: Path) -> None:
     assert [(each["chat"], each["refused"]) for each in documents] == [("you", False), ("you", True)]
 
 
-@pytest.mark.slow
 def test_replies_that_nobody_reads_any_more_end_it_without_a_traceback(tmp_path: Path) -> None:
     words = [sys.executable, "-m", "bot", "console", *NODES, "--state", str(tmp_path)]
     reading, writing = os.pipe()
@@ -61,7 +59,6 @@ def test_replies_that_nobody_reads_any_more_end_it_without_a_traceback(tmp_path:
     assert ended.stderr.count(b"/help done") == 1
 
 
-@pytest.mark.slow
 def test_what_the_output_has_no_letter_for_does_not_take_the_reply_with_it(tmp_path: Path) -> None:
     ended = subprocess.run(
         [sys.executable, "-m", "bot", "console", *NODES, "--state", str(tmp_path)],
@@ -77,7 +74,6 @@ def test_what_the_output_has_no_letter_for_does_not_take_the_reply_with_it(tmp_p
     assert "Traceback" not in ended.stderr
 
 
-@pytest.mark.slow
 def test_a_script_that_does_not_hold_is_a_failure_with_its_place(tmp_path: Path) -> None:
     transcript = tmp_path / "one.txt"
     transcript.write_text("@ada > /whoami\n< Somebody\n")
@@ -104,7 +100,6 @@ def test_whoever_starts_it_wrongly_is_told_why(words: tuple[str, ...], why: str)
     assert "Traceback" not in ended.stderr
 
 
-@pytest.mark.slow
 def test_a_password_for_nobody_reachable_is_no_traceback(tmp_path: Path) -> None:
     words = ("console", *NODES, "--state", str(tmp_path), "--user", "ada")
     ended = bot(*words, HOMEROOM_PASSWORD="correct horse")
@@ -113,7 +108,6 @@ def test_a_password_for_nobody_reachable_is_no_traceback(tmp_path: Path) -> None
     assert "correct horse" not in ended.stderr + ended.stdout
 
 
-@pytest.mark.slow
 def test_it_starts_without_the_tutors_and_telegrams_libraries() -> None:
     unwanted = "torch", "transformers", "telegram", "raft", "storage"
     program = f"import sys, bot.__main__; print([name for name in {unwanted} if name in sys.modules])"

@@ -30,6 +30,8 @@ from documents.student_copy import can_hide_parts, student_file
 from tests.documents.sample_files import SAMPLES, paragraph, word
 from tests.lms_cluster.course_files import repacked
 
+pytestmark = pytest.mark.slow
+
 
 def renderings(name, content):
     format_ = format_of(name)

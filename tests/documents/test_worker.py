@@ -21,6 +21,8 @@ from documents.confinement import can_confine
 from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
 from documents.worker.limits import Limits
 
+pytestmark = pytest.mark.slow
+
 needs_sandbox = pytest.mark.skipif(not can_confine(), reason="needs Linux with Landlock")
 
 
@@ -32,7 +34,6 @@ def test_a_worker_has_no_secrets_and_each_job_a_process_of_its_own(monkeypatch):
     assert len({worker.run(partial(os.getppid)) for _ in range(3)}) == 1
 
 
-@pytest.mark.slow
 def test_many_threads_share_a_few_workers(monkeypatch):
     monkeypatch.setattr(worker, "_idle", {})
     with ThreadPoolExecutor(12) as threads:
@@ -66,7 +67,6 @@ def succeeding(attempts: list[partial]) -> list[str]:
 
 
 @needs_sandbox
-@pytest.mark.slow
 def test_a_job_has_neither_other_files_nor_other_processes_nor_a_network(tmp_path):
     (secret := tmp_path / "cluster.secret").write_text("herons")
     allowed = partial(Path.read_bytes, Path(worker.__file__))
@@ -88,7 +88,6 @@ def test_a_job_has_neither_other_files_nor_other_processes_nor_a_network(tmp_pat
 
 
 @needs_sandbox
-@pytest.mark.slow
 def test_in_a_clone_a_job_reads_the_code_but_not_the_classroom_beside_it(tmp_path, monkeypatch):
     shutil.copytree(worker.ROOT / "documents", tmp_path / "documents")
     (secret := tmp_path / ".homeroom/cluster.secret").parent.mkdir()
@@ -101,7 +100,6 @@ def test_in_a_clone_a_job_reads_the_code_but_not_the_classroom_beside_it(tmp_pat
 
 
 @needs_sandbox
-@pytest.mark.slow
 def test_a_job_empties_no_file_with_the_landlock_of_older_kernels(tmp_path, monkeypatch):
     system = tmp_path / "sitecustomize.py"
     system.write_text("from documents import confinement; confinement._landlock_version = lambda: 1")
@@ -121,7 +119,6 @@ def open_channels() -> set[int]:
 
 
 @needs_sandbox
-@pytest.mark.slow
 def test_a_job_shares_no_pipe_with_the_next_one():
     first, second = (worker.run(partial(open_channels)) for _ in range(2))
     assert (len(first), first & second) == (2, set())
@@ -132,14 +129,12 @@ def sleep_through_alarms() -> None:
     time.sleep(60)
 
 
-@pytest.mark.slow
 def test_a_job_cannot_extend_its_time():
     with pytest.raises(ExtractionError) as failure:
         worker.run(partial(sleep_through_alarms), Limits(wall_seconds=0.5))
     assert failure.value.reason == TOO_SLOW
 
 
-@pytest.mark.slow
 def test_a_system_without_a_sandbox_still_runs_jobs(tmp_path, monkeypatch):
     system = tmp_path / "sitecustomize.py"
     system.write_text("from documents import confinement; confinement._SECCOMP = 'libmissing.so'")

@@ -22,6 +22,8 @@ from tests.fuzz.people import furnish
 from tests.fuzz.room import EDSGERS, Place, Room, Seen
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 
 class Broken:
     """A room in which /broken does as it is told."""
@@ -99,7 +101,6 @@ async def test_a_line_without_a_reply_isfound() -> None:
     assert list(violations(Seen(Incoming(Place.name, "ada", "1", "hello")))) == ["no reply"]
 
 
-@pytest.mark.slow
 async def test_markup_that_somebody_typed_isfound(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(telegram, "escape", lambda words, quote: words)
     for typed in ("<b>bold</b>", "<a href='x'>a</a>", "&lt;", "</i>", "<u>x</u>"):
@@ -111,7 +112,6 @@ async def test_a_style_that_gets_lost_isfound(monkeypatch: pytest.MonkeyPatch) -
     assert await Broken().says(Reply(Text(bold("a").spans)))
 
 
-@pytest.mark.slow
 async def test_what_a_terminal_would_obey_isfound(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(console, "escape", lambda words: words)
     for typed in ("\x1b[2J", "\x07", "\u202e", "\x9b"):
@@ -137,7 +137,6 @@ async def test_a_classmate_s_work_isfound() -> None:
     assert await Broken().says(reply, to="edsger") == await Broken().says(reply, to="grace") == []
 
 
-@pytest.mark.slow
 async def test_every_room_begins_with_people_and_their_work() -> None:
     async with Room() as room:
         await furnish(room)

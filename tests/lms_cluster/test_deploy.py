@@ -18,6 +18,8 @@ from protos import lms_pb2 as lms
 from storage.files import LOG_FILE, STATE_FILE
 from tests.lms_cluster.test_new_cluster import NODES, output_of, prepare
 
+pytestmark = pytest.mark.slow
+
 TABLES = """
 [sign_in]
 name = "Example"

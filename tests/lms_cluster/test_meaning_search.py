@@ -26,6 +26,8 @@ from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
 from tests.long_question import PROGRAM
 
+pytestmark = pytest.mark.slow
+
 T = TypeVar("T")
 
 PARKING = "An automobile may stand behind the library."
@@ -193,7 +195,6 @@ async def test_a_question_hashes_no_material_that_has_not_changed(
     assert hashed == [2]
 
 
-@pytest.mark.slow
 async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
     tmp_path: Path, tutor: SmallTutor, monkeypatch: pytest.MonkeyPatch
 ) -> None:

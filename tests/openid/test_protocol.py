@@ -39,6 +39,8 @@ from tests.openid.scripted import (
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 ADA = person("ada")
 
 
@@ -118,7 +120,6 @@ async def test_a_retry_gets_its_session_and_a_replay_none(
     assert provider.requests["/token"] == 1
 
 
-@pytest.mark.slow
 async def test_a_token_that_two_nodes_verify_at_once_opens_one_session(
     provider: ScriptedProvider, tmp_path: Path
 ) -> None:
@@ -168,7 +169,6 @@ async def test_visitors_cause_one_discovery_and_a_new_key_another(
     assert "no valid signature" in (await refusal(classroom, old[0]))[1]
 
 
-@pytest.mark.slow
 async def test_one_account_at_the_provider_cannot_fill_the_log(
     provider: ScriptedProvider, classroom: SoloClassroom
 ) -> None:

@@ -12,10 +12,11 @@ from tests.simulation.cluster import Cluster, play
 from tests.simulation.node import TICK_SECONDS, SimulatedNode
 from tests.simulation.registers import Add, Write
 
+pytestmark = pytest.mark.slow
+
 ELECTION_SECONDS = 20 * TICK_SECONDS
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_written", [False, True], ids=["before the sync", "after the sync"])
 @pytest.mark.parametrize("victim", ["n1", pytest.param("n2", marks=pytest.mark.long)])
 def test_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_entry(

@@ -23,6 +23,8 @@ from tests.simulation.cluster import Cluster, play
 from tests.simulation.node import SimulatedNode
 from tests.simulation.registers import Write
 
+pytestmark = pytest.mark.slow
+
 TIMEOUT_SECONDS = 30.0
 
 
@@ -90,7 +92,6 @@ def test_from_three_to_five_and_back_under_load_and_partition(seed: int) -> None
 PHASES = ["asked", "joint appended", "joint committed", "final appended", "final committed"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("phase", PHASES)
 @pytest.mark.parametrize("seed", range(3))
 def test_all_three_nodes_are_replaced_though_the_leader_crashes_on_the_way(phase: str, seed: int) -> None:

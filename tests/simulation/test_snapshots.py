@@ -14,6 +14,8 @@ from tests.simulation.network import Weather
 from tests.simulation.node import CHUNK_BYTES, SimulatedNode
 from tests.simulation.registers import Write
 
+pytestmark = pytest.mark.slow
+
 TAIL_ENTRIES = 10
 
 
@@ -73,7 +75,6 @@ def test_the_leader_changes_in_mid_stream(seed: int) -> None:
     play(story, seed=seed, tail_entries=TAIL_ENTRIES)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_receiver_that_crashes_at_any_moment_comes_to_the_same_state(seed: int) -> None:
     """During the stream, between the installation in the state machine and in the log, and right after."""
@@ -107,7 +108,6 @@ def _crash_at(cluster: Cluster, node: SimulatedNode, call: str, is_done: bool) -
     return look
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(3))
 def test_a_stream_that_broke_at_nine_tenths_is_resumed_there(seed: int) -> None:
     async def story(cluster: Cluster) -> None:

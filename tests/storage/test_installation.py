@@ -19,6 +19,8 @@ from storage.state.models.people import User
 from storage.state.search import search_passages
 from tests.storage.classrooms import MEMBERS, filled, joins, names, opened
 
+pytestmark = pytest.mark.slow
+
 OLD, NEW = ["ann"], ["ann", "bob", "cleo"]
 
 
@@ -178,7 +180,6 @@ class Crash:
         return counted
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("after", [False, True], ids=["before", "after"])
 def test_a_crash_at_any_step_leaves_the_old_state_or_the_new_one(
     tmp_path: Path, folder: Path, classroom: Classroom, snapshot: Path, after: bool

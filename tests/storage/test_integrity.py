@@ -19,6 +19,8 @@ from storage.state.models.files import Chunk
 from storage.state.models.people import User
 from tests.storage.classrooms import filled, joins, names, opened
 
+pytestmark = pytest.mark.slow
+
 PAGE = 4096
 
 

@@ -16,6 +16,8 @@ from storage.log.store import SqliteLogStore
 from storage.recovery import force_membership, quarantine, restore_backup
 from tests.storage.classrooms import MEMBERS, filled, names, opened
 
+pytestmark = pytest.mark.slow
+
 ALONE = Membership(voters=("n2",), addresses=(("n2", "127.0.0.1:2"),))
 
 

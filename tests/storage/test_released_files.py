@@ -39,6 +39,8 @@ from storage.state.models.tutor import DismissedGap
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 
+pytestmark = pytest.mark.slow
+
 FIXTURES = Path(__file__).parent / "fixtures"
 FOUNDERS = Membership(voters=("n1", "n2", "n3"))
 LAST = 332
@@ -80,7 +82,6 @@ def test_new_tables_and_columns_belong_to_the_version_after_the_last_release(tmp
             assert added <= {following}, f"the `since` of what is new in {model.__name__} must be {following}"
 
 
-@pytest.mark.slow
 def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) -> None:
     with (
         closing(SqliteLogStore(folder / "raft.db")) as log,
@@ -150,7 +151,6 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
             assert not DismissedGap.select().exists()
 
 
-@pytest.mark.slow
 def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
     tmp_path: Path,
 ) -> None:
@@ -167,7 +167,6 @@ def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_repl
             assert (TimeRequest.select().count(), SupportContact.select().count()) == (0, 0)
 
 
-@pytest.mark.slow
 def test_the_fourth_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
     tmp_path: Path,
 ) -> None:
@@ -199,7 +198,6 @@ def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_repl
             assert {row.given for row in unfinished} == {"1", "They share a server."}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("release", "state_hash"), [("rules_12", SIXTH_STATE_HASH), ("rules_13", SEVENTH_STATE_HASH)]
 )
@@ -242,7 +240,6 @@ def test_released_clients_still_read_their_phrases_in_the_audit_log() -> None:
     assert {name: COMMANDS[name].action for name in RELEASED_DEEDS} == RELEASED_DEEDS
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("release", sorted(each.name for each in FIXTURES.glob("rules_*")))
 def test_the_questions_of_a_release_are_threads_with_the_same_readers(tmp_path: Path, release: str) -> None:
     _unpack(release, tmp_path)

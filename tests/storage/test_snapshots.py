@@ -20,6 +20,8 @@ from storage.state.classroom import Classroom
 from storage.state.schema import SCHEMA
 from tests.storage.classrooms import MEMBERS, filled, joins, names, opened
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def classroom(tmp_path: Path) -> Iterator[Classroom]:
@@ -140,7 +142,6 @@ def test_a_file_that_is_not_what_was_written_is_refused(
         classroom.read_snapshot(copy)
 
 
-@pytest.mark.slow
 def test_any_bit_flipped_anywhere_breaks_the_seal(classroom: Classroom, copy: Path) -> None:
     classroom.write_snapshot(copy)
     whole = copy.read_bytes()
@@ -179,7 +180,6 @@ def test_a_newer_releases_snapshot_is_refused_by_that_name(classroom: Classroom,
         classroom.read_snapshot(copy)
 
 
-@pytest.mark.slow
 def test_an_older_releases_snapshot_is_brought_up_to_date(
     classroom: Classroom, copy: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -15,8 +15,6 @@ from lms_cluster.dev_cluster import commands
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
 from lms_cluster.dev_cluster.process import Process
 
-pytestmark = pytest.mark.quick
-
 
 def test_a_broken_configuration_is_named_with_its_place(tmp_path: Path) -> None:
     LocalCluster.create(tmp_path, node_count=3)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.system.conftest import connect
@@ -14,7 +12,6 @@ ROUNDS = 60
 """Ten for each ordered pair of nodes. `./cluster.sh chaos` checks the same for longer."""
 
 
-@pytest.mark.quick
 async def test_a_read_through_another_node_never_sees_the_past(
     cluster: LocalCluster, client: LmsClient
 ) -> None:

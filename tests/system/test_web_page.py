@@ -7,7 +7,6 @@ import random
 from pathlib import Path
 from uuid import uuid4
 
-import pytest
 from playwright.async_api import expect
 
 from bot.client import LmsClient
@@ -18,7 +17,6 @@ from tests.system.handing_in import new_assignment
 from tests.world import sign_in
 
 
-@pytest.mark.quick
 async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_its_upload(
     cluster: LocalCluster, client: LmsClient, tmp_path: Path
 ) -> None:

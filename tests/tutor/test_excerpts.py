@@ -20,6 +20,8 @@ from tutor.types import Passage, Place, Question, Quote, Turn
 from tutor.units import BLOCK_CHARS_MAX
 from tutor.wording import as_one_query
 
+pytestmark = pytest.mark.slow
+
 ASKED = "Which tuples are immutable?"
 TEN_WORDS = "Rain may fall on the hills in the early morning."
 
@@ -134,7 +136,6 @@ def test_an_faq_entry_does_not_end_with_an_introduction() -> None:
     assert quoted(*entry, heading="Can I join?") == entry
 
 
-@pytest.mark.slow
 def test_the_node_sends_what_follows_an_introduction_in_the_next_passage(tmp_path: Path) -> None:
     opening, items = "The excursion needs this equipment:", f"Boots and a map. {prose(30)}"
     (tmp_path / "trip.md").write_text(f"# Trip\n\n{prose(100)}\n\n{opening}\n\n{items}\n")

@@ -26,6 +26,8 @@ from tutor.ranking import (
 from tutor.types import Mode, Passage, Question, Study
 from tutor.wording import Query
 
+pytestmark = pytest.mark.slow
+
 RED, BLUE = "The red box holds keys.", "The blue box holds no keys."
 BOXES = (Passage("M1", "", "", "", RED, 1.0), Passage("M2", "", "", "", BLUE, 1.0))
 NEVER_SURE = weighted(1.0, coverage=4.0, words=1.0)

@@ -18,6 +18,8 @@ from tutor.service.loading import load_pipeline
 from tutor.types import Mode, Passage, Question
 from tutor.wording import Query
 
+pytestmark = pytest.mark.slow
+
 LARGEST_FILE = 15_000_000
 
 
@@ -120,7 +122,6 @@ def test_the_model_is_deterministic(shipped: Pipeline) -> None:
     assert shipped.answer(question, Stop()) == shipped.answer(question, Stop())
 
 
-@pytest.mark.slow
 def test_concurrent_questions_get_the_same_answers(shipped: Pipeline) -> None:
     subjects = (
         "a leader",

@@ -6,6 +6,8 @@ from hypothesis import strategies as st
 
 from tutor.text import sentences
 
+pytestmark = pytest.mark.slow
+
 NASTY = st.text(
     st.one_of(
         st.characters(),

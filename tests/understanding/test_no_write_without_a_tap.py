@@ -15,6 +15,8 @@ from bot.understanding.intents import intents
 from bot.understanding.variation import Variation
 from tests.understanding.course import Course
 
+pytestmark = pytest.mark.slow
+
 USERS = {Role.STUDENT: "amara", Role.INSTRUCTOR: "okonkwo", Role.ADMINISTRATOR: "admin"}
 NAMED = {
     "<assignment>": ("A1", "hw2", "five logs", "clocks on paper", "the essay"),
@@ -84,7 +86,6 @@ def messages(role: Role, random: Random, rounds: int) -> Iterator[str]:
             yield "/cancel"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seed", "rounds"), [(1, 1), *(pytest.param(seed, 2, marks=pytest.mark.long) for seed in range(2, 12))]
 )

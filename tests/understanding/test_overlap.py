@@ -13,6 +13,8 @@ from bot.understanding.distress.examples import CONFUSION, examples
 from bot.understanding.intents import intents
 from tests.understanding.overlap import Examples, words
 
+pytestmark = pytest.mark.slow
+
 FOLDER = Path(__file__).parent
 OWN_WORDING = 8
 """A sentence of so many words seldom resembles an example by chance."""
@@ -42,7 +44,6 @@ def test_no_measured_message_copies_an_example(file: str) -> None:
     assert not copies, "remove the example or the message, whichever is newer"
 
 
-@pytest.mark.slow
 def test_no_example_copies_a_long_sentence_of_a_test() -> None:
     texts = {
         node.value

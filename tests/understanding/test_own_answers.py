@@ -15,6 +15,8 @@ from bot.core.messages import NOTIFICATION_MARK, Reply
 from bot.core.richtext import plain
 from tests.understanding.course import NOW, Course
 
+pytestmark = pytest.mark.slow
+
 NEWS = Reply(plain(f"{NOTIFICATION_MARK} Bilal asks: may I hand in a scan?"))
 USE = "Use the forwarded text"
 

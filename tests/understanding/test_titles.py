@@ -17,6 +17,8 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
 from tests.understanding.course import NOW, Course
 
+pytestmark = pytest.mark.slow
+
 
 def test_only_items_that_look_the_same_get_their_ids() -> None:
     long = "A report on the measurements of the second week, part"
@@ -33,7 +35,6 @@ def test_text_of_a_user_is_never_a_reference() -> None:
     assert (references.untitled(forged), references.resolved(forged)) == ([], forged)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("user", "lines", "expected"),
     [
@@ -74,7 +75,6 @@ async def test_a_title_works_in_the_place_of_an_id(
     assert replies[-1].startswith(expected), replies
 
 
-@pytest.mark.slow
 async def test_a_folder_tells_apart_what_it_would_withdraw(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     await okonkwo.say('/newassignment "Five logs" 5 +7d Again.')

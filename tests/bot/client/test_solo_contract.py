@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 
+import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient
@@ -14,6 +15,8 @@ from tests.bot.client.contract_of_people import PeopleContract
 from tests.bot.client.contract_questions import QuestionsContract
 from tests.bot.client.contract_tutoring import TutoringContract
 from tests.solo.classroom import seated
+
+pytestmark = pytest.mark.slow
 
 
 @pytest_asyncio.fixture

@@ -15,6 +15,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.questions.test_questions import tutor
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 
@@ -23,7 +25,6 @@ def offered(reply: Reply) -> list[str]:
     return [parser.parse_button(button.data).name for row in reply.buttons for button in row]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("username", "teaches"), [("", False), ("ada", False), ("grace", False), ("root", False), ("root", True)]
 )

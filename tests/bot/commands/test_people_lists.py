@@ -19,6 +19,8 @@ from bot.core.richtext import Style, Text
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 NAMES = {"ada": "Ada Zorn", "edsger": "Edsger van Dijk Jr.", "linus": "Élan, Linus"}
 IN_ORDER = [NAMES[each] for each in ("edsger", "linus", "ada")]
@@ -62,7 +64,6 @@ async def search(chat: Chat, reply: Reply, words: str) -> Reply:
     )
 
 
-@pytest.mark.slow
 async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Chat, chat: Chats) -> None:
     grace.incoming = replace(grace.incoming, draws_blocks=True)
     lists = {

@@ -34,6 +34,8 @@ from tests.seeds import seeds
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 START = "start = 2026-10-05\n"
 """The tests run in week 5."""
 
@@ -57,7 +59,6 @@ async def published(student: Chat) -> set[str]:
     return {each.file.name for each in await student.lms.materials()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(12))
 async def test_nothing_outside_a_chosen_folder_and_kind_is_published(seed: int, chat: Chats) -> None:
     """Files arrive in four rounds. Only the first one has suggestions; later the instructor answers some
@@ -159,7 +160,6 @@ async def test_a_question_names_no_whole_folder_if_it_decides_only_a_part(chat: 
     ]
 
 
-@pytest.mark.slow
 async def test_a_first_yes_keeps_the_suggested_choice_and_adds_only_weeks_to_it(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("a.md week1/b.md week1/c.csv week1/d.json labs/week2-e.md labs/f.md materials/g.md h.csv")
@@ -176,7 +176,6 @@ async def test_a_first_yes_keeps_the_suggested_choice_and_adds_only_weeks_to_it(
     assert await published(ada) - before == {"i.md", "l.md", "m.md"}
 
 
-@pytest.mark.slow
 async def test_what_an_earlier_release_published_counts_as_chosen(
     chat: Chats, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -193,7 +192,6 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
     assert await published(ada) == {"a.md", "b.md", "d.md", "f.md", "g.md", "i.py"}
 
 
-@pytest.mark.slow
 async def test_a_renamed_folder_is_not_withdrawn_and_chooses_nothing(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await synced(grace, {"notes/a.md": "One.", "notes/b.md": "Two."})
@@ -204,7 +202,6 @@ async def test_a_renamed_folder_is_not_withdrawn_and_chooses_nothing(chat: Chats
     assert await published(ada) == set()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_choices", [True, False])
 async def test_a_moved_file_does_not_open_early_and_chooses_no_folder(
     chat: Chats, monkeypatch: pytest.MonkeyPatch, has_choices: bool
@@ -236,7 +233,6 @@ async def test_a_file_that_is_deleted_or_moved_out_of_the_weeks_is_withdrawn(cha
     assert await published(ada) == {"a.md"}
 
 
-@pytest.mark.slow
 async def test_a_choice_reaches_no_week_for_staff_and_no_other_compressed_kind(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("week1/a.md week1/b.csv.gz week1-old/c.md week1/d.sql.gz")
@@ -271,7 +267,6 @@ async def test_a_text_brings_its_figures_but_nothing_from_a_private_folder(chat:
     assert step.details[0] == "with a.png"
 
 
-@pytest.mark.slow
 async def test_a_schedule_is_kept_and_a_new_term_asks_for_its_start(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("notes/lecture1.md notes/lecture3.md labs/week9.md")
@@ -293,7 +288,6 @@ def test_a_number_in_the_path_is_the_week() -> None:
     assert {path: numbered_week(PurePosixPath(path)) for path in weeks} == weeks
 
 
-@pytest.mark.slow
 async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_every_file(chat: Chats) -> None:
     grace = await chat("grace")
     folders = [*(f"unit{n}" for n in range(9)), *(f"thing{n}" for n in range(9))]
@@ -372,7 +366,6 @@ async def test_a_pattern_decides_files_and_no_folder(chat: Chats) -> None:
     ]
 
 
-@pytest.mark.slow
 async def test_a_terminal_asks_and_a_script_does_not(
     classroom: SoloClassroom,
     chat: Chats,

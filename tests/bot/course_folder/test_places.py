@@ -17,6 +17,8 @@ from tests.bot.course_folder.test_contents import read
 from tests.bot.course_folder.test_names import pdf
 from tests.bot.course_folder.test_tree import ticked
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("given", "held"),
@@ -66,7 +68,6 @@ def test_a_task_hands_out_what_it_refers_to(task: str, given: str, held: str, ca
     assert paths_of(contents) == {f"hw1/{name}" for name in ["hw1.md", *given.split()]}
 
 
-@pytest.mark.slow
 def test_a_syllabus_and_ordinary_pdfs_pass(calendar: Calendar) -> None:
     staff = " ".join(f"tutor{n}@example.org" for n in range(12))
     given = {
@@ -81,7 +82,6 @@ def test_a_syllabus_and_ordinary_pdfs_pass(calendar: Calendar) -> None:
     assert paths_of(suggested(given | texts("admin/rooms.md old/syllabus.md"), calendar)) == set(given)
 
 
-@pytest.mark.slow
 async def test_only_its_own_tick_releases_a_file_beside_a_task(chat: Chats) -> None:
     grace, ada, files = await chat("grace"), await chat("ada"), texts("hw/hw5.md hw/a.py")
     assert "beside the task hw/hw5.md" in await synced(grace, files, "publish hw/")
@@ -90,7 +90,6 @@ async def test_only_its_own_tick_releases_a_file_beside_a_task(chat: Chats) -> N
     assert await published(ada) == {"hw5.md", "a.py"}
 
 
-@pytest.mark.slow
 async def test_a_new_task_takes_no_material_away_and_stops_no_update(chat: Chats) -> None:
     grace = await chat("grace")
     await synced(grace, texts("unit1/a.md unit1/b.py"))
@@ -130,7 +129,6 @@ async def test_a_task_is_held_if_a_gap_has_a_result(chat: Chats) -> None:
     assert sorted((await planned(grace, files)).screening.held_back) == ["hw/hw1.ipynb", "hw/hw2.ipynb"]
 
 
-@pytest.mark.slow
 async def test_a_solved_task_is_held_however_large_its_results_are(chat: Chats) -> None:
     plot = {"output_type": "display_data", "data": {"image/png": "A" * 21 * 2**20}}
     cell = {"cell_type": "code", "source": "# YOUR CODE HERE\nplot(4)", "outputs": [plot]}
@@ -154,7 +152,6 @@ def test_titles_tell_materials_apart(calendar: Calendar) -> None:
     ]
 
 
-@pytest.mark.slow
 async def test_neither_an_upgrade_nor_another_file_changes_a_title(
     chat: Chats, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -171,7 +168,6 @@ async def test_neither_an_upgrade_nor_another_file_changes_a_title(
     assert [each.title for each in await grace.lms.materials()] == ["Birds", "Birds", "Birds (three)"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("names", ["Lecture1 Lecture-2 Lecture_10", "waders gulls auks", "z/z y/y x/x"])
 async def test_students_see_chapters_in_their_order(names: str, chat: Chats) -> None:
     titles = ["Waders", "Gulls", "Auks"] if "1" in names else ["Chapter 1", "Chapter 2", "Chapter 10"]
@@ -180,7 +176,6 @@ async def test_students_see_chapters_in_their_order(names: str, chat: Chats) -> 
     assert labels(await (await chat("ada")).run("materials"))[:3] == titles
 
 
-@pytest.mark.slow
 async def test_a_book_at_the_top_does_not_get_the_choice_of_the_syllabus(chat: Chats) -> None:
     grace, files = await chat("grace"), texts("syllabus.md rooms.md notes/a.md")
     await synced(grace, files)

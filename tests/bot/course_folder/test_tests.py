@@ -9,6 +9,8 @@ from documents.archives import Archive
 from tests.bot.course_folder.syncing import check_export, synced
 from tests.bot.course_folder.test_contents import read, zipped
 
+pytestmark = pytest.mark.slow
+
 TOML = """start = 2026-11-02
 {top}
 [[assignment]]
@@ -76,7 +78,6 @@ def test_a_wrong_entry_is_explained(calendar, entry: str, problem: str) -> None:
         read(course(entry), calendar)
 
 
-@pytest.mark.slow
 async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
     grace = await chat("grace")
 

@@ -22,6 +22,8 @@ from tests.bot.course_folder.syncing import planned, synced
 from tests.lms_cluster.course_files import pdf, word_xml, zipped
 from tests.lms_cluster.course_files import slides as deck_of
 
+pytestmark = pytest.mark.slow
+
 UNCLEAR = "{% if site.solutions and a %}42{% endif %}"
 
 
@@ -204,7 +206,6 @@ async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
     assert "a.md: Its section “Solution: very fast”" in card.text.plain
 
 
-@pytest.mark.slow
 async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
     chat: Callable[[str], Awaitable[Chat]], clock: Clock
 ) -> None:

@@ -18,6 +18,8 @@ from bot.content.quiz_formats.quiz_text import parse_questions, source
 from bot.core.command import BadValue
 from tests.bot.quiz_formats.test_quiz_files import zipped
 
+pytestmark = pytest.mark.slow
+
 STRAYS = [
     "W",
     "c) W",
@@ -218,7 +220,6 @@ def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
         assert parse_questions(source(quiz.questions)) == quiz.questions, seed
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", BANKS)
 def test_no_line_of_a_damaged_file_is_lost(name):
     accepted = 0

@@ -12,6 +12,8 @@ from bot.content.tables.csv_files import BadSheet
 from bot.core.command import PREPARED, BadValue, Card
 from tests.bot.commands.chatting import Chat
 
+pytestmark = pytest.mark.slow
+
 
 async def import_(root: Chat, *rows: str) -> str:
     """Returns the card."""

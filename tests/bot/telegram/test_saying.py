@@ -14,6 +14,8 @@ from tests.bot.telegram.protocol import Refusal, flood
 from tests.bot.telegram.running import Listener
 from tests.bot.telegram.server import BotApiServer
 
+pytestmark = pytest.mark.slow
+
 # Each would be read as markup, or as none at all, were it not escaped.
 HOSTILE = ("<b>free</b> points &amp; <i>more</i>", "<a href='tg://user?id=1'>me</a> </code> & *x* _y_ `z`")
 
@@ -131,7 +133,6 @@ async def test_control_characters_and_direction_marks_are_not_sent(listener: Lis
     assert (message.text, message.labels) == ("Ada\nLovelace", ["Open M1"])
 
 
-@pytest.mark.slow
 async def test_a_flood_is_waited_out(listener: Listener, server: BotApiServer, ada: Person) -> None:
     server.fail("sendMessage", flood(1), flood(1))
     await listener.adapter.send(str(ada.chat), Reply(plain("Released")))
@@ -147,7 +148,6 @@ async def test_a_failing_network_is_tried_again(
     assert [message.text for message in ada.messages()] == ["Released"]
 
 
-@pytest.mark.slow
 async def test_a_call_that_is_not_answered_is_made_again(
     listener: Listener, server: BotApiServer, ada: Person
 ) -> None:

@@ -17,6 +17,8 @@ from bot.core.parser import quote
 from protos import limits
 from tests.bot.web.client import Json, Page, text_of
 
+pytestmark = pytest.mark.slow
+
 QUESTIONS = """Who leads?
 - one
 * two
@@ -59,7 +61,6 @@ async def test_a_save_adds_no_message_and_shows_no_key(room) -> None:
     assert not [key for key in ("hidden", '4711"', "right", "wrong") if key in shown]
 
 
-@pytest.mark.slow
 async def test_a_message_beside_the_page_is_an_answer_only_after_a_press(room) -> None:
     ada, page = await opened(room)
     await ada.say("b", blocks=True)
@@ -148,7 +149,6 @@ async def test_a_quiz_that_has_changed_is_not_handed_in_unseen(room) -> None:
     assert "Receipt" in text_of(ada.last)
 
 
-@pytest.mark.slow
 async def test_a_quiz_at_its_limits_is_one_page(room) -> None:
     choices = "".join(
         f"{'-' if at else '*'} {at:02} {'word ' * 39}\n" for at in range(limits.QUIZ_CHOICES_MAX)

@@ -13,6 +13,8 @@ from tests.bot.web.room import Room
 from tests.cards.course import _archive
 from tests.solo.classroom import seated
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3600
 
 
@@ -151,7 +153,6 @@ async def test_an_assignment_without_tests_offers_to_add_them(room):
     assert "Test all work for Leap" in text_of(await grace.say(files=[tests]))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("command", ["/importgrades", "/importfeedback"])
 async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_score(room, command):
     async def send(content: bytes, *, blocks: bool = True) -> str:
@@ -179,7 +180,6 @@ async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_scor
         assert unchanged in await send(b"username,Essay\nlinus,7\nada,%d" % score)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("form", ["csv", "xlsx", "long", "canvas", "moodle", "moodle-whole"])
 async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     async def send(content: bytes, option: str = "") -> str:
@@ -212,7 +212,6 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     assert await grace.download(again) == content
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "cells", "answer", "scores"),
     [
@@ -258,7 +257,6 @@ async def test_staff_decide_about_points_that_repeat_a_reduced_score(room, comma
     assert await imported() == [scores[0] - 1, 1, scores[1] - 1]
 
 
-@pytest.mark.slow
 async def test_the_files_for_other_systems_lead_to_the_letters(room):
     grace = await room.open("grace")
     await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
@@ -280,7 +278,6 @@ async def test_several_files_are_offered_only_to_commands_that_keep_them(room):
     assert "atoms" in kept and "bonds" in kept
 
 
-@pytest.mark.slow
 async def test_a_word_becomes_a_student_only_where_one_is_expected(room):
     grace = await room.open("grace")
     await confirm(grace, "/newassignment Essay 10 +30d Write.")

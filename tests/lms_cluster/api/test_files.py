@@ -23,7 +23,7 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.cluster import CHUNK, NODES, Person, Refusal, RunningCluster, eventually, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 LIMIT = 100 * 1024 * 1024
 

@@ -23,7 +23,7 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.cluster import Person, RunningCluster, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 def crowded(parts: int) -> PostRequest:

@@ -18,7 +18,7 @@ from protos.lms_pb2 import NewAssignment, NewSubmission, VerifyReceiptRequest, V
 from protos.receipts import short_receipt
 from tests.lms_cluster.cluster import Person, RunningCluster
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest.fixture

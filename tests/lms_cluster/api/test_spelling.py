@@ -22,6 +22,8 @@ from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course import Course, at
 from tests.lms_cluster.tutor import SmallTutor
 
+pytestmark = pytest.mark.slow
+
 T = TypeVar("T")
 Correct = Callable[..., Coroutine[Any, Any, lms.CorrectSpellingResponse]]
 
@@ -55,7 +57,6 @@ async def correct(course: Course, tutor: SmallTutor) -> AsyncIterator[Correct]:
     await link.close()
 
 
-@pytest.mark.slow
 async def test_only_the_newest_announcements_are_read(
     course: Course, correct: Correct, tutor: SmallTutor
 ) -> None:
@@ -273,7 +274,6 @@ async def test_a_tutor_that_has_enough_to_compare_is_spared(
     assert (await correct("Which clokc?")).text == "Which clokc?"
 
 
-@pytest.mark.slow
 async def test_without_an_answer_of_the_tutor_the_words_of_the_course_decide(course: Course) -> None:
     course.material("Time", CLOCKS)
 

@@ -14,6 +14,8 @@ from protos import lms_pb2 as lms
 from storage.state import blobs
 from tests.lms_cluster.course import Course, at, token
 
+pytestmark = pytest.mark.slow
+
 ROUTES = {"list", "download", "export", "exported file"}
 
 

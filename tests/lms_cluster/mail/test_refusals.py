@@ -21,6 +21,8 @@ from tests.lms_cluster.cluster import eventually
 from tests.mail_server import HANG_UP, SENDER, SILENCE, MailServer
 from tests.solo.classroom import SoloClassroom, seated
 
+pytestmark = pytest.mark.slow
+
 ANN = "ann@example.org"
 CLASS = ("ann", "bob", "cleo", "dan", "eve", "finn")
 

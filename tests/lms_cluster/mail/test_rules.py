@@ -21,6 +21,8 @@ from storage.state.models.mail import OwedMail
 from tests.lms_cluster.course import HASH, MINUTE_MS, PEOPLE, Course, at, token
 from tests.mail_server import HOST, SENDER, WEB_URL, Received
 
+pytestmark = pytest.mark.slow
+
 CONFIG = MailConfig(f"{HOST}:1", SENDER, "Raft", WEB_URL)
 IDENTITY = {"issuer": "https://example.edu", "subject_sha256": token("one")}
 

@@ -22,6 +22,8 @@ from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, Outcome, Sandbox, Sand
 from tests.lms_cluster.runner import as_user
 from tests.sandboxes import own_sleep, processes_of, require_sandbox, wait_until
 
+pytestmark = pytest.mark.slow
+
 LIMITS = Limits(seconds=100, memory_mb=48, processes=16, disk_mb=4, output_mb=1)
 SANDBOX = Sandbox(Environment())
 HELPER = [sys.executable, "-m", as_user.__name__]
@@ -69,7 +71,6 @@ def test_a_run_gets_its_files_and_returns_its_output_and_results(run: Run) -> No
 HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("script", "limit"),
     [

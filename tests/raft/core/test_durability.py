@@ -24,6 +24,8 @@ from tests.raft.core.disk import Disk, log_of_terms
 from tests.raft.core.lone import Lone, only, vote_request
 from tests.raft.core.network import Network
 
+pytestmark = pytest.mark.slow
+
 
 def append(leader: str, term: int, prev: tuple[int, int], *terms: int) -> AppendEntries:
     first = prev[0] + 1

@@ -15,6 +15,8 @@ from tests.raft.core.disk import Disk
 from tests.raft.core.lone import Lone
 from tests.raft.core.network import Faults, Network
 
+pytestmark = pytest.mark.slow
+
 nodes = st.lists(st.sampled_from("abcdefgh"), unique=True).map(sorted).map(tuple)
 memberships = st.builds(
     Membership,
@@ -298,7 +300,6 @@ def test_a_removed_node_that_comes_back_disturbs_nobody() -> None:
     assert network.node(leader).status().term == term
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_wiped", [False, True], ids=["down", "wiped"])
 @pytest.mark.parametrize(("size", "down_count"), [(3, 1), (4, 1), (5, 1), (5, 2)])
 def test_no_removal_stops_the_cluster_while_nodes_are_down(

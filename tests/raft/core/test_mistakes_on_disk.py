@@ -32,6 +32,8 @@ from storage.state.classroom import Classroom
 from storage.state.models.people import User
 from tests.raft.core.lone import only, vote_request
 
+pytestmark = pytest.mark.slow
+
 MEMBERSHIP = Membership(("a", "b", "c"))
 
 
@@ -209,7 +211,6 @@ def test_a_node_that_runs_out_of_memory_does_not_skip_the_entry_but_stops(tmp_pa
         assert classroom.applied().index == 0
 
 
-@pytest.mark.slow
 def test_rows_and_applied_index_move_together_at_every_statement(tmp_path: Path) -> None:
     # Each entry adds one user. If their number differs from the applied index, an entry was lost or
     # repeated.

@@ -19,6 +19,8 @@ from storage.state.classroom import Classroom
 from storage.state.history import HISTORY_HASH_INTERVAL, history_hash_at
 from storage.state.models.log import ChainCheckpoint
 
+pytestmark = pytest.mark.slow
+
 FOUNDERS = Membership(voters=("n1", "n2", "n3"))
 GROWN = Membership(voters=("n1", "n2", "n3"), learners=("n4",))
 

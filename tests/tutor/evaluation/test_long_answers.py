@@ -15,6 +15,8 @@ from tutor.evaluation.scoring import (
 )
 from tutor.evaluation.systems import Response
 
+pytestmark = pytest.mark.slow
+
 BOTH = replace(TIDES, text="spring vs neap tides", asks_for="comparison", gold_sentences=(SPRING, NEAP))
 SILENCE = Response((), 0.1, "", (), 0.1, 0.2)
 

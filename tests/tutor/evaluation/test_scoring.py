@@ -14,6 +14,8 @@ from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.types import Passage, Quote
 
+pytestmark = pytest.mark.slow
+
 SPRING = "Spring tides come when Sun and Moon pull in one line."
 NEAP = "Neap tides come when they pull at right angles."
 TIDES = LabelledQuestion("q1", "sea", "When are spring tides?", True, ("tides.md",), (SPRING,), "")

@@ -30,6 +30,8 @@ from tutor.service.queue import AnswerQueue
 from tutor.service.server import Running
 from tutor.types import Basis, Question
 
+pytestmark = pytest.mark.slow
+
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
 
@@ -211,7 +213,6 @@ async def test_an_answer_is_not_reused_for_other_passages_conversations_or_model
     assert running.queue.answered == 4
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("query", [QUERIES[0], QUERIES[2]])
 async def test_the_deadline_brings_a_lexical_answer_and_cancels_the_work(
     held: HeldBackend, query: str
@@ -236,7 +237,6 @@ class SlowWriter(WordBackend):
             stop.check()
 
 
-@pytest.mark.slow
 async def test_text_generated_before_the_deadline_is_the_answer() -> None:
     async with serving(FreePipeline(SlowWriter(), LEXICAL)) as (stub, running):
         answer = await stub.GetLLMAnswer(request(QUERIES[0]), timeout=3)

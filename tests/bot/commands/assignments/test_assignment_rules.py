@@ -16,6 +16,8 @@ from bot.core.messages import FileRef
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 

@@ -19,6 +19,8 @@ from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 VALUES = {
     **{setting.name: setting.example for setting in ASSIGNMENT_SETTINGS},

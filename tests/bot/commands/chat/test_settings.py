@@ -17,6 +17,8 @@ from bot.core.command import BadValue, Command
 from bot.core.i18n import LANGUAGES
 from tests.bot.commands.chatting import Chat
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 

@@ -14,6 +14,8 @@ from bot.core.dates import Calendar
 from bot.core.i18n import using_time_zone
 from tests.bot.commands.chatting import Chat, first_id
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 DUE = datetime(2026, 11, 20, 17, 0, tzinfo=UTC)
 """Friday, 18:00 in Berlin."""

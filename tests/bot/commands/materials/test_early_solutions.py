@@ -20,6 +20,8 @@ from tests.bot.course_folder.syncing import planned, request_id
 from tests.raft.runtime.cluster import eventually
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 TITLE = "Homework 1 solutions"
 Write = Callable[[str], Awaitable[object]]
 

@@ -24,6 +24,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 SHEET = rb"How fast? \begin{solution} As a zebra. \end{solution}"

@@ -7,6 +7,8 @@ import re
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 
+import pytest
+
 from bot.client import LmsClient
 from bot.commands.grading.rubric_input import Marks
 from bot.core import parser
@@ -21,6 +23,8 @@ from tests.bot.commands.conftest import Clock
 from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.solo.raft_node import NODE_ID
+
+pytestmark = pytest.mark.slow
 
 Chats = Callable[[str], Awaitable[Chat]]
 

@@ -20,6 +20,8 @@ from protos.tutor_pb2 import Passage
 from tests.bot.commands.chatting import Chat
 from tests.solo.classroom import SoloClassroom, time_of_day
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 Opened = Callable[..., Awaitable[Reply]]
 
@@ -153,7 +155,6 @@ def test_passages_of_one_page_are_told_apart_by_their_headings() -> None:
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_sure", [True, False])
 async def test_only_the_withdrawn_source_loses_its_button(
     opened: Opened, chat: Chats, classroom: SoloClassroom, is_sure: bool

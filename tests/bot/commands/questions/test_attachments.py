@@ -20,6 +20,8 @@ from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.understanding.course import Course, Person, demo_course
 
+pytestmark = pytest.mark.slow
+
 WARNING = "Attachments may show who you are"
 FAULTY = "for n in range(3)\n    print(n)"
 PROGRAMS = {"loop.py": FAULTY, "names.py": "print(given_by_the_tests)", "huge.py": FAULTY + "\n" * 100_000}
@@ -47,7 +49,6 @@ def received(person: Person) -> dict[str, bytes]:
     return {file.name: file.content.rstrip() for reply in person.replies for file in reply.files}
 
 
-@pytest.mark.slow
 async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course: Course) -> None:
     amara, bilal, staff = [await course.sign_in(name) for name in ("amara", "bilal", "okonkwo")]
     await amara.say("how do i solve this?", "amara.jpg")
@@ -74,7 +75,6 @@ async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course:
     assert ZipFile(BytesIO(archive)).read("question_file/file-1.jpg").rstrip() == b"content of amara.jpg"
 
 
-@pytest.mark.slow
 async def test_a_question_with_a_file_begins_a_new_conversation(course: Course) -> None:
     course.classroom.set_tutor(real_tutor)
     amara = await course.sign_in("amara")
@@ -83,7 +83,6 @@ async def test_a_question_with_a_file_begins_a_new_conversation(course: Course) 
     assert "Pass this conversation" not in await amara.say("/ask tutor how does this work?", "sheet.jpg")
 
 
-@pytest.mark.slow
 async def test_files_follow_a_question_from_the_tutor_only_after_the_warning(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("why does my code crash?", "loop.py")
@@ -95,7 +94,6 @@ async def test_files_follow_a_question_from_the_tutor_only_after_the_warning(cou
     assert received(staff) == {"file-1.py": FAULTY.encode()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("message", "label", "thread"),
     [
@@ -116,7 +114,6 @@ async def test_a_later_handover_carries_the_files(
     assert received(staff) == {"file-1.jpg": b"content of clock.jpg"}
 
 
-@pytest.mark.slow
 async def test_a_model_gets_an_attached_program_only_when_the_student_says_so(course: Course) -> None:
     messages = []
 
@@ -135,7 +132,6 @@ async def test_a_model_gets_an_attached_program_only_when_the_student_says_so(co
     assert messages == ["why does it crash?"] * 2 + [f"why does it crash?\n```python\n{FAULTY}\n```"]
 
 
-@pytest.mark.slow
 async def test_a_program_can_be_pasted_while_the_tutor_still_works(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -152,7 +148,6 @@ async def test_a_handover_offers_the_latest_files_that_fit(course: Course) -> No
     assert "file-10.jpg" in await amara.press("Send")
 
 
-@pytest.mark.slow
 async def test_a_lost_file_of_a_handover_can_be_replaced(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("/ask tutor What is a Lamport clock?", "lost.jpg", "kept.jpg")
@@ -164,7 +159,6 @@ async def test_a_lost_file_of_a_handover_can_be_replaced(course: Course) -> None
     assert list(received(staff).values()) == [b"content of kept.jpg", b"content of new.jpg"]
 
 
-@pytest.mark.slow
 async def test_a_handover_has_no_files_of_another_conversation(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say("/ask tutor What is a Lamport clock?", "clock.jpg")
@@ -172,7 +166,6 @@ async def test_a_handover_has_no_files_of_another_conversation(course: Course) -
     assert "Only text was sent" in await amara.press("Ask the instructor")
 
 
-@pytest.mark.slow
 async def test_a_handover_without_the_files_says_so_and_takes_them_as_a_reply(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("/ask tutor why does my code crash?", "loop.py")
@@ -243,13 +236,11 @@ async def test_beyond_a_limit_the_card_waits_for_no_download(
     assert (await amara.press("Hand in")).startswith("Handed in")
 
 
-@pytest.mark.slow
 async def test_a_name_in_pasted_code_may_be_defined_elsewhere(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "Ignore this if" in await amara.say("/ask tutor for n in range(size):\n    print(n)")
 
 
-@pytest.mark.slow
 async def test_code_in_one_line_is_asked_for_again_unless_its_error_is_found(course: Course) -> None:
     amara = await course.sign_in("amara")
     ask = "/ask tutor why is the sum wrong: total = 0 for n in votes: total += n print(total)"
@@ -260,7 +251,6 @@ async def test_code_in_one_line_is_asked_for_again_unless_its_error_is_found(cou
     assert "line breaks" not in await amara.say("/ask tutor what does print(n) do for n in a list?")
 
 
-@pytest.mark.slow
 async def test_the_code_check_and_the_tutor_policy_are_set_independently(course: Course) -> None:
     amara, staff = await course.sign_in("amara"), await course.sign_in("okonkwo")
     assert "Only instructors" in await amara.say("/tutor code=off")
@@ -272,7 +262,6 @@ async def test_the_code_check_and_the_tutor_policy_are_set_independently(course:
     assert "Line 1 of your code: Python expects a colon" in await amara.say(f"/ask tutor {FAULTY}")
 
 
-@pytest.mark.slow
 async def test_a_traceback_is_searched_by_its_last_line(course: Course) -> None:
     amara, searched = await course.sign_in("amara"), []
     course.classroom.after_each(
@@ -292,7 +281,6 @@ async def test_a_voice_note_in_reply_to_a_question_is_its_answer(course: Course)
     assert "handwritten diagrams" in await staff.press("Confirm")
 
 
-@pytest.mark.slow
 async def test_a_file_that_cannot_be_cleaned_is_refused_and_the_post_is_kept(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say("/post Is this right?", "signed.pdf", "loop.py")
@@ -301,7 +289,6 @@ async def test_a_file_that_cannot_be_cleaned_is_refused_and_the_post_is_kept(cou
     assert "Is this right? file-1.py" in await amara.press("Send")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/ask instructor Is this right?", "/followup Q2 Is this right?"])
 async def test_a_persons_damaged_document_does_not_reach_the_staff_under_a_pseudonym(
     course: Course, line
@@ -313,7 +300,6 @@ async def test_a_persons_damaged_document_does_not_reach_the_staff_under_a_pseud
     assert "file-1.py" in await amara.press("Send")
 
 
-@pytest.mark.slow
 async def test_a_document_that_the_tutor_got_does_not_block_the_hand_over(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say("/ask tutor Is this right?", "signed.pdf")
@@ -322,7 +308,6 @@ async def test_a_document_that_the_tutor_got_does_not_block_the_hand_over(course
     assert "Only text was sent." in await amara.press("Done")
 
 
-@pytest.mark.slow
 async def test_a_voice_note_reaches_the_staff_under_a_pseudonym(course: Course) -> None:
     amara, note = await course.sign_in("amara"), FileRef("voice-1.ogg", "audio/ogg", 5, "voice")
     amara.replies = await course.hear(amara.chat, text="/ask instructor Listen.", files=(note,))

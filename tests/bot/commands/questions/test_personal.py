@@ -19,6 +19,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.released_client import Released
 
+pytestmark = pytest.mark.slow
+
 ChatOf = Callable[[str], Awaitable[Chat]]
 DAY = timedelta(days=1)
 

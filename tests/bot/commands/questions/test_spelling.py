@@ -26,6 +26,8 @@ from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 QUESTION = "What does a Lampotr clock count?"
 READ = "What does a Lamport clock count?"
 

@@ -15,6 +15,8 @@ from lms_cluster.node.replication import Proposer
 from tests.bot.commands.quizzes.test_quiz import CLOSES, publish
 from tests.bot.place import Chatting, as_shown
 
+pytestmark = pytest.mark.slow
+
 QUESTIONS = "Why one leader? (10 points)\n[essay]\n\nWho sends heartbeats?\n= leader"
 FIRST, SECOND = "Two majorities share a server.", "That server votes only once in a term."
 
@@ -45,7 +47,6 @@ async def stored(chat):
     return read
 
 
-@pytest.mark.slow
 async def test_every_message_is_stored_and_none_goes_to_the_tutor(ada, stored, classroom):
     texts = [FIRST, "Why can there not be two leaders?", "status", "Long. " * 900 + "End.", "draft=x"]
     for count, text in enumerate(texts, start=1):
@@ -59,7 +60,6 @@ async def test_every_message_is_stored_and_none_goes_to_the_tutor(ada, stored, c
     assert not classroom.kinds["ask"]
 
 
-@pytest.mark.slow
 async def test_a_question_that_is_sent_to_the_tutor_leaves_the_essay(ada, stored, classroom):
     await ada.say(FIRST)
     await ada.say("What is a quorum?")
@@ -208,7 +208,6 @@ def test_only_a_stated_password_is_hidden(text):
     assert without_stated_passwords(re.sub("[<>]", "", text), "ada") == re.sub("<.*>", "•••", text)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("place", ["c1", "another device"])
 async def test_the_first_paragraph_of_a_quiz_is_no_question_in_a_new_session(ada, stored, classroom, place):
     await ada.say("/logout")
@@ -230,7 +229,6 @@ async def test_a_paragraph_that_finds_the_session_ended_is_stored_after_the_sign
     assert await stored() == ([], [FIRST, SECOND])
 
 
-@pytest.mark.slow
 async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
     await ada.say("/login grace", chat="staff")
     await ada.say("correct horse grace", chat="staff")

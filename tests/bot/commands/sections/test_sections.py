@@ -13,6 +13,8 @@ from bot.core.blocks import Search
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 LONG = "Einführung in die Programmierung: Übung am Montag um 10:15"
 

@@ -19,6 +19,8 @@ from bot.core.messages import OutgoingFile, Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 

@@ -34,6 +34,8 @@ from protos.lms_pb2 import (
 from storage.state import blobs
 from tests.lms_cluster.course import Course, at, token
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 DAY = 24 * HOUR
 LATE = LatePolicy(percent=10, interval_seconds=24 * 3600)

@@ -13,6 +13,8 @@ from protos.limits import SCORE_UNIT
 from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST, RUBRIC, Lab, passing
 from tests.lms_cluster.course import Course, at
 
+pytestmark = pytest.mark.slow
+
 GRADESCOPE, JUNIT = lms.TEST_LAYOUT_GRADESCOPE, lms.TEST_LAYOUT_JUNIT
 THIRD = {"score": 333_333, "max_score": 333_333}
 

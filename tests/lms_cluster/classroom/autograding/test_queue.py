@@ -18,6 +18,8 @@ from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST,
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.course import Course, at, token
 
+pytestmark = pytest.mark.slow
+
 RUNNER_FAILED = lms.TestReport(failure=lms.RUN_FAILURE_RUNNER, failure_detail="No sandbox.")
 
 

@@ -13,6 +13,8 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, Lab, passing
 from tests.lms_cluster.course import Course, at, token
 
+pytestmark = pytest.mark.slow
+
 
 def report(passed: int = 4) -> lms.TestReport:
     """test_0 is visible, test_1 after the due date, test_2 after the release, and test_3 hidden."""

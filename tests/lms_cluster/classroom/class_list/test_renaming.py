@@ -40,6 +40,8 @@ from storage.state.models.log import Applied, Event, StoredOutcome
 from storage.state.models.people import FormerUsername, User
 from tests.lms_cluster.course import HASH, INSTRUCTOR, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 
 def rename(course: Course, before: str, after: str, name: str = "", author: str = "root") -> None:
     course.accepted(author, rename_user=NewName(username=before, new_username=after, display_name=name))

@@ -18,6 +18,8 @@ from protos.command_pb2 import PublishMaterial, ScheduleMaterial, Section
 from storage.state.blobs import unused_files
 from tests.lms_cluster.course import TUTOR, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 HOUR_MS = 3_600_000
 TEXT = "The zeppelin exam is in room 204."
 NEWS = "The zeppelin lab moves to the roof."

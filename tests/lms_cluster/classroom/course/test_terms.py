@@ -58,6 +58,8 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.course import TUTOR, Course, at
 
+pytestmark = pytest.mark.slow
+
 DAY = 24 * 3_600_000
 TERM = 18 * 7 * DAY
 

@@ -15,6 +15,8 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
 from tests.lms_cluster.course import START_MS, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 DUE = at(START_MS + 72 * HOUR_MS)
 TASK = {"title": "Zeppelin lab", "instructions": "Fly.", "points": 1, "due": DUE}
 QUIZ = {"questions": [{"text": "Zeppelin?", "points": 1, "choices": ["yes", "no"], "right": [0]}]}

@@ -12,6 +12,8 @@ from tests.lms_cluster.classroom.grading.marking import change, comment, mark, s
 from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 DAY_MS = 86_400_000
 RUBRIC = [{"criterion": "proof", "points": 12}, {"criterion": "style", "points": 8}]
 
@@ -202,7 +204,6 @@ def test_an_automatic_score_can_be_replaced_and_restored_but_not_deleted(course:
     assert (grade(course).points, grade(course).released) == (20, True)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("best", [False, True])
 @pytest.mark.parametrize("seed", seeds(30, 30))
 def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(

@@ -12,6 +12,8 @@ from tests.lms_cluster.classroom.gradebook.test_total_questions import ask, give
 from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
 from tests.lms_cluster.course import Course, at
 
+pytestmark = pytest.mark.slow
+
 
 def progress(course: Course, reader: str = "ann") -> lms.Progress:
     return course.one(reader, lms.KIND_PROGRESS, "ann").progress

@@ -12,6 +12,8 @@ from tests.lms_cluster.classroom.grading.marking import task
 from tests.lms_cluster.classroom.grading.test_rescoring import scale_to
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def graded(course: Course) -> Course:

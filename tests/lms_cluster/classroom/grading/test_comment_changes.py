@@ -14,6 +14,8 @@ from protos.limits import FEEDBACK_CHARACTERS_MAX
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, change, comment, mark, seen, summary, task
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 WHY, MILDER = comment("Say why.", -200, "proof"), comment("Say why.", -100, "proof")
 
 

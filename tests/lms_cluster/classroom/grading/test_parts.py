@@ -29,6 +29,8 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, 
 from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
 from tests.lms_cluster.course import Course, at
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def begun(course: Course) -> Course:

@@ -18,6 +18,8 @@ from tests.lms_cluster.classroom.quizzes.test_quizzes import new as new_quiz
 from tests.lms_cluster.classroom.quizzes.test_time_limits import start
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 KEEP, SCALE, STAY = lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE, lms.RESCORING_KEEP_POINTS
 GAP = comment("Gap.", -300, "proof")
 
@@ -291,7 +293,6 @@ def scale_to(course: Course, new: lms.NewAssignment, version: int = 0) -> None:
     course.accepted("grace", change_assignment=scaled)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("way", ["regrade", "only here", "delete", "graded later"])
 @pytest.mark.parametrize("part", ["", "proof"])
 @pytest.mark.parametrize(

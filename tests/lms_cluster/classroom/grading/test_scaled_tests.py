@@ -15,6 +15,8 @@ from tests.lms_cluster.classroom.grading.test_rescoring import KEEP, SCALE, scal
 from tests.lms_cluster.classroom.grading.test_scaled_totals import type_points
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 TESTS = 24
 
 

@@ -18,6 +18,8 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, qui
 from tests.lms_cluster.course import Course
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 LONG = {f"Q{number}": 8 if number < 7 else 14 for number in range(1, 10)}
 SHORT = {name: 3 if most == 8 else 4 for name, most in LONG.items()}
 EXAMS = {
@@ -64,7 +66,6 @@ def check(course: Course, exact: Mapping[str, Fraction]) -> None:
     assert not piece.unsaved
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("deducted_max", [0, 3, 14])
 @pytest.mark.parametrize("total", EXAMS)
 def test_an_exam_has_its_exact_total_also_after_a_regrade(
@@ -93,7 +94,6 @@ def test_rounding_is_no_adjustment_and_an_earlier_scaling_keeps_its_total(
     assert not any(edit(course, "alan", part=part).adjustment for part in ("", *SHORT))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("amount", [-100, -1, 1])
 def test_an_adjustment_moves_a_rounded_part_by_its_amount(course: Course, amount: int) -> None:
     grade_exam(course, EXAMS[2427], 14)
@@ -106,7 +106,6 @@ def test_an_adjustment_moves_a_rounded_part_by_its_amount(course: Course, amount
         assert edit(course, "alan", part=part).earned == before + amount
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(40, 3))
 @pytest.mark.parametrize("is_quiz", [False, True])
 def test_any_scalings_and_regrades_agree_with_fractions(course: Course, is_quiz: bool, seed: int) -> None:

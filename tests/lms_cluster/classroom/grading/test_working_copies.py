@@ -26,6 +26,8 @@ from tests.lms_cluster.classroom.grading.graders import (
 )
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 assignment = pytest.fixture(autouse=True)(five_pieces)
 
 

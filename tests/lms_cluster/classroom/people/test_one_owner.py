@@ -23,6 +23,8 @@ from tests.lms_cluster.classroom.invitations.test_joining import (
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.course import HASH, Course, token
 
+pytestmark = pytest.mark.slow
+
 
 def make_link(course: Course, username: str = "cleo") -> None:
     code = {"username": username, "code_sha256": token("link")}

@@ -17,6 +17,8 @@ from protos import lms_pb2 as lms
 from protos.limits import RECONNECTION_DAYS
 from tests.lms_cluster.course import HASH, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 ISSUER = "https://login.example.edu"
 LINK = {"username": "tom", "code_sha256": token("link")}
 

@@ -30,6 +30,8 @@ from tests.lms_cluster.classroom.privacy.conftest import HER, HOUR_MS, erase, pr
 from tests.lms_cluster.course import PEOPLE, TUTOR, Course, at
 from tests.markers import markers_below, markers_in
 
+pytestmark = pytest.mark.slow
+
 
 def left_in_files(course: Course) -> set[str]:
     assert course.classroom.delete_unneeded_chunks()
@@ -90,7 +92,6 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
     }
 
 
-@pytest.mark.slow
 def test_nothing_of_her_is_left_and_every_node_agrees(marked: Course, tmp_path: Path) -> None:
     assert len(left_in_files(marked)) > 20
     assert erase(marked, HER).changed == 1
@@ -128,7 +129,6 @@ def test_a_section_ends_with_the_erasure_of_its_last_member(marked: Course) -> N
     assert marked.ids("grace", lms.KIND_SECTION) == []
 
 
-@pytest.mark.slow
 def test_statistics_and_the_audit_log_stay(marked: Course) -> None:
     before = statistics(marked)
     audit = marked.ids("root", lms.KIND_AUDIT, page_size=100)
@@ -146,7 +146,6 @@ def test_statistics_and_the_audit_log_stay(marked: Course) -> None:
     assert statistics(marked, past_term=1)[:3] == before[:3]
 
 
-@pytest.mark.slow
 def test_the_work_of_a_team_stays_until_its_last_member_is_erased(marked: Course) -> None:
     shown = preview(marked, HER)
     assert (shown.submissions, shown.files, shown.shared_submissions) == (3, 1, 1)
@@ -191,7 +190,6 @@ def test_repeated_requests_have_no_second_effect(marked: Course) -> None:
     assert "answered before" in marked.refused("grace", "reply-to-her", reply_regrade=reply).message
 
 
-@pytest.mark.slow
 def test_an_upload_of_another_student_can_still_be_handed_in(marked: Course) -> None:
     file = marked.upload("ann", b"almost done")
     erase(marked, HER)
@@ -208,7 +206,6 @@ def test_a_new_user_with_the_username_inherits_nothing(course: Course) -> None:
     assert course.refused("root", erase=request).reason == "PEOPLE_CHANGED"
 
 
-@pytest.mark.slow
 def test_a_past_term_loses_the_students_who_have_not_returned(marked: Course) -> None:
     end_term(marked)
     stale = preview(marked, past_term=1).request

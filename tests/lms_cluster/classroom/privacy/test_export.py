@@ -18,6 +18,8 @@ from tests.lms_cluster.classroom.standing.test_late_days import publish
 from tests.lms_cluster.course import HASH, Course, at, token
 from tests.markers import markers_in
 
+pytestmark = pytest.mark.slow
+
 
 def exported(course: Course, username: str) -> bytes:
     with course.classroom.reading():

@@ -13,6 +13,8 @@ from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.privacy.test_erasure import left_in_files
 from tests.lms_cluster.course import TUTOR, Course
 
+pytestmark = pytest.mark.slow
+
 FIRST, SECOND = "What is a quorum, as zqxbrother asks?", "Who votes?"
 ASKED, WORDING = f"{FIRST} {SECOND}", "What is a quorum, and who votes?"
 SHORT = "A majority, as zqxbrother asks."

@@ -23,6 +23,8 @@ from protos.lms_pb2 import (
 from tests.lms_cluster.classroom.course.test_terms import next_term
 from tests.lms_cluster.course import START_MS, TUTOR, Course, at
 
+pytestmark = pytest.mark.slow
+
 DAY_MS = 86_400_000
 DUE = "“Elections” is due 2027-01-22 08:00 UTC."
 

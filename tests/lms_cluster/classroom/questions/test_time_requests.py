@@ -9,6 +9,8 @@ import pytest
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import START_MS, Course, at
 
+pytestmark = pytest.mark.slow
+
 DAY_MS = 86_400_000
 
 

@@ -36,6 +36,8 @@ from tests.lms_cluster.classroom.quizzes.test_quizzes import (
 from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 ROLE = QuizQuestion(text="Who sends heartbeats?", points=4, short_text=True, texts=["leader"])
 QUESTIONS = (LEADER, TERM, QUORUM, PAIRS, ROLE)
 ANSWERS: tuple[list[tuple[dict[str, Any], int]], ...] = (

@@ -20,6 +20,8 @@ from tests.lms_cluster.classroom.quizzes.test_time_limits import start, tick, wa
 from tests.lms_cluster.course import Course, at, token
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 STUDENTS = ("ann", "bob")
 POINTS = {"": 1, "easy": 2, "hard": 5}
 COUNT, MAXIMUM = 6, 16
@@ -91,7 +93,6 @@ def corrected(random: Random) -> list[lms.QuizQuestion]:
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(80, in_every_run=8))
 def test_everything_is_right_for_each_students_own_questions(course: Course, seed: int) -> None:
     random, pools, version = Random(seed), [POOL], 0

@@ -20,6 +20,8 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, 
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM, TERM, answer
 from tests.lms_cluster.course import Course, at
 
+pytestmark = pytest.mark.slow
+
 IN_TIME = {"typed_at": at(CLOSES)}
 
 

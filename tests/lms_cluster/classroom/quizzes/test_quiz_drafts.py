@@ -23,6 +23,8 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import (
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, LEADER, seen
 from tests.lms_cluster.course import at
 
+pytestmark = pytest.mark.slow
+
 SHORT = QuizQuestion(text="Who sends heartbeats?", points=2, short_text=True, texts=["leader"])
 
 

@@ -23,6 +23,8 @@ from tests.lms_cluster.classroom.people.test_identities import roster
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, LEADER, new, scheduled, seen
 
+pytestmark = pytest.mark.slow
+
 ESSAY = QuizQuestion(text="Why a majority?", points=5, essay=True, explanation="They overlap.")
 PAIRS = QuizQuestion(
     text="Who does what?",

@@ -22,6 +22,8 @@ from tests.lms_cluster.classroom.quizzes.test_quizzes import (
 )
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 END = CLOSES + MINUTE_MS - 1
 """The last moment of the minute in which the quiz closes."""
 

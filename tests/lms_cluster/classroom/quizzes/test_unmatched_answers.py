@@ -17,6 +17,8 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, ch
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM
 from tests.lms_cluster.course import Course, at, token
 
+pytestmark = pytest.mark.slow
+
 LONGEST = "x" * TEXT_CHARACTERS_MAX
 
 

@@ -14,6 +14,8 @@ from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.privacy.test_export import exported
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
+pytestmark = pytest.mark.slow
+
 HOUR_MS = 60 * MINUTE_MS
 DUE, NOW, LATER = START_MS + HOUR_MS, START_MS + 3 * HOUR_MS, START_MS + 9 * HOUR_MS
 TASK: dict[str, Any] = {"title": "Raft", "points": 20, "due": at(DUE)}

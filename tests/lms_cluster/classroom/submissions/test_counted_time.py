@@ -15,6 +15,8 @@ from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS
 from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, new, publish, seen
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
+pytestmark = pytest.mark.slow
+
 DUE = START_MS + 3_600_000 + MINUTE_MS - 1
 """The last moment of a minute, so the deadline ends then under all rules."""
 WORK = lms.NewSubmission(assignment_id="A1", text="Because.", shown=lms.Lateness(late=False))

@@ -15,6 +15,8 @@ from tests.lms_cluster.classroom.privacy.test_erasure import left_in_files
 from tests.lms_cluster.classroom.threads.conftest import QUESTION, STAFF, Forum
 from tests.lms_cluster.course import TUTOR, Course, at, token
 
+pytestmark = pytest.mark.slow
+
 
 def quoting(course: Course, heading: str, quote: str) -> dict[str, Any]:
     """Cem asks the tutor. Returns its answer, which quotes Q1."""
