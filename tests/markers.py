@@ -10,6 +10,8 @@ _MARKED = re.compile(rb"[Zz]qx[a-z]{4,}|ZQX[A-Z]{4,}")
 
 
 def markers_in(data: bytes) -> set[str]:
+    if b"zqx" not in data.lower():  # much faster than the pattern
+        return set()
     return {word.decode().lower() for word in _MARKED.findall(data)}
 
 

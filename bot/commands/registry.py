@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import replace
 
 from bot.arguments.names_in_lines import CourseTitles
@@ -46,8 +47,11 @@ def build_registry(
     )
     commands = [command for router in routers() for command in router.commands(calendar)]
     named = {name for topic in TOPICS for name in topic.commands}
+    by_name = defaultdict(list)
+    for command in commands:
+        by_name[command.name].append(command)
     for topic in TOPICS:
         for name in topic.commands:
-            registry.add(replace(each, topic=topic.key) for each in commands if each.name == name)
+            registry.add(replace(each, topic=topic.key) for each in by_name[name])
         registry.add(each for each in commands if each.topic == topic.key and each.name not in named)
     return registry

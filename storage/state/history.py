@@ -10,7 +10,7 @@ import hashlib
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields
-from functools import cache
+from functools import cache, lru_cache
 from operator import attrgetter
 from typing import Any
 
@@ -38,6 +38,9 @@ from storage.state.released_questions.rows import (
     released_tables,
 )
 
+_decoded_membership = lru_cache(maxsize=8)(Membership.decode)
+"""It is needed for every read, and seldom changes."""
+
 
 @dataclass(slots=True)
 class Progress:
@@ -54,7 +57,7 @@ class Progress:
 
     def as_snapshot(self) -> Snapshot:
         """Raises ValueError if the membership cannot be decoded."""
-        return Snapshot(self.log_index, self.term, Membership.decode(self.membership))
+        return Snapshot(self.log_index, self.term, _decoded_membership(self.membership))
 
 
 _COLUMNS = [Applied._meta.fields[each.name] for each in fields(Progress)]
@@ -92,6 +95,10 @@ def next_history_hash(chain: bytes, index: Index, data: bytes, response: bytes) 
 
 _insert_hash = CompiledStatement(insert_of(ChainCheckpoint))
 _delete_old_hashes = CompiledStatement(ChainCheckpoint.delete().where(ChainCheckpoint.log_index <= PARAMETER))
+_select_hashes = [
+    CompiledStatement(model.select(model.chain).where(model.log_index == PARAMETER))
+    for model in (Applied, ChainCheckpoint)
+]
 
 
 def keep_history_hash(index: Index, chain: bytes) -> None:
@@ -103,9 +110,9 @@ def keep_history_hash(index: Index, chain: bytes) -> None:
 
 def history_hash_at(index: Index) -> bytes | None:
     """The hash at a stored index, or at the applied index. None for any other index."""
-    for model in (Applied, ChainCheckpoint):
-        if (chain := model.select(model.chain).where(model.log_index == index).scalar()) is not None:
-            return bytes(chain)
+    for select in _select_hashes:
+        if row := select.first(index):
+            return bytes(row[0])
     return None
 
 

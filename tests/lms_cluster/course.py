@@ -48,7 +48,7 @@ from protos.lms_pb2 import (
 from protos.shared.deadlines import exact_until
 from raft import Entry, EntryKind
 from storage.state.classroom import Classroom
-from tests.storage.copies import opened_copy
+from tests.storage.copies import opened_copy, with_tables
 
 START_MS = 1_800_000_000_000
 MINUTE_MS = 60_000
@@ -80,7 +80,7 @@ class Course:
             self.classroom = opened_copy(path, apply_command, state)
             self.log.extend(log)
             return
-        self.classroom = Classroom(path, apply_command)
+        self.classroom = Classroom(with_tables(path), apply_command)
         self._sign_everybody_in()
         with closing(sqlite3.connect(path)) as connection:
             Course._start = connection.serialize(), list(self.log)

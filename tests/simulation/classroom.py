@@ -27,6 +27,7 @@ from storage.state.classroom import Classroom
 from storage.state.history import history_hash_at
 from storage.state.models.grading import GradeVersion
 from tests.simulation.registers import CompareAndSet, Propose, Read, RegisterInput, StateDisk
+from tests.storage.copies import with_tables
 
 HASH: Final = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA"
 TIME_MS: Final = 1_700_000_000_000
@@ -60,7 +61,7 @@ class ClassroomDisk:
 
 class ClassroomMachine(Classroom):
     def __init__(self, disk: ClassroomDisk, log: LogStore, keys: dict[str, int]) -> None:
-        super().__init__(disk.path, apply_command)
+        super().__init__(with_tables(disk.path), apply_command)
         self.initialize_membership(log.base().membership)
         self.on_applied: Callable[[Entry, bytes | None], None] = lambda entry, chain: None
         self.on_effect: Callable[[Entry, str], None] = lambda entry, request_id: None

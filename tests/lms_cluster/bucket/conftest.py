@@ -2,8 +2,11 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Iterator
 from contextlib import closing
+from functools import cache
 from pathlib import Path
+from unittest.mock import patch
 
+import botocore.session
 import pytest
 
 from lms_cluster.bucket import marks, upkeep
@@ -13,6 +16,13 @@ from lms_cluster.lmsctl import move_files
 from lms_cluster.node import file_upkeep
 from tests.lms_cluster.bucket.course import Course
 from tests.s3_server import S3Server
+
+
+@pytest.fixture(scope="package", autouse=True)
+def shared_api_description() -> Iterator[None]:
+    """Otherwise the client of each node would parse the description of S3's API again."""
+    with patch.object(botocore.session, "create_loader", cache(botocore.session.create_loader)):
+        yield
 
 
 @pytest.fixture(scope="package")

@@ -15,6 +15,7 @@ from protos.lms_pb2 import RECIPIENT_TUTOR, Answer, NewAnnouncement, NewQuery
 from raft import Entry, EntryKind
 from storage.state.classroom import Classroom
 from tests.lms_cluster.course import Course
+from tests.storage.copies import with_tables
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +43,7 @@ def course_log(folder: Path) -> CourseLog:
         for day in range(5):
             course.outcome("grace", announce=NewAnnouncement(text=f"Day {day}. " * 50))
     entries = (*course.log, Entry(1, len(course.log) + 1, EntryKind.NOOP))
-    with closing(Classroom(folder / "by-one.db", apply_command)) as classroom:
+    with closing(Classroom(with_tables(folder / "by-one.db"), apply_command)) as classroom:
         hashes = [classroom.state_hash()]
         for entry in entries:
             classroom.apply([entry])

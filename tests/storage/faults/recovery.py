@@ -6,7 +6,6 @@ import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
-from hashlib import sha256
 from itertools import islice
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -27,28 +26,24 @@ class Left:
     folder: Path
 
 
-def after_any_power_loss(disk: Disk, folder: Path, losses: int, every: int = 1) -> Iterator[Left]:
+def after_any_power_loss(
+    disk: Disk, folder: Path, losses: int, every: int = 1, *, promises_min: int = 0
+) -> Iterator[Left]:
     """After each storage call, or `every` so many, with `losses` different losses: all that was pending is
     kept, nothing of it, and more at random; fewer than three take turns. The files are written into
-    `folder`, anew each time; those that were given before are left out."""
-    seen: set[tuple[int, bytes]] = set()
+    `folder`, anew each time; those that were given before are left out, and those with too few promises."""
+    seen: set[tuple[int, int]] = set()
     for call, power_loss in enumerate(islice(disk.power_losses(), 0, None, every)):
+        if power_loss.promises < promises_min:
+            continue
         for number in range(losses):
             kind = number if losses > 2 else (call + number) % 3
             loss = NoLoss() if kind == 0 else Loss() if kind == 1 else RandomLoss(call * losses + number)
             files = power_loss.files(loss)
-            key = (power_loss.promises, _digest(files))
+            key = (power_loss.promises, hash(frozenset(files.items())))
             if key not in seen:
                 seen.add(key)
                 yield Left(power_loss.promises, kind == 0, written(files, folder / "after"))
-
-
-def _digest(files: dict[str, bytes]) -> bytes:
-    digest = sha256()
-    for name, content in sorted(files.items()):
-        digest.update(f"{name}\0{len(content)}\0".encode())
-        digest.update(content)
-    return digest.digest()
 
 
 @cache

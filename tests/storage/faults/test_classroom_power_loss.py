@@ -77,9 +77,7 @@ def test_the_state_never_falls_behind_its_checkpoint_nor_behind_what_the_log_has
                 disk.promise()
                 log.compact(Snapshot(checkpoints[-1], 1, MEMBERSHIP))
     assert len(checkpoints) > 2
-    for left in after_any_power_loss(disk, tmp_path, 1, every=4):
-        if not left.promises:
-            continue
+    for left in after_any_power_loss(disk, tmp_path, 1, every=4, promises_min=1):
         with closing(SqliteLogStore(left.folder / "raft.db")) as log, opened(left.folder) as classroom:
             index = classroom.applied().index
             assert checkpoints[left.promises - 1] <= index <= log.last_index()

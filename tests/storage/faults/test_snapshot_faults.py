@@ -54,9 +54,7 @@ def test_an_installed_snapshot_takes_the_place_of_the_state_or_leaves_it(
         classroom.checkpoint()
         disk.promise()
     found = set()
-    for left in after_any_power_loss(disk, tmp_path, 3, every=2):
-        if not left.promises:
-            continue
+    for left in after_any_power_loss(disk, tmp_path, 3, every=2, promises_min=1):
         with opened(left.folder) as classroom:
             index = classroom.applied().index
             assert index in indexes[left.promises - 1 : left.promises + 1]
@@ -75,8 +73,8 @@ def test_a_snapshot_is_whole_once_it_is_written_and_before_that_no_snapshot(
         classroom.write_snapshot(disk.folder / "snapshot")
         disk.promise()
     damaged = 0
-    for left in after_any_power_loss(disk, tmp_path, 1):
-        if not left.promises or not (left.folder / "snapshot").exists():
+    for left in after_any_power_loss(disk, tmp_path, 1, promises_min=1):
+        if not (left.folder / "snapshot").exists():
             assert left.promises < 2
             continue
         with opened(written(empty_state(), tmp_path / "follower")) as follower:

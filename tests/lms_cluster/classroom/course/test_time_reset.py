@@ -11,6 +11,7 @@ from storage.state.classroom import Classroom
 from storage.state.columns import PastTimeField
 from storage.state.models import all_columns
 from tests.lms_cluster.course import Course, at
+from tests.storage.copies import with_tables
 
 HOUR_MS = 3_600_000
 DAY_MS = 24 * HOUR_MS
@@ -69,7 +70,7 @@ def test_every_node_comes_to_the_same_state_and_time(course: Course, tmp_path: P
     move_ahead(course)
     course.accepted("", reset_time=ResetTime())
     course.accepted("bob", submit=NewSubmission(assignment_id="A1", text="After."))
-    other = Classroom(tmp_path / "other.db", apply_command)
+    other = Classroom(with_tables(tmp_path / "other.db"), apply_command)
     other.apply(course.log)  # in one batch
     assert other.state_hash() == course.classroom.state_hash()
     assert other.time_ms() == course.now_ms

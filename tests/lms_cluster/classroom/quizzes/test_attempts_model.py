@@ -21,6 +21,7 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, qui
 from tests.lms_cluster.classroom.quizzes.test_quizzes import QUORUM, scheduled, seen
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 from tests.seeds import seeds
+from tests.storage.copies import with_tables
 
 LIMIT_MINUTES = 4
 ESSAY_SLOT = 3
@@ -109,7 +110,10 @@ class Story:
         course = self.course
         folder = course.path.parent / f"node-{len(course.log)}"
         folder.mkdir()
-        before, course.classroom = course.classroom, Classroom(folder / "classroom.db", apply_command)
+        before, course.classroom = (
+            course.classroom,
+            Classroom(with_tables(folder / "classroom.db"), apply_command),
+        )
         course.classroom.apply(course.log)
         assert course.classroom.state_hash() == before.state_hash()
         before.close()

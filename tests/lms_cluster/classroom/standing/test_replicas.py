@@ -14,6 +14,7 @@ from protos.command_pb2 import Command, Outcome
 from storage.state.classroom import Classroom
 from tests.lms_cluster.classroom.standing.test_late_days import publish
 from tests.lms_cluster.course import Course, at
+from tests.storage.copies import with_tables
 
 
 @pytest.mark.parametrize("before", ["restart", "snapshot", "vacuum", "preview"])
@@ -29,7 +30,7 @@ def test_a_replica_recalculates_the_same_grades(course: Course, tmp_path: Path, 
     assert response.score_changes.released == 1
 
     path = tmp_path / "replica.db" if before == "snapshot" else copy
-    with closing(Classroom(path, apply_command)) as replica:
+    with closing(Classroom(with_tables(path), apply_command)) as replica:
         if before == "snapshot":
             replica.install(copy)
         elif before == "vacuum":
