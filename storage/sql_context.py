@@ -36,7 +36,7 @@ class SqlContext(Context):
     _sql: list[str]
 
     def __init__(self, **settings: Any) -> None:
-        super().__init__(**settings)  # type: ignore[no-untyped-call]
+        super().__init__(**settings)
         self.state = _State(self.state.scope, self.state.parentheses, _USUALLY_UNSET | self.state.settings)
 
     def __call__(self, scope: int | None = None, parentheses: bool | None = None, **changes: Any) -> Self:

@@ -5,15 +5,11 @@ import gc
 from importlib import import_module
 
 from bot.commands.routing import actions
-from bot.understanding.current_model import load_model
-from bot.understanding.distress.model import load_distress_model
 from storage.sqlite import _expected
 from storage.state.schema import SCHEMA
 
-for module in ("bot.understanding.reader", "boto3"):
+for module in ("bot.understanding.reader", "bot.understanding.distress.model", "boto3"):
     import_module(module)
 actions()
-load_model()
-load_distress_model()
 _expected(SCHEMA, SCHEMA.version)
 gc.freeze()  # a collection in a child would copy every page
