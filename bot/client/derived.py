@@ -288,6 +288,8 @@ class Query(QueryFields):
 
     @property
     def _lacks_staff_answer(self) -> bool:
+        if self.sender:
+            return False
         return self.with_instructors and all(each.by_tutor and not each.endorsed_by for each in self.answers)
 
 
@@ -389,9 +391,24 @@ class User(UserFields):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Thread(ThreadFields):
+    @property
+    def is_staff_message(self) -> bool:
+        """Whether staff have begun it with one student."""
+        return self.query is not None and bool(self.query.sender)
+
     def __post_init__(self) -> None:
         if self.query is not None:
             object.__setattr__(self, "query", replace(self.query, id=self.id))
+
+    @property
+    def public_question(self) -> str:
+        """The question that the FAQ would get."""
+        return self.query.public_text if self.query else self.posts[0].text
+
+    @property
+    def is_private(self) -> bool:
+        """Whether the question must stay out of the FAQ."""
+        return self.query is not None and self.query.private
 
     @property
     def answers(self) -> list[ThreadPost]:

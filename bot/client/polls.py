@@ -6,8 +6,12 @@ from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Part, Receipt, Window
-from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence
+from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence, Register
 from protos import lms_pb2
+
+
+def presence_value(presence: Presence | None) -> lms_pb2.Presence.ValueType:
+    return lms_pb2.Presence.Value(f"PRESENCE_{presence.name if presence else 'UNSPECIFIED'}")
 
 
 class PollCalls(Calls):
@@ -50,25 +54,37 @@ class PollCalls(Calls):
         return await self._one(Lecture, lms_pb2.KIND_LECTURE, lecture_id)
 
     async def lectures(self, student: str = "") -> list[Lecture]:
-        return await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+        """Lists the meetings in the order in which they took place."""
+        found = await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+        return sorted(found, key=lambda lecture: lecture.started_at)
+
+    async def registers(self) -> list[Register]:
+        """Every course has at least one register."""
+        return await self._list(Register, lms_pb2.KIND_REGISTER, lms_pb2.Filter())
+
+    async def set_register(self, request_id: str, new: lms_pb2.NewRegister) -> Receipt[Register]:
+        return await self._write(Register, request_id, new)
+
+    async def take_attendance(self, request_id: str, new: lms_pb2.NewAttendanceMarks) -> Receipt[str]:
+        """Returns the id of the meeting."""
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, response.item.id)
+
+    async def move_lecture(self, request_id: str, lecture_id: str, register_id: str) -> Receipt[None]:
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, register_id=register_id)
+        return receipt(await self._post(post_request(request_id, new)), None)
 
     async def set_presence(
         self, request_id: str, lecture_id: str, student: str, presence: Presence
     ) -> Receipt[None]:
-        value = lms_pb2.Presence.Value(f"PRESENCE_{presence.name}")
-        new = lms_pb2.NewAttendance(lecture_id=lecture_id, student=student, presence=value)
+        new = lms_pb2.NewAttendance(lecture_id=lecture_id, student=student, presence=presence_value(presence))
         return receipt(await self._post(post_request(request_id, new)), None)
 
     async def count_lecture(self, request_id: str, lecture_id: str, *, counts: bool) -> Receipt[None]:
         new = lms_pb2.NewAttendance(lecture_id=lecture_id, counts=counts)
         return receipt(await self._post(post_request(request_id, new)), None)
 
-    async def grade_attendance(
-        self, request_id: str, title: str, points: int, free_absences: int | None, polls_percent: int | None
-    ) -> Receipt[int]:
+    async def grade_attendance(self, request_id: str, new: lms_pb2.NewAttendanceGrades) -> Receipt[int]:
         """Returns the number of new drafts."""
-        new = lms_pb2.NewAttendanceGrades(
-            title=title, points=points, free_absences=free_absences, polls_percent=polls_percent
-        )
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.changed)

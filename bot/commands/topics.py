@@ -22,7 +22,7 @@ MATERIALS = Topic(
     "materials",
     N_("Materials"),
     (
-        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "message", "edit"),
         *("week", "publishweek", "scheduled", "sync"),
     ),
 )
@@ -39,7 +39,7 @@ SUBMISSIONS = Topic(
     N_("Submissions"),
     (
         *("submit", "submitfor"),
-        *("submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
+        *("submissions", "gradenext", "download", "outstanding", "missing", "excuse", "team", "teams"),
         *("setteams", "tests", "deductions"),
     ),
 )
@@ -66,7 +66,11 @@ TUTOR = Topic(
     N_("Tutor and FAQ"),
     ("publish", "rephrase", "endorse", "correct", "tutor", "gaps", "answergap", "dismissgap"),
 )
-POLLS = Topic("polls", N_("Polls"), ("poll", "polls", "vote", "groupquiz", "attendance", "gradeattendance"))
+POLLS = Topic(
+    "polls",
+    N_("Polls"),
+    ("poll", "polls", "vote", "groupquiz", "attendance", "takeattendance", "gradeattendance"),
+)
 PEOPLE = Topic(
     "people",
     N_("People"),
@@ -75,7 +79,7 @@ PEOPLE = Topic(
         *("erase", "audit", "newterm", "linkgroup", "unlinkgroup", "reconnect"),
     ),
 )
-SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants", "teach"))
+SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "move", "assistants", "teach"))
 INVITATION = Topic(
     "invitation", N_("Invitation"), ("invite", "approve", "reject", "join", "maillogin", "mailinvite")
 )

@@ -200,7 +200,12 @@ class DialogRunner:
             await self._report_bug(dialog)
 
     async def _next_question(self, command: Command, dialog: Dialog, again: Arg | None = None) -> Arg | None:
-        arg = steps.earliest(command, again, steps.next_missing(command, dialog, self._secrets))
+        missing = steps.next_missing(command, dialog, self._secrets)
+        if again and missing and missing.named and missing.known:
+            known = await missing.known(self._conversation, steps.values(command, dialog, self._secrets))
+            if known is not None:
+                missing = None  # a mistake elsewhere is no reason to ask for this option
+        arg = steps.earliest(command, again, missing)
         arg = (
             await self._questions.incomplete(command, dialog, arg)
             or arg
@@ -376,7 +381,7 @@ class DialogRunner:
         if arg.known and not (error or unclear):
             known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
-            self._unasked = known
+            self._unasked = "" if arg.needs_choice else known
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
         if isinstance(arg, ButtonOption) and not (arg.decides or arg.label):

@@ -69,7 +69,7 @@ class Field:
     """What is sent if the field is emptied."""
     error: str
     choices: Sequence[Choice]
-    """Of a CHOICE and a FIXED. Of other kinds: what an unclear name may mean."""
+    """Of a CHOICE and a FIXED. Of other kinds: suggestions, such as what an unclear name may mean."""
     files: Sequence[Attached]
     files_max: int
     time: str
@@ -249,6 +249,7 @@ class Forms:
             args = [arg for arg in args if arg.required or arg.name in present.words]
         args.sort(key=lambda arg: not _is_basic(arg, present))
         values = steps.values(command, dialog, {})
+        args = [arg for arg in args if await self._needs_field(command, arg, values)]
         fields = [await self._field(command, dialog, arg, values, present) for arg in args]
         is_explained = self._rejected and self._rejected.keys() <= {arg.name for arg in args}
         others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
@@ -275,6 +276,9 @@ class Forms:
             buttons=(),
         )
 
+    async def _needs_field(self, command: Command, arg: Arg, values: Mapping[str, object]) -> bool:
+        return not arg.needs_choice or len(await self._choices(command, arg, values)) != 1
+
     async def _field(
         self,
         command: Command,
@@ -299,9 +303,12 @@ class Forms:
         is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error
         is_fixed = (present and arg.required) or (arg.is_fixed_by_button and is_pressed)
         kind = Kind.FIXED if is_fixed else arg.kind
-        choices = await self._choices(command, arg, values) if kind in {Kind.CHOICE, Kind.FIXED} else []
+        has_choices = kind in {Kind.CHOICE, Kind.FIXED} or arg.takes_others
+        choices = await self._choices(command, arg, values) if has_choices else []
         if unclear and not choices:
-            choices = [Choice(*each) for each in unclear.labels.items()]
+            choices = [
+                Choice(unclear.before + word + unclear.after, label) for word, label in unclear.labels.items()
+            ]
         value = "" if value == arg.none_word else _as_shown(arg, value, choices)
         if kind in _PICKED and not _PICKABLE.fullmatch(value):
             value = stored  # the user could neither see nor remove it

@@ -9,14 +9,21 @@ from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button,
 from bot.commands.questions.attachments import file_lines
 from bot.commands.questions.thread_lists import label_of, view_button
 from bot.commands.questions.thread_steps import steps_of_post
-from bot.commands.questions.threads import links, reply_call, signed_post
+from bot.commands.questions.threads import links, reply_call, signed_post, typed_text
 from bot.commands.routing import Notice
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import Text, lines, quote
-from bot.replies.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
+from bot.replies.notices import (
+    EXCERPT_CHARACTERS_MAX,
+    edit_of_event,
+    excerpt_of,
+    new_sentences,
+    of_event,
+    open_item_button,
+)
 from protos import lms_pb2 as lms
 
 
@@ -26,16 +33,25 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice | None:
         return None
     to_files = ((Button(_("Open the attachments"), f"questions:{query.id}"),),) if query.files else ()
     if query.is_personal:
-        details = lines(*personal_threads.message_lines(query, calendar))
+        details = lines(*personal_threads.message_lines(query, calendar, is_preview=True))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
+        if len(query.text) > personal_threads.PREVIEW_CHARACTERS:
+            buttons += ((personal_threads.thread_button(query.id),),)
         return Notice(personal_threads.headline(query), details, (*to_files, *buttons), f"answer:{query.id}")
     button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}").primary
+    is_cut = len(query.text) > EXCERPT_CHARACTERS_MAX
+    to_rest = ((Button(_("Open the question"), f"questions:{query.id}"),),) if is_cut and not to_files else ()
     return Notice(
         _("{pseudonym} asks a question", pseudonym=query.pseudonym),
         lines(excerpt_of(query.text), *file_lines(query.files)),
-        (*to_files, (button,)),
+        (*to_files, (button,), *to_rest),
         f"answer:{query.id}",
     )
+
+
+@router.notification(Query, lms.EVENT_KIND_MESSAGE_RECEIVED)
+def message_received(event: Event, query: Query, calendar: Calendar) -> Notice:
+    return _in_thread(personal_threads.headline(query), typed_text(query.text), query)
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
@@ -45,6 +61,9 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None
     follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_up.text if follow_up else ""
     files = file_lines(follow_up.files if follow_up else ())
+    if query.sender:
+        headline = _("{name} has replied to {thread}", name=query.pseudonym, thread=query.label)
+        return _in_thread(headline, lines(quote(words), *files), query, "answer")
     if query.is_personal:
         headline = _("{name} adds to a personal message", name=query.pseudonym)
         return _in_thread(headline, lines(quote(words), *files), query, "answer")
@@ -73,6 +92,9 @@ def _doubted(query: Query) -> str:
 def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     answer = of_event(event, query.answers, lambda each: each.answered_at)
     files = file_lines(answer.files if answer else ())
+    if query.sender and answer is not None:
+        headline = _("Personal message from {name}", name=answer.author)
+        return _in_thread(headline, lines(quote(answer.text), *files), query)
     if query.is_personal and answer is not None:
         return _in_thread(
             _("{name} has answered your personal message", name=answer.author),
@@ -104,7 +126,7 @@ def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
 def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str = "followup") -> Notice:
     """A notice with a button that opens the question. A reply to it begins the command `on_reply`."""
     opens = (
-        personal_threads.thread_button(query)
+        personal_threads.thread_button(query.id)
         if query.is_personal
         else open_item_button("questions", query.id, query.text)
     )

@@ -16,6 +16,7 @@ GRANT, DECLINE = "grant", "decline"
 """The values of /decide, besides a date."""
 ROW_CHARACTERS = 100
 """A question in a list is cut to this length."""
+PREVIEW_CHARACTERS = 2_000
 
 STATES = {
     TimeRequestState.WAITING: N_("waiting"),
@@ -36,8 +37,19 @@ def readers(*, asks_for_time: bool) -> str:
     return _("Only the instructors can read it. Assistants and classmates never see it.")
 
 
+def message_readers(student: str, *, with_assistants: bool) -> str:
+    """Who reads a thread that staff have begun."""
+    if with_assistants:
+        return _("Only {student}, the instructors and the assistants can read the thread.", student=student)
+    return _("Only {student} and the instructors can read the thread.", student=student)
+
+
 def headline(query: Query) -> str:
     """Who has written, and what kind of message it is."""
+    if query.sender and query.own:
+        return _("Personal message from {name}", name=query.sender)
+    if query.sender:
+        return _("{sender} to {student}", sender=query.sender, student=query.pseudonym)
     if (request := query.time_request) is None:
         return (
             _("Your personal message")
@@ -62,12 +74,15 @@ def list_label(query: Query) -> str:
     return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
 
 
-def message_lines(query: Query, calendar: Calendar) -> list[Content]:
-    """The student's whole text, and the dates and the state of a request."""
+def message_lines(query: Query, calendar: Calendar, *, is_preview: bool = False) -> list[Content]:
+    """The student's text, and the dates and the state of a request. A preview cuts a very long text."""
+    text = query.time_request.text if query.time_request else query.text
+    if is_preview:
+        text = phrases.excerpt(text, PREVIEW_CHARACTERS)
     if (request := query.time_request) is None:
-        return [quote(query.text), *file_lines(query.files)]
+        return [quote(text), *file_lines(query.files)]
     requested = _("Requested"), calendar.deadline(request.requested_due)
-    words = [quote(request.text)] if request.text else []
+    words = [quote(text)] if text else []
     if not request.waits:
         return [facts(requested), *words, outcome(request, calendar)]
     return [
@@ -125,5 +140,5 @@ def withdrawal_buttons(query: Query) -> list[Button]:
     return [button(label, "resolve", query.id).dangerous] if query.can_be_withdrawn else []
 
 
-def thread_button(query: Query) -> Button:
-    return button(_("Open the conversation"), "questions", query.id)
+def thread_button(thread_id: str) -> Button:
+    return button(_("Open the conversation"), "questions", thread_id)

@@ -70,7 +70,7 @@ class QuestionsArgs(TypedDict):
     WORD_SEARCH,
     Option(
         "show",
-        N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, or an id such as A1?"),
+        N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, sent, or an id such as A1?"),
         parse_view,
     ),
     Arg("words", WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),
@@ -162,7 +162,7 @@ async def explaining_not_own(chat: Chat, query_id: str) -> AsyncIterator[None]:
         yield
     except LmsError as error:
         may_be_foreign = error.code == "NOT_FOUND" and chat.role is Role.STUDENT
-        if not may_be_foreign or await unless_failed(chat.lms.known_answer(query_id)) is None:
+        if not may_be_foreign or await unless_failed(chat.lms.faq_entry(query_id)) is None:
             raise
         why = _("That is another student's question. You can only follow up on, rate and close your own.")
         raise LmsError(error.code, error.reason, why) from error

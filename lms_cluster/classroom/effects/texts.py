@@ -10,8 +10,9 @@ from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.materials.material_changes import published_material
-from lms_cluster.classroom.questions.answers import text_to_reword
+from lms_cluster.classroom.questions.faq import text_to_reword
 from lms_cluster.classroom.questions.gaps import named_questions
+from lms_cluster.classroom.questions.posts import posts_of
 from lms_cluster.classroom.questions.visibility import (
     existing_question,
     faq_question,
@@ -21,21 +22,22 @@ from lms_cluster.classroom.questions.visibility import (
     shared_question,
 )
 from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION
-from lms_cluster.classroom.threads.writing import as_answer
+from lms_cluster.classroom.threads.released_calls import as_reply, staff_answer_at
 from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_number
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
 from storage.state.models.course import Announcement
-from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.schedule import WITH_WEEK_MS
 from storage.state.models.support import SupportContact
+from storage.state.models.threads import IS_STAFF_REPLY, Post, PostKind, Thread
 from storage.state.sets import among, tuples
 
 without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
 without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
-without_effects("delete_posts", "mark_thread", "report_post", "set_forum_mode")
+without_effects("delete_posts", "mark_thread", "report_post", "set_forum_mode", "message_students")
 without_effects("change_week", "order_weeks")
 
 
@@ -106,11 +108,14 @@ def _setting_contact(data: lms.NewSupportContact, context: ApplyContext) -> Iter
 
 @effects_of("answer")
 def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
-    query = readable_question(data.query_id, context.author)
-    if data.publish:
-        yield from _faq_entry(query, with_answer=not (data.text or data.files))
+    yield from _replying_as_staff(readable_question(data.query_id, context.author), as_reply(data))
+
+
+def _replying_as_staff(thread: Thread, data: lms.NewReply) -> Iterator[Effect]:
+    if data.endorse:
+        yield from _faq_entry(thread, with_answer=not (data.text or data.files))
     if data.text:
-        questions = [query, *named_questions("same_query_ids", data.same_query_ids)]
+        questions = [thread, *named_questions("same_query_ids", data.gap.same_query_ids)]
         for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
             yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
 
@@ -120,55 +125,52 @@ def _replying(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
     if not context.author.is_staff or existing_question(data.thread_id).for_class:
         return
     if data.corrects_tutor:
-        yield from _correcting(lms.NewCorrection(query_id=data.thread_id), context)
+        yield from _correcting_tutor(shared_question(data.thread_id, context.author))
     else:
-        yield from _answering(as_answer(data), context)
+        yield from _replying_as_staff(readable_question(data.thread_id, context.author), data)
 
 
 @effects_of("moderate_thread")
 def _moderating(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effect]:
-    """An approval that names its text needs no effects, and every other step can be undone."""
-    if data.action != lms.MODERATION_ENDORSE or data.text or context.version < FAQ_MODERATION_VERSION:
-        return
-    thread = readable_thread(data.thread_id, context)
-    post = readable_post(thread, data.post, context.author)
-    if post.is_staff_reply and not thread.row.for_class:
-        yield Effect("PUBLISHES_ANSWER", text=post.text)
-        yield from _faq_entry(thread.row, with_answer=False)
+    """An approval names the text that it is for, and every other step can be undone."""
+    if data.action == lms.MODERATION_PUBLISH and context.version >= FAQ_MODERATION_VERSION:
+        yield from _faq_entry(readable_question(data.thread_id, context.author), with_answer=True)
 
 
 @effects_of("resolve")
 def _resolving(data: lms.NewResolution, context: ApplyContext) -> Iterator[Effect]:
     if data.dismissed_ids or not context.author.is_staff:
         return
-    query = readable_question(data.query_id, context.author)
-    last = FollowUp.select().where(FollowUp.query == query).order_by(FollowUp.place.desc()).first()
-    if last is not None and last.text and not query.answered:
+    thread = readable_question(data.query_id, context.author)
+    last = next(reversed(posts_of(thread, PostKind.STUDENT)), None)
+    if last is not None and last.text and not thread.answered:
         yield Effect("CLOSES_FOLLOW_UP", text=last.text)
 
 
 @effects_of("correct")
 def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
-    query = shared_question(data.query_id, context.author)
-    if not query.private:
-        yield from _faq_entry(query, with_answer=False)
+    yield from _correcting_tutor(shared_question(data.query_id, context.author))
+
+
+def _correcting_tutor(thread: Thread) -> Iterator[Effect]:
+    if not thread.private:
+        yield from _faq_entry(thread, with_answer=False)
 
 
 @effects_of("reword_question")
 def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
-    query = faq_question(data.query_id, context.author)
-    yield Effect("CURRENT_TEXT", text=text_to_reword(query, data))
+    thread = faq_question(data.query_id, context.author)
+    yield Effect("CURRENT_TEXT", text=text_to_reword(thread, data))
     if data.publish:
-        yield from _faq_entry(query, with_answer=True)
+        yield from _faq_entry(thread, with_answer=True)
 
 
 @effects_of("edit_answer")
 def _editing_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
-    query = readable_question(data.query_id, context.author)
-    this = (Answer.query == query) & (Answer.place == data.answer)
-    if given := Answer.get_or_none(this & Answer.author.is_null(False)):
+    thread = readable_question(data.query_id, context.author)
+    if given := staff_answer_at(thread, data.answer):
         yield Effect("CURRENT_TEXT", text=given.text)
-        if KnownAnswer.get_or_none(KnownAnswer.query == query, KnownAnswer.answer_place == given.place):
+        if KnownAnswer.get_or_none(KnownAnswer.thread == thread, KnownAnswer.post == given.number):
             yield Effect("EDITS_FAQ")
 
 
@@ -182,16 +184,16 @@ def _editing_post(data: lms.NewPostEdit, context: ApplyContext) -> Iterator[Effe
             yield Effect("EDITS_FAQ")
 
 
-def _faq_entry(query: Query, *, with_answer: bool) -> Iterator[Effect]:
-    yield Effect("PUBLISHES_QUESTION", text=query.wording or query.text)
+def _faq_entry(thread: Thread, *, with_answer: bool) -> Iterator[Effect]:
+    yield Effect("PUBLISHES_QUESTION", text=thread.faq_wording)
     if with_answer:
-        for text in _newest_answers([query.number]).values():
+        for text in _newest_answers([thread.number]).values():
             yield Effect("PUBLISHES_ANSWER", text=text)
-    if known := KnownAnswer.get_or_none(KnownAnswer.query == query):
+    if known := KnownAnswer.get_or_none(KnownAnswer.thread == thread):
         yield Effect("REPLACES_FAQ_ANSWER", text=known.answer)
 
 
 def _newest_answers(questions: Sequence[int]) -> dict[int, str]:
     """The text of the newest answer of an instructor, by question."""
-    rows = Answer.select(Answer.query, Answer.text).order_by(Answer.query, Answer.place)
-    return dict(tuples(rows.where(among(Answer.query, questions), Answer.author.is_null(False))))
+    rows = Post.select(Post.thread, Post.text).order_by(Post.thread, Post.number)
+    return dict(tuples(rows.where(among(Post.thread, questions), IS_STAFF_REPLY)))

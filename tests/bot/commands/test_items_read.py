@@ -8,14 +8,17 @@ from typing import Any
 
 import pytest
 
-from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
+from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.teams import teams
 from bot.core.command import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.grading.test_feedback_import import packed
+from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
+
+pytestmark = pytest.mark.slow
 
 Chats = Callable[[str], Awaitable[Chat]]
 OTHERS = [f"s{number:02}" for number in range(40)]
@@ -73,7 +76,6 @@ async def confirmed(chat: Chat, command: str, **values: Any) -> str:
     return f"{shown.reply.text.plain}\n{reply.text.plain}"
 
 
-@pytest.mark.slow
 async def test_commands_read_only_the_students_that_they_show(
     grace: Chat, read: set[tuple[int, str]], chat: Chats
 ) -> None:
@@ -131,7 +133,6 @@ async def test_a_row_finds_its_student_by_any_name(
     ]
 
 
-@pytest.mark.slow
 async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
@@ -154,7 +155,6 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
     assert "Edsger · b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
-@pytest.mark.slow
 async def test_more_students_than_fit_into_one_request(
     grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -167,7 +167,6 @@ async def test_more_students_than_fit_into_one_request(
     assert len(await client.as_user(grace.token).teams_of("A1", OTHERS)) == len(OTHERS) // 2
 
 
-@pytest.mark.slow
 async def test_the_students_without_a_team_are_counted_beyond_those_shown(
     grace: Chat, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -179,7 +178,6 @@ async def test_the_students_without_a_team_are_counted_beyond_those_shown(
     assert f"Without a partner: {names} … and 19 more" in shown
 
 
-@pytest.mark.slow
 async def test_only_the_counts_of_the_class_can_be_left_out(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
@@ -202,7 +200,7 @@ async def test_choices_are_counted_as_they_are_listed(
     for student in map(chat, ("ada", "linus", "edsger")):
         person = await student
         await person.run("submit", assignment="A1", text="Ticks.")
-        await client.as_user(person.token).ask("own-question", "What is a tick?", Recipient.INSTRUCTOR)
+        await Released(client.as_user(person.token)).ask_staff("own-question", "What is a tick?")
     arg = next(each for each in grace.command(command).args if each.name == name)
     values = {name: None}
     assert await arg.count_choices(grace, values) == len(await arg.choices(grace, values)) == 3

@@ -19,6 +19,8 @@ from bot.core.richtext import Style, Text
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 NAMES = {"ada": "Ada Zorn", "edsger": "Edsger van Dijk Jr.", "linus": "Élan, Linus"}
 IN_ORDER = [NAMES[each] for each in ("edsger", "linus", "ada")]
@@ -62,17 +64,20 @@ async def search(chat: Chat, reply: Reply, words: str) -> Reply:
     )
 
 
-@pytest.mark.slow
 async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Chat, chat: Chats) -> None:
     grace.incoming = replace(grace.incoming, draws_blocks=True)
     lists = {
         "pending": {"assignment": "A1"},
         "progress": {},
-        "behind": {"quiet": 3},
+        "behind": {},
+        "students": {},
         "latedays": {},
         "outstanding": {"assignment": "A2"},
         "sections": {"section": "B"},
     }
+    await grace.run("newassignment", title="Talk", points=10, due=grace.calendar.now() + timedelta(days=1))
+    for username in NAMES:
+        await grace.lms.put_grade(f"a-low-grade-for-{username}", f"A3 {username}", 1, "", 0)
     for command, values in lists.items():
         expected = [*NAMES.values()] if command == "pending" else IN_ORDER  # the oldest work first
         assert people_in((await grace.run(command, **values)).text) == expected, command

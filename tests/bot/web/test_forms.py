@@ -24,6 +24,9 @@ FILLED = {
     "/changeassignment A1": {"assignment": "A1", "title": "none", "instructions": TEXT, **RULES},
     "/copyassignment": {"assignment": "A1", "title": "Sums again", "due": LATER, "opens": DUE},
     "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
+    "/excuse": {"assignment": "A1", "students": "ada,linus"},
+    "/message": {"students": "ada,linus", "text": "Come by."},
+    "/move": {"students": "ada,linus", "section": "Hall"},
     "/allowattempt": {"assignment": "A1", "student": "linus", "due": LATER},
     "/submitfor": {"assignment": "A1", "student": "ada", "received": "2020-01-06 09:30", "text": TEXT},
     "/newquiz": {
@@ -42,6 +45,9 @@ FILLED = {
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
+    "/takeattendance ask=yes": {"day": "2026-03-02", "section": "Nowhere"},
+    "/newregister": {"name": "Lectures", "sections": "yes", "right": "25"},
+    "/changeregister": {"name": "Talks", "sections": "no", "right": "50"},
     "/preparepoll": {"question": TEXT, "choices": "a) 1 / 2\nb) x=1"},
     "/changepoll F1": {"poll": "F1", "question": "Which? a / b", "choices": "a) - 1\nb) - 2"},
     "/publishweek W1": {"week": "W1", "when": DUE},
@@ -94,7 +100,7 @@ FILLED = {
 """None keeps the present value. The user name is taken and a partner unknown, so their forms come back."""
 WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
-    "materials outstanding pending progress questions regrades stats submissions teams",
+    "materials outstanding pending progress questions regrades stats students submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
     "importgrades personal post regrade rephrase resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
@@ -194,13 +200,18 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         if line in {"/latedays", "/regradewindow", "/weights", "/letters", "/finalgrade ada"}:
             assert column(reply, "value") == words
             reply = await page.press("Confirm")
-        if line.startswith(("/finalgrade", "/publishweek")):
+        if line.startswith(("/finalgrade", "/publishweek", "/changeregister")):
             reply = await page.say(line)
         if line.startswith(("/preparepoll", "/changepoll")):
             reply = await page.say("/changepoll F1", blocks=True)
         wanted = {name: word for name, word in words.items() if word}
         assert wanted.items() <= column(reply, "value").items(), text_of(reply)
-        refused = {"/tests A1 set": {"files"}, "/team": {"partners"}}.get(line, {"username", "file"})
+        refused = {
+            "/tests A1 set": {"files"},
+            "/team": {"partners"},
+            "/takeattendance ask=yes": {"section"},
+            "/newregister": {"name"},
+        }.get(line, {"username", "file"})
         assert column(reply, "error").keys() <= refused, line
         assert empty["id"] not in page.messages
         await page.say("/cancel")

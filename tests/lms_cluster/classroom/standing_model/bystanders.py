@@ -58,6 +58,8 @@ def _grading(run: Run) -> Iterator[Example]:
     yield "ann", "vote", {"poll_id": "L1", "choices": [0]}
     yield "grace", "change_poll", {"poll_id": "L1", "close": True}
     yield "grace", "correct_attendance", {"lecture_id": "D1", "counts": False}
+    yield "grace", "set_register", {"name": "Labs"}
+    yield "grace", "take_attendance", {"lecture_id": "D1", "rest_present": True}
 
 
 def _autograding(run: Run) -> Iterator[Example]:
@@ -138,6 +140,7 @@ def _questions(run: Run) -> Iterator[Example]:
     yield "grace", "moderate_thread", {**thread, "post": 1, "action": lms.MODERATION_ENDORSE}
     yield "ann", "delete_posts", thread
     yield "grace", "set_forum_mode", {"mode": lms.FORUM_MODE_HELD}
+    yield "grace", "message_students", {"usernames": [run.username("ann")], "text": "Come by."}
 
 
 def _accounts(run: Run) -> Iterator[Example]:
