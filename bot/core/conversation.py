@@ -66,7 +66,7 @@ from bot.core.running_chat import Services
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
 from bot.core.stated_passwords import without_stated_passwords
-from bot.core.understanding import Reading
+from bot.core.understanding import Reading, Recent
 from documents.large_files import Content
 from protos.limits import FILE_BYTES_MAX
 
@@ -169,6 +169,7 @@ class ChatConversation:
         """What is remembered of the chat's previous message."""
         self.to_remember: LastMessage | None = None
         """What to remember of this message."""
+        self.recent = Recent()
         self.opened_id = ""
         self.time_left_ms = 0
         self.has_countdown = False

@@ -20,7 +20,7 @@ from bot.core.messages import (
 from bot.core.naming import NameQuestion
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.core.understanding import Reading
+from bot.core.understanding import Reading, Recent
 
 if TYPE_CHECKING:
     from bot.core.command import (
@@ -129,6 +129,11 @@ class Conversation(Protocol[Client_co]):
     @property
     def dry_run(self) -> bool:
         """True while the card is drawn."""
+        ...
+
+    @property
+    def recent(self) -> Recent:
+        """What this message can refer to."""
         ...
 
     @property

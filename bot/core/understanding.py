@@ -57,6 +57,8 @@ class Reading:
     """The words of the message that a `rest` was read from."""
     is_code: bool = False
     """The message has source code, which may be work."""
+    more_rows: tuple[Mapping[str, str], ...] = ()
+    """All the words of each further target, if the command cannot take them together with `words`."""
 
     @property
     def later_parts(self) -> tuple[Reading, ...]:
@@ -66,6 +68,20 @@ class Reading:
     def question(self) -> Reading | None:
         """The reading that asks the tutor."""
         return next((each for each in (self, *self.others) if each.sense is Sense.QUESTION), None)
+
+
+@dataclass(frozen=True, slots=True)
+class Recent:
+    """What a message can refer to: the last request, and what the user has seen last."""
+
+    people: tuple[str, ...] = ()
+    """Usernames, in the order in which they were shown."""
+    items: tuple[str, ...] = ()
+    """Ids of any kind, in the order in which they were shown."""
+    request: Reading | None = None
+    """It has no intent if it was typed, or sent by a button."""
+    is_saved: bool = False
+    """Whether the request has saved something."""
 
 
 @dataclass(frozen=True, slots=True)
