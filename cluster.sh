@@ -103,11 +103,6 @@ explain_failure() {
     echo "pip's whole output is in $INSTALL_LOG."
 }
 
-# Otherwise the first plain message would wait for it. The bot reports any error.
-learn_new_examples() {
-    .venv/bin/python -c 'from bot.understanding.current_model import load_model; load_model()' >/dev/null 2>&1 || true
-}
-
 # Everything else works without it. Arguments: pip's options for the versions.
 install_site_generator() {
     local requirements=bot/tools/manual/requirements.txt
@@ -142,11 +137,9 @@ need() {
     rm -f "$INSTALL_LOG"
     install_site_generator "${versions[@]}" &
     local generator=$!
-    learn_new_examples &
-    local learning=$!
     # The processes that read uploaded files may not write, so they cannot store what they compile.
     .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot documents lms_cluster protos >/dev/null || true
-    wait "$generator" "$learning"
+    wait "$generator"
     for part in homeroom ${extras//,/ }; do
         touch ".venv/installed-$part-$state"
     done
@@ -175,7 +168,6 @@ case "$command" in
         [ "${room:-0}" -lt "$TEST_ROOM_KB" ] || export TMPDIR=/dev/shm
         # In the first run, all workers would compile the same modules at the same time. They report any errors.
         [ $# -gt 0 ] || [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
-        learn_new_examples
         exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;
     load) need; exec .venv/bin/python -m bench.load "$@" ;;

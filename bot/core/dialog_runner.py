@@ -225,8 +225,8 @@ class DialogRunner:
     def _missing_change(self, command: Command, dialog: Dialog) -> Arg | None:
         """Without a value, such a command only shows something. So its card would change nothing."""
         reader = self._registry.understanding
-        if reader and dialog.intent and command.aside and not dialog.words:
-            return command.arg(reader.wanted_arg(dialog.intent))
+        if reader and dialog.intent and (wanted := command.arg(reader.wanted_arg(dialog))):
+            return wanted
         return steps.field_to_change(command, dialog)
 
     async def show_again(self, dialog: Dialog, why: str) -> None:

@@ -141,8 +141,8 @@ class Understanding(Protocol):
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
         ...
 
-    def wanted_arg(self, intent: str) -> str:
-        """The first argument that an intent which saves takes from its message; empty if there is none."""
+    def wanted_arg(self, dialog: Dialog) -> str:
+        """An optional argument that the dialog's intent still needs; empty if there is none."""
         ...
 
     async def study_in(self, text: str) -> StudyReading:

@@ -20,16 +20,16 @@ CORRECTION = "correction"
 
 _HEADING = re.compile(r"^\[([a-z_.]+)\]\n(?=[a-z]+: )", re.MULTILINE)
 _ROLES = {"students": Role.STUDENT, "instructors": Role.INSTRUCTOR, "administrators": Role.ADMINISTRATOR}
-_KEYS = frozenset({"for", "command", "otherwise", "fills", "label", "saves", "reply"})
+_KEYS = frozenset({"for", "command", "otherwise", "fills", "asks", "label", "saves", "reply"})
 
 
 @dataclass(frozen=True, slots=True)
 class Template:
-    """A command line such as `/extend student={student} due={later}`."""
+    """A command line such as `/ask to=tutor question={message}`."""
 
     command: str
     words: Mapping[str, str]
-    """By argument: a fixed word, or names of values in braces. The first value that is found counts."""
+    """By argument: a fixed word, or `{message}`."""
 
     @property
     def value_names(self) -> set[str]:
@@ -54,6 +54,8 @@ class Intent:
     examples: tuple[str, ...]
     fills: Mapping[str, str]
     """The slots of the examples' placeholders, by placeholder."""
+    asks: tuple[tuple[str, ...], ...] = ()
+    """Optional arguments of which it needs one from each group. The bot asks for a group's first."""
 
 
 def value_names(word: str) -> list[str]:
@@ -102,6 +104,7 @@ def _intent(name: str, body: str) -> Intent:
             for slot, _sign, word in (each.partition("=") for each in fields.get("fills", "").split())
             for placeholder in value_names(word)
         },
+        asks=tuple(tuple(group.split("|")) for group in fields.get("asks", "").split()),
     )
 
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import asyncio
-from functools import cache
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
 from bot.core.understanding import Reading, Signs, StudyReading
-from bot.understanding.intents import intents, value_names
+from bot.understanding.intents import intents
 
 if TYPE_CHECKING:
     from bot.understanding.reader import Reader
@@ -28,10 +28,10 @@ class LazyReader:
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         return await (await self._loaded()).card(conversation, dialog)
 
-    def wanted_arg(self, intent: str) -> str:
-        known = intents().get(intent)
-        words = known.templates[0].words if known and known.saves else {}
-        return next((arg for arg, word in words.items() if value_names(word)), "")
+    def wanted_arg(self, dialog: Dialog) -> str:
+        intent = intents().get(dialog.intent)
+        groups = intent.asks if intent else ()
+        return next((group[0] for group in groups if dialog.words.keys().isdisjoint(group)), "")
 
     async def study_in(self, text: str) -> StudyReading:
         async with self._encoding:
@@ -46,17 +46,17 @@ class LazyReader:
         """Loads the reader only once, even if the first messages arrive together."""
         async with self._loading:
             if self._reader is None:
-                self._reader = await asyncio.to_thread(_load)
+                self._reader = await asyncio.to_thread(_load, self._encoding)
             return self._reader
 
 
-@cache
-def _load() -> Reader:
+def _load(encoding: asyncio.Lock) -> Reader:
     from bot.understanding.reader import Reader  # noqa: PLC0415
 
-    return Reader()
+    return Reader(encoding)
 
 
+@lru_cache(64)  # the reader and the tutor's command ask about the same message
 def _study_in(text: str) -> StudyReading:
     from bot.understanding.study_kinds.model import load_kind_model  # noqa: PLC0415
 

@@ -10,7 +10,7 @@ from itertools import islice, pairwise, takewhile
 from bot.arguments.assignment_rules import corrections_to_offer
 from bot.arguments.titles import id_of
 from bot.chat import Chat
-from bot.commands.polls.sentences import requested_poll
+from bot.commands.polls.choices import requested_poll
 from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
 from bot.core.formulas import is_formula

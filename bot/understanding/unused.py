@@ -1,144 +1,129 @@
-"""Finds the words of a message that a command would not get.
+"""Finds the names, numbers, dates and negations that no value has taken.
 
-Each word is taken by a value, is the wording of the request, or is unused. The wording is what the examples
-of the intent have outside their texts. So a new value or intent can only show too many words, and lose none.
+This checks the tagger, so it uses no model. It decides only what the user is told.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from bot.understanding.ignored import ignored_words
-from bot.understanding.intents import QUESTION, Intent, family, value_names
-from bot.understanding.mentions import Kind
-from bot.understanding.values.source import REMARK, Source
-from bot.understanding.vocabulary import synonyms
-from bot.understanding.wording import FILLERS, MARKS, is_in_time_span, is_qualifier, wording
-from protos.shared.words import Word, words_of
+from bot.core.date_phrases import FOLDED_DAY_WORDS
+from bot.understanding.course_words import CourseWords, Likeness, NameKind
+from bot.understanding.intents import Intent
+from bot.understanding.tags import Span
+from bot.understanding.wording import everyday_words, frequent_words, is_known, wording_of
+from protos.shared.languages import is_english
+from protos.shared.words import Word, is_typo, number, split, words_of
 
-REMARK_WORDS_MIN = 3
-_RESTRICTIONS = words_of("""
-    not no never dont doesnt except without unless but only if nicht kein keine ausser ohne aber nur wenn
-    falls
+IMPLIED_SHARE = 0.06
+"""An intent implies what this share of its examples says: "not" in "who has not handed in"."""
+COMMON_INTENTS = 3
+"""A word in the wording of so many intents is seldom meant as a name: "will", "mark", "lab"."""
+WORDS_MAX = 200
+"""Further words are shown without a check."""
+PEOPLE = frozenset({NameKind.PERSON, NameKind.SECTION, NameKind.TEAM})
+_WORK = frozenset({NameKind.ASSIGNMENT, NameKind.QUIZ})
+_NEGATIONS = words_of("""
+    not never dont doesnt didnt isnt arent wasnt werent hasnt havent wont shouldnt no nobody without except
+    excluding unless nicht nie kein keine keinen niemand niemandem ohne ausser
 """)
-"""Behind a value they change the request, even if an example has them."""
-_EVERYDAY_KINDS = frozenset({Kind.TITLE, Kind.TOPIC})
-"""A word of a title may be meant as an ordinary word."""
+_UNITS = words_of("week weeks weekend month months days woche wochen wochenende monat tage tagen")
+_DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | {"yesterday", "gestern"}
+_MARKS = words_of(", . ; : ! ? ( )") | {"\n"}
 
 
 @dataclass(frozen=True, slots=True)
-class Values:
-    words: Mapping[str, str]
-    """By argument."""
-    unused: tuple[str, ...] = ()
+class WordCheck:
+    text: str
+    course_words: CourseWords
+    intent: Intent
 
+    def overlooked(self, place: range, spans: Sequence[Span]) -> Iterator[range]:
+        """Yields the words from each such word to the next value, or to the end of its clause."""
+        words = self._words(place)
+        taken = {at for span in spans for at in range(span.start, span.end)}
+        runs = groupby(words[:WORDS_MAX], lambda word: word.start not in taken and word.text not in _MARKS)
+        for is_free, group in runs:
+            run = list(group)
+            if is_free and (first := self._first_to_show(run, spans)):
+                yield range(first.start, run[-1].end)
+        if unchecked := [word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()]:
+            yield range(unchecked[0].start, unchecked[-1].end)
 
-def with_unused(
-    words: Mapping[str, str], source: Source, intent: Intent, more_wording: frozenset[str] = frozenset()
-) -> Values:
-    """Adds the unused words to the values that `source` has found. Those at the end of the message are the
-    intent's `{remark}`, if it has one. Words beside a password may be one, so they are not kept."""
-    template, text = intent.templates[0], source.sentence.text
-    if any(arg.secret for arg in source.chat.registry.commands[template.command].args):
-        return Values(words)
-    if not intent.saves:
-        is_question = family(intent.name) == QUESTION
-        return Values(words, () if is_question else ignored_words(source, intent, more_wording))
-    places, ends_with_prose = _find(source, family(intent.name), more_wording)
-    unused = tuple(text[place.start : place.stop].strip() for place in places)
-    for arg, word in template.words.items():
-        if REMARK in value_names(word) and ends_with_prose and arg not in source.words:
-            return Values({**words, arg: unused[-1]}, unused[:-1])
-    return Values(words, unused)
+    def names_people(self, place: range) -> bool:
+        words = self._words(place)[:WORDS_MAX]
+        matches = self.course_words.matches(words)
+        return any(self._is_name(word, found, PEOPLE) for word, found in zip(words, matches, strict=True))
 
+    def _words(self, place: range) -> list[Word]:
+        words = split(self.text[place.start : place.stop])
+        return [Word(word.text, word.start + place.start, word.end + place.start) for word in words]
 
-def _find(source: Source, name: str, more_wording: frozenset[str]) -> tuple[list[range], bool]:
-    """The places of the unused words, and whether the last one can be a text: it follows all values, has
-    words of its own, and names nobody.
-
-    A clause with an unused word is unused as a whole, unless it is the one that asks for the command.
-    """
-    known = wording(name) | more_wording
-    sentence = source.sentence
-    taken = [word for word in sentence.words if any(word.start in place for place in source.taken)]
-    named = [
-        sentence.place(each)
-        for each in sentence.mentions
-        if not each.hidden and each.kind not in _EVERYDAY_KINDS
-    ]
-    texts = ["" if word in taken else word.text for word in sentence.words]
-    qualifiers = [
-        word
-        for at, word in enumerate(sentence.words)
-        if (is_qualifier(texts, at, name) or is_in_time_span(texts, at, name))
-        and word.text not in more_wording
-    ]
-
-    def is_wording(word: Word) -> bool:
-        return not _forms(source, word).isdisjoint(known) and not any(word.start in each for each in named)
-
-    def is_unused(word: Word) -> bool:
-        is_restriction = (
-            word.text in _RESTRICTIONS - more_wording and bool(taken) and word.start > taken[0].start
+    def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
+        # The "not" of "not Friday" and the "days" of "3 days" belong to a value.
+        ends_at_exception = any(
+            span.arg in {"except", "old"} and 0 <= span.start - run[-1].end <= 1 for span in spans
         )
-        is_filler = not _forms(source, word).isdisjoint(FILLERS)
-        return word.text[0].isalnum() and (
-            is_restriction or word in qualifiers or not (is_filler or is_wording(word))
-        )
+        matches = self.course_words.matches(run)
+        for at, word in enumerate(run):
+            before = run[max(at - 1, 0)]
+            phrase = {each.text for each in run[max(at - 1, 0) : at + 2]} - {word.text}
+            if word.text in _NEGATIONS:
+                is_interjection = word.text == "no" and (word.start == 0 or len(run) == 1)
+                if not (ends_at_exception or is_interjection or self._implies(_NEGATIONS, phrase)):
+                    return word
+            elif word.text in _UNITS:
+                if at and not self._implies({word.text}, phrase):
+                    return before
+            elif word.text in _DAYS or word.text[0].isdigit() or (number(word.text) or 0) > 1:
+                if not self._implies({word.text}, phrase):
+                    return before if before.end == word.start or matches[at] else word
+            elif self._is_name(word, matches[at], frozenset(NameKind)) or self._is_strange(word.text):
+                return before if Likeness.PHRASE in matches[max(at - 1, 0)].values() else word
+        return None
 
-    places: list[range] = []
-    request_at = len(sentence.text)
-    for clause in _clauses(sentence.words, taken):
-        unused = [word for word in clause if is_unused(word)]
-        is_request = request_at > clause[0].start and any(
-            is_wording(word) and word.text not in FILLERS for word in clause
-        )
-        if taken and clause[0].start > taken[-1].start:
-            is_request = is_request and not unused
-            # A further clause is a remark, even if an example has the same one.
-            follows_mark = sentence.text[: clause[0].start].rstrip()[-1:] in MARKS
-            if follows_mark and request_at < taken[0].start and len(clause) >= REMARK_WORDS_MIN:
-                unused = [word for word in clause if word.text not in FILLERS | more_wording]
-        request_at = clause[0].start if is_request else request_at
-        if shown := unused if is_request or not unused else clause:
-            places.append(range(shown[0].start, shown[-1].end))
-    read_until = max([sentence.words[-1].end, *(place.stop for place in source.taken)])
-    if sentence.text[read_until:].strip():  # the sentence has only the first words of a long message
-        places.append(range(read_until, len(sentence.text)))
-    places = _joined(places, taken)
-    if not places or any(word.start > places[-1].start for word in taken):
-        return places, False
-    last = places[-1] = range(places[-1].start, len(sentence.text))
-    people = [each for each in source.sentence.mentions if each.kind is Kind.PERSON]
-    unused_at_end = [
-        word for word in sentence.words if word.start in last and is_unused(word) and word.text.isalpha()
-    ]
-    has_prose = any(not any(word.start in each for each in named) for word in unused_at_end)
-    names_nobody = not any(sentence.place(each).start in last for each in people)
-    return places, bool(taken) and has_prose and names_nobody
+    def _implies(self, words: Collection[str], neighbours: set[str]) -> bool:
+        """Whether many examples of the intent have one of the words, or one has it with these neighbours."""
+        examples = wording_of(self.intent.name)
+        alike = [example for example in examples if not example.isdisjoint(words)]
+        is_usual = len(alike) > IMPLIED_SHARE * len(examples)
+        return is_usual or (bool(neighbours) and any(neighbours <= example for example in alike))
+
+    def _is_name(self, word: Word, matches: Mapping[NameKind, Likeness], kinds: frozenset[NameKind]) -> bool:
+        found = {kind: likeness for kind, likeness in matches.items() if kind in kinds}
+        before = self.text[: word.start].rstrip(" ")
+        has_capital = self.text[word.start].isupper() and before[-1:] not in ".!?:\n"
+        is_common = everyday_words()[word.text] >= COMMON_INTENTS
+        is_wording = bool(found) and any(word.text in example for example in wording_of(self.intent.name))
+        for kind, likeness in found.items():
+            if likeness is Likeness.LOOSE:
+                is_name = kind is NameKind.PERSON and not is_known(word.text)
+            elif kind is NameKind.PERSON:
+                is_name = has_capital or not (is_common or is_wording)
+            elif likeness is Likeness.PHRASE:
+                is_label = kind in PEOPLE and len(word.text) == 1 and (has_capital or word.text != "a")
+                is_name = is_label or not (is_wording or word.text in frequent_words())
+            else:
+                is_name = kind in PEOPLE | _WORK and not (is_common or is_wording)
+            if is_name:
+                return True
+        return False
+
+    def _is_strange(self, word: str) -> bool:
+        """It may be a name that the course does not have. Too few German words are known to tell."""
+        if len(word) < 5 or is_known(word) or not (self.intent.saves or is_english(self.text)):
+            return False
+        return not any(is_typo(word, known) or word.rstrip("s") == known for known in everyday_words())
 
 
-def _clauses(words: Sequence[Word], taken: Sequence[Word]) -> Iterator[list[Word]]:
-    """The runs of words between marks and values."""
-    for is_between, run in groupby(words, lambda word: word.text in MARKS or word in taken):
-        if not is_between:
-            yield list(run)
-
-
-def _joined(places: Sequence[range], taken: Sequence[Word]) -> list[range]:
-    """Joins the places that no value separates."""
+def quoted(text: str, places: Collection[range]) -> tuple[str, ...]:
+    """The words at these places, in their order. Neighbours are joined."""
     joined: list[range] = []
-    for place in places:
-        if joined and not any(joined[-1].stop <= word.start < place.start for word in taken):
-            joined[-1] = range(joined[-1].start, place.stop)
+    for place in sorted(places, key=lambda each: each.start):
+        if joined and not text[joined[-1].stop : place.start].strip():
+            joined[-1] = range(joined[-1].start, max(joined[-1].stop, place.stop))
         else:
             joined.append(place)
-    return joined
-
-
-def _forms(source: Source, word: Word) -> set[str]:
-    spellings = {word.text, source.vocabulary.corrected(word.text)}
-    spellings |= {each.text for each in source.sentence.tokens if each.start == word.start}
-    return spellings | {synonyms().get(each, each) for each in spellings}
+    return tuple(text[place.start : place.stop].strip() for place in joined if place)

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import structlog
 
-from bot.understanding.current_model import load_model
 from tests.docs.conversations import replies_of, stored_replies, with_conversations
 from tests.docs.pages import PAGES, with_contents
 
@@ -19,7 +18,6 @@ def main() -> None:
     parser.add_argument("--check", action="store_true", help="change nothing; fail if a page is outdated")
     arguments = parser.parse_args()
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("warning"))
-    load_model()  # learning new examples can take longer than a conversation waits for a reply
     for page in map(Path.resolve, arguments.pages):
         current = page.read_text("utf-8")
         text, replies = asyncio.run(with_conversations(page, current))

@@ -20,7 +20,7 @@ from bot.arguments.total_rules import Names, parse_rules
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
-from bot.commands.polls.sentences import split_sentence
+from bot.commands.polls.choices import split_sentence
 from bot.content.course_folder.contents import read_contents
 from bot.content.course_folder.folder import read_archive
 from bot.content.files.archives import NamesInFolder, portable_name

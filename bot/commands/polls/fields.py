@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.commands.polls.sentences import parse_choices, split_sentence, typed_choices
+from bot.commands.polls.choices import parse_choices, split_sentence, typed_choices
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.inputs import Cells, Column, Input, Kind, Rows

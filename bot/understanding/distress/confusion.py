@@ -14,7 +14,7 @@ from bot.understanding.distress.examples import CONFUSION, Example, confusion_di
 from bot.understanding.distress.model import CONFUSION_FILE, FILE, as_read
 from bot.understanding.distress.training import Classifier, batches, fit, loss_of, varied
 from bot.understanding.encoder import read_encoder
-from bot.understanding.variation import CHOICE
+from bot.understanding.examples.expansion import CHOICE
 
 RANK = 8
 RATE = 1e-3

@@ -6,22 +6,27 @@ import json
 import string
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from pathlib import Path
 from random import Random
 from typing import TypeVar
 
 import torch
+from huggingface_hub import hf_hub_download
 from tokenizers import Tokenizer
 from transformers import AutoModel, AutoTokenizer
 
-from bot.understanding.current_model import load_model
-from bot.understanding.distill import ENCODER, frequent_words
 from bot.understanding.distress import wording
 from bot.understanding.distress.examples import Example, digest, examples
 from bot.understanding.distress.model import FILE, as_read, save
 from bot.understanding.encoder import LAYERS, TOKENS_MAX, Floats
 from bot.understanding.intents import intents
-from bot.understanding.variation import Variation
+from bot.understanding.examples.plain_text import plain_messages
+from protos.shared.words import folded
 
+ENCODER = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
+WORD_LISTS = ("google-bert/bert-base-uncased", "google-bert/bert-base-german-cased")
+"""Their vocabularies list English and German words, the frequent ones first."""
+WORDS_OF_EACH = 14_000
 EPOCHS = 3
 BATCH = 32
 RATE = 1e-4
@@ -29,13 +34,6 @@ SMOOTHING = 0.02
 EVERYDAY_MESSAGES = 2_500
 """Each epoch has so many harmless messages from the example sentences of the commands."""
 DOUBTFUL_COPIES = 5
-_NAMES = {
-    "<assignment>": "hw2",
-    "<quiz>": "quiz 1",
-    "<date>": "friday",
-    "<period>": "3 days",
-    "<person>": "sam",
-}
 _SPECIAL_TOKENS = 4
 
 Batch = Sequence[tuple[list[int], Example]]
@@ -71,6 +69,13 @@ class Classifier(torch.nn.Module):
         return outputs
 
 
+def frequent_words() -> Iterator[str]:
+    for name in WORD_LISTS:
+        listed = Path(hf_hub_download(name, "vocab.txt")).read_text(encoding="utf-8").split("\n")
+        words = [word for word in listed if word.isalpha() and len(word) > 1 and folded(word).isascii()]
+        yield from words[:WORDS_OF_EACH]
+
+
 def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
     """The encoder's tokenizer with only the pieces of these texts and of frequent words, and their old
     ids."""
@@ -78,7 +83,7 @@ def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
     whole.no_padding()
     letters = string.printable + "äöüß"
     used = {
-        piece for text in (*texts, *frequent_words().values()) for piece in whole.encode(as_read(text)).ids
+        piece for text in (*texts, *frequent_words()) for piece in whole.encode(as_read(text)).ids
     }
     used |= {whole.token_to_id(letter) for letter in letters} - {None}
     pieces = sorted({*range(_SPECIAL_TOKENS), *used})
@@ -91,15 +96,9 @@ def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
 
 def everyday_messages(random: Random, count: int | None = None) -> Iterator[Example]:
     """Makes harmless messages from `count` of the example sentences of the commands, or from all."""
-    variation = Variation(intents(), load_model().vocabulary, random)
-    lines = [(intent, line) for intent in intents().values() for line in intent.examples]
-    for intent, line in random.sample(lines, count or len(lines)):
-        message = variation.message(intent, line, noisy=False)[0]
-        words = (
-            _NAMES.get(word) or (random.choice(variation.terms) if "<" in word else word)
-            for word in message.split()
-        )
-        yield Example(" ".join(words), 0.0)
+    lines = [line for intent in intents().values() for line in intent.examples]
+    for message in plain_messages(random.sample(lines, count or len(lines)), random):
+        yield Example(message, 0.0)
 
 
 def varied(example: Example, everyday: Sequence[Example], random: Random) -> Example:
@@ -170,7 +169,7 @@ def fit(
 def train() -> None:
     random = Random(0)  # noqa: S311
     torch.manual_seed(0)
-    everyday = [line for intent in intents().values() for line in intent.examples]
+    everyday = [each.text for each in everyday_messages(random)]
     tokenizer, pieces = small_tokenizer([*(each.text for each in examples()), *everyday])
     model = Classifier(pieces).train()
     epochs, trained_on = [epoch(random) for _epoch in range(EPOCHS)], digest()

@@ -56,7 +56,7 @@ class Message:
 
 
 @cache
-def _is_german(example: str) -> bool:
+def is_german(example: str) -> bool:
     words = re.sub(r"\[\S+: |[()|\]]", " ", PLACEHOLDER.sub("", example))
     return bool(_GERMAN_SIGN.search(example)) or language_of(words) == GERMAN
 
@@ -77,7 +77,7 @@ class Messages:
         intent, course = self._intent(), self._random.choice(self._courses)
         is_staff = is_for(intent, is_staff=True) and (Role.STUDENT not in intent.roles or self._chance(0.3))
         example = next(self._examples[intent.name])
-        expansion = Expansion(course, self._random, _is_german(example))
+        expansion = Expansion(course, self._random, is_german(example))
         parts = self._varied(intent, self._part(intent, example, expansion), expansion, is_staff)
         last_command = parts[0].corrects
         if not last_command and (family(intent.name) == CORRECTION or self._chance(0.5)):
@@ -135,7 +135,7 @@ class Messages:
     def _second_request(self, expansion: Expansion, first: Part, is_staff: bool) -> list[Part]:
         intent = self._request(is_staff)
         examples = (self._random.choice(intent.examples) for _attempt in range(20))
-        example = next((each for each in examples if _is_german(each) == expansion.is_german), FOLLOWS)
+        example = next((each for each in examples if is_german(each) == expansion.is_german), FOLLOWS)
         if example.startswith(FOLLOWS) or (is_staff and family(intent.name) == QUESTION):
             return []
         second = self._part(intent, example, expansion)

@@ -10,10 +10,12 @@ from random import Random
 
 from bot.core.messages import Role
 from bot.core.understanding import StudyKind
-from bot.understanding.current_model import load_model
 from bot.understanding.distress.model import as_read
 from bot.understanding.intents import NONE, QUESTION, intents
-from bot.understanding.variation import CHOICE, PLACEHOLDER, Variation
+from bot.understanding.examples.expansion import CHOICE, PLACEHOLDER
+from bot.understanding.examples.messages import FOLLOWS
+from bot.understanding.examples.plain_text import plain_messages
+from bot.understanding.wording import everyday_words, wording_of
 
 EXAMPLES, FILLINGS = (Path(__file__).with_name(name) for name in ("examples.txt", "fillings.txt"))
 SHARES = dict.fromkeys(StudyKind, 2) | {
@@ -35,13 +37,6 @@ _MAY_BE_STUDY = re.compile(
 )
 """Examples of commands are left out if they may have a kind, or resemble a measured turn."""
 _ASKS = re.compile(r"(?:wh|how|is |are |do|can |wa|wie )[^{]{12,}$")
-_NAMES = {
-    "assignment": "{work}",
-    "quiz": "quiz {n}",
-    "material": "{unit}",
-    "date": "friday",
-    "period": "2 days",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,17 +61,18 @@ def sections(path: Path) -> dict[str, list[str]]:
 class Writer:
     def __init__(self, random: Random) -> None:
         self._random, self._examples = random, sections(EXAMPLES)
-        variation = Variation(intents(), load_model().vocabulary, random)
-        requests = (
-            variation.message(intent, line, noisy=False)[0].lower()
+        lines = (
+            line
             for name, intent in intents().items()
             if Role.STUDENT in intent.roles and name not in _MIXED_INTENTS
             for line in intent.examples
+            if not line.startswith(FOLLOWS)
         )
-        named = (re.sub(r"<(\w+)>", lambda found: _NAMES.get(found[1], "{word}"), each) for each in requests)
-        questions = filter(_ASKS.match, map(str.lower, intents()[QUESTION].examples))
-        self._fillings = sections(FILLINGS) | {"word": variation.terms}
-        for name, texts in (("question", questions), ("request", named)):
+        requests = map(str.lower, plain_messages(lines, random))
+        questions = filter(_ASKS.match, map(str.lower, plain_messages(intents()[QUESTION].examples, random)))
+        terms = {word for words in wording_of(QUESTION) for word in words if word not in everyday_words()}
+        self._fillings = sections(FILLINGS) | {"word": sorted(filter(str.isalpha, terms))}
+        for name, texts in (("question", questions), ("request", requests)):
             self._fillings[name] = [
                 re.sub("[<>]", "", each) for each in texts if not _MAY_BE_STUDY.search(each)
             ]

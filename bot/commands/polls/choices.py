@@ -24,13 +24,6 @@ _BRACKETS = re.compile(r"[(\[{](?! [/|] |; )[^()\[\]{}\n]*+[)\]}]")
 _BRACKET_DEPTH_MAX = 8
 _COMMA = re.compile(", ")
 _OPENING = re.compile(r"[,:] ")
-_REQUEST = re.compile(
-    r"(?:(?:please|start|open|run|launch|create|make|a|new|quick|live"
-    r"|bitte|starte|öffne|mach|eine|neue) ){0,5}"
-    r"(?:(?P<poll>poll|umfrage|abstimmung)|ask|frage?)"
-    r"(?P<whom> the (?:class|room|students)| den (?:kurs|hörsaal))?[:\n]",
-    re.IGNORECASE,
-)
 
 
 def parse_choices(words: str) -> tuple[str, ...]:
@@ -105,7 +98,7 @@ def split_sentence(sentence: str) -> tuple[str, tuple[str, ...]]:
         return sentence, ()
 
 
-def _choices_inside(question: str) -> tuple[str, ...]:
+def choices_inside(question: str) -> tuple[str, ...]:
     """The list that ends a question such as "Which is older, Raft or Paxos?". A card confirms this guess."""
     opening = _OPENING.search(_masked(question))
     rest = question[opening.end() :].strip() if opening else ""
@@ -115,19 +108,6 @@ def _choices_inside(question: str) -> tuple[str, ...]:
         return parse_choices(rest.rstrip("?"))
     except BadValue:
         return ()
-
-
-def requested_poll(message: str) -> dict[str, str]:
-    """The arguments of /poll in a message such as "start a poll: …". Empty for any other message, and for
-    "ask the class: …" without choices, which is an announcement."""
-    request = _REQUEST.match(message)
-    if not (request and (sentence := message[request.end() :].strip())):
-        return {}
-    question, choices = split_sentence(sentence)
-    choices = choices or _choices_inside(question)
-    if not (request["poll"] or (request["whom"] and choices)):
-        return {}
-    return {"question": question} | ({"choices": "\n".join(choices)} if choices else {})
 
 
 def _is_remark(words: str) -> bool:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.polls.sentences import parse_choices, requested_poll, split_sentence, typed_choices
+from bot.commands.polls.choices import parse_choices, requested_poll, split_sentence, typed_choices
 
 
 @pytest.mark.parametrize(
