@@ -32,8 +32,8 @@ class Template:
     """By argument: a fixed word, or `{message}`."""
 
     @property
-    def value_names(self) -> set[str]:
-        return {name for word in self.words.values() for name in value_names(word)}
+    def passes_message_on(self) -> bool:
+        return "{message}" in self.words.values()
 
     @property
     def fixed_words(self) -> dict[str, str]:

@@ -5,19 +5,25 @@ from __future__ import annotations
 import re
 
 from bot.arguments import spelling
-from bot.chat import Chat
 from bot.client import LmsError
+from bot.core.chat_state import Dialog
+from bot.core.date_phrases import is_date
+from bot.core.formulas import is_formula
+from bot.understanding.course_words import Likeness
 from bot.understanding.foreign_questions import has_question_word
-from bot.understanding.sentence import Sentence
-from bot.understanding.vocabulary import Vocabulary
+from bot.understanding.guess import SECRET, Guess
+from bot.understanding.intents import CORRECTION
+from bot.understanding.message import Message
+from bot.understanding.wording import everyday_words, frequent_words, is_known
 from protos.limits import PASSWORD_CHARACTERS_MIN
-from protos.shared.languages import ENGLISH, OTHER, language_of
+from protos.shared.languages import ENGLISH, GERMAN, OTHER, language_of
+from protos.shared.names_nouns import KINDS
 from protos.shared.scripts import word_count
 from protos.shared.typed_text import ends_with_question_mark
 
 PASSPHRASE_WORDS = range(3, 7)
 FOREIGN_PASSPHRASE_WORDS_MAX = 8
-FREQUENT_WORDS = 200
+SECRET_MIN = 0.5
 _CODE = re.compile(r"\w\(.*\)|\w\[.*\]|(?i:error|exception)|^https?://|^[A-Z_.]+$")
 _ASCII_WORD = re.compile("[!-~]+")
 _SIGN = re.compile(r"[\d@#$%^&*+~]|!\w")
@@ -26,31 +32,72 @@ _NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+|\w+:[\d.]+(?:,\w+:[\d.]+)+")
 """Such as a mistyped date or rubric."""
 
 
-def has_form_of_password(sentence: Sentence) -> bool:
-    """One long word with digits or symbols, which is not code, a date or a name such as "homework1"."""
-    line = sentence.text
-    if not _may_be_password(line) or len(line.split()) > 1 or _NUMBERS.fullmatch(line):
+async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
+    if _is_expected_formula(message, dialog) or _is_value(message):
         return False
-    is_name = len(sentence.tokens) == 1 and any(not each.hidden for each in sentence.mentions)
-    has_letters = any(character.isalnum() for character in line)
-    return has_letters and not is_name and _SIGN.search(line) is not None
+    if _has_form_of_password(message.text) or whole.probability_of(SECRET) >= SECRET_MIN:
+        return True
+    is_request = whole.is_sure and (dialog is not None or whole.family != CORRECTION)
+    return message.chat.may_get_unseen_password and not is_request and await _may_be_passphrase(message)
 
 
-async def may_be_passphrase(chat: Chat, sentence: Sentence, vocabulary: Vocabulary) -> bool:
+def may_be_secret(message: Message, dialog: Dialog | None) -> bool:
+    """Whether to believe the tagger, to which a language that it has not learned looks like a password."""
+    chat, text = message.chat, message.text
+    if is_unlearned(text):
+        return not is_no_password(text) and (chat.may_get_unseen_password or not chat.signed_in)
+    is_question = ends_with_question_mark(text) and is_no_password(text)
+    return not (is_question or _is_expected_formula(message, dialog) or _is_value(message))
+
+
+def is_unlearned(line: str) -> bool:
+    return is_foreign_sentence(line) and language_of(line) != GERMAN
+
+
+def _is_expected_formula(message: Message, dialog: Dialog | None) -> bool:
+    """Whether the text is a formula between dollar signs, or in the dialog of a command with formulas."""
+    text, args = message.text, message.chat.registry.commands[dialog.command].args if dialog else ()
+    is_marked = text.startswith("$") and text.endswith("$")
+    return (is_marked or any(arg.has_formulas for arg in args)) and is_formula(text)
+
+
+def _is_value(message: Message) -> bool:
+    """Whether the message is only a date, a name of the course, or one such as "homework1"."""
+    words = [word for word in message.tagged.inputs.words if word.text[0].isalnum()]
+    if len(words) > PASSPHRASE_WORDS.stop:
+        return False
+    is_numbered = len(words) == 2 and words[0].text in KINDS and len(words[1].text) <= 2
+    is_name = all(Likeness.PHRASE in found.values() for found in message.course.words.matches(words))
+    is_plain = message.text[-1].isalnum()
+    return (
+        (is_plain and (is_numbered or is_name))
+        or bool(_NUMBERS.fullmatch(message.text))
+        or is_date(message.text)
+    )
+
+
+def _has_form_of_password(line: str) -> bool:
+    """One long word with digits or symbols, which is not code."""
+    is_one_word = len(line.split()) == 1 and any(map(str.isalnum, line))
+    return is_one_word and _may_be_password(line) and _SIGN.search(line) is not None
+
+
+async def _may_be_passphrase(message: Message) -> bool:
     """An unknown word, or a few words that are no sentence, which the materials do not contain."""
-    words = [token.text for token in sentence.tokens if token.text.isalpha()]
-    if not (chat.signed_in and _may_be_password(sentence.text) and words):
+    chat, tokens = message.chat, message.tagged.inputs.words
+    words = [token.text for token in tokens if token.text.isalpha()]
+    if not (chat.signed_in and _may_be_password(message.text) and words):
         return False
-    if len(sentence.tokens) == 1:
-        is_odd = not vocabulary.is_word(words[0])
+    if len(tokens) == 1:
+        is_odd = not is_known(words[0])
     else:
-        is_sentence = not set(words).isdisjoint(vocabulary.words[:FREQUENT_WORDS])
-        is_familiar = 2 * sum(word in vocabulary for word in words) > len(words)
+        is_sentence = not frequent_words().isdisjoint(words)
+        is_familiar = 2 * sum(everyday_words()[word] > 1 for word in words) > len(words)
         is_odd = len(words) in PASSPHRASE_WORDS and not (is_sentence or is_familiar)
     if not is_odd:
         return False
     try:
-        return not await chat.lms.materials((await spelling.corrected(chat.lms, sentence.text)).text, limit=1)
+        return not await chat.lms.materials((await spelling.corrected(chat.lms, message.text)).text, limit=1)
     except LmsError:
         return True
 

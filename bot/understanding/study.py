@@ -3,38 +3,81 @@ right?" as a question on grades."""
 
 from __future__ import annotations
 
-from bot.core.understanding import StudyKind, StudyReading
-from bot.understanding.guess import FOR_INSTRUCTORS, Guess
-from bot.understanding.intents import family
+from dataclasses import replace
+
+from bot.arguments.assignment_rules import corrections_to_offer
+from bot.core.messages import Role
+from bot.core.understanding import Reading, Sense, StudyKind, StudyReading
+from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess
+from bot.understanding.message import OFFERED_MIN, Message
+from bot.understanding.tags import ORDER
 
 PRACTICE = "practice"
-PERSONAL_MIN = 0.25
-LIKELY_MIN, SURE_MIN, CERTAIN = 0.7, 0.9, 0.98
-"""The probability that a kind needs if the message may be for the instructors, if it may have several
-requests, and against the surest command."""
+LIKELY_MIN, CERTAIN = 0.7, 0.98
+"""The probability that a kind needs if the message may be for the instructors, and against the surest
+command."""
 
 _NOT_STORED = (StudyKind.PRACTICE, StudyKind.TROUBLE)
 _CONFUSED_WITH = {
-    StudyKind.OUTLINE: {"materials"},
+    StudyKind.OUTLINE: {"materials", "news"},
     StudyKind.OWN_RESULT: {"grades", "progress"},
     StudyKind.TASK: {"help", "assignments", "materials"},
     StudyKind.TROUBLE: {"submissions", "submit", "status", "assignments"},
     StudyKind.HANDING_IN: {"submissions", "assignments", FOR_INSTRUCTORS},
     StudyKind.UNCLEAR: {"help"},
-    StudyKind.OTHER_WORDS: {"english"},
+    StudyKind.OTHER_WORDS: {"change_settings"},
     StudyKind.PRACTICE: {"quiz", "materials"},
 }
 
 
-def is_studying(study: StudyReading, whole: Guess) -> bool:
+async def study_request(message: Message, whole: Guess) -> Reading | None:
+    """None unless a student asks to study. The second model runs only if it could change the reading."""
+    models = message.chat.registry.understanding
+    if models is None or message.chat.role is not Role.STUDENT or _is_settled(message, whole):
+        return None
+    study = await models.study_in(message.text)
+    if not _is_studying(study, whole):
+        return None
+    questions = await message.question(whole)
+    if study.kind is StudyKind.PRACTICE:
+        words = {"assignment": PRACTICE} | ({"answer": study.subject} if study.subject else {})
+        reading = await message.reading(whole, PRACTICE, ())
+        return reading and replace(reading, probability=FLOOR, words=words, unused=(), others=questions)
+    has_own_buttons = study.kind is StudyKind.TROUBLE
+    return replace(
+        questions[0], probability=FLOOR, others=() if has_own_buttons else await message.offers(whole)
+    )
+
+
+async def new_attempt(message: Message, whole: Guess) -> list[Reading]:
+    """A student who can still correct their work needs no instructor. An intent has one button."""
+    models = message.chat.registry.understanding
+    if models is None or not (await models.study_in(message.text)).may_be_on_handing_in:
+        return []
+    named = next((ids[0] for ids in message.assignments_named(whole, "submit") if len(ids) == 1), "")
+    return [
+        Reading(Sense.COMMAND, OFFERED_MIN, "submit", label, "submit", {"assignment": id_}, (message.text,))
+        for id_, label in (await corrections_to_offer(message.chat, named))[:1]
+    ]
+
+
+def _is_settled(message: Message, whole: Guess) -> bool:
+    if whole.may_have_password or not whole.is_sure:
+        return whole.may_have_password
+    names_recipient = any(
+        span.tag == ORDER for span in message.tagged.spans(whole.request, whole.intent.name)
+    )
+    return names_recipient or not any(whole.family in families for families in _CONFUSED_WITH.values())
+
+
+def _is_studying(study: StudyReading, whole: Guess) -> bool:
     """A sure request for a command stands, unless the kind is surer and the two are often confused."""
     if study.kind in (StudyKind.QUESTION, StudyKind.OTHER):
         return False
-    if whole.is_request:
-        meant = family(whole.intent)
-        if study.kind is StudyKind.OUTLINE and meant == "news":
-            return any(map(str.isdigit, study.subject))  # "what did I miss in week 3?"
-        is_surer = study.probability >= min(whole.probability, CERTAIN)
-        return is_surer and meant in _CONFUSED_WITH.get(study.kind, ())
-    for_staff = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of("regrade")
-    return for_staff < PERSONAL_MIN or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED
+    if not whole.is_sure:
+        return not whole.may_be_personal or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED
+    if study.kind is StudyKind.OUTLINE and whole.family == "news":
+        return any(map(str.isdigit, study.subject))  # "what did I miss in week 3?"
+    is_surer = study.probability >= min(whole.probability, CERTAIN)
+    is_supposed = whole.intent.name == "progress.supposed"  # the other model knows no such request
+    return is_surer and not is_supposed and whole.family in _CONFUSED_WITH.get(study.kind, ())

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, takewhile
 
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent
-from bot.understanding.tags import Span
+from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.wording import everyday_words, frequent_words, is_known, wording_of
 from protos.shared.languages import is_english
 from protos.shared.words import Word, is_typo, number, split, words_of
@@ -49,8 +49,21 @@ class WordCheck:
             run = list(group)
             if is_free and (first := self._first_to_show(run, spans)):
                 yield range(first.start, run[-1].end)
-        if unchecked := [word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()]:
+        if unchecked := [
+            word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()
+        ]:
             yield range(unchecked[0].start, unchecked[-1].end)
+
+    def place_of(self, span: Span, spans: Sequence[Span]) -> range:
+        """The place of an exception includes the words that make it one: "apart from Ada"."""
+        start = span.start
+        if span.arg == EXCEPT:
+            after_value = max((other.end for other in spans if other.end <= start), default=0)
+            before = reversed(self._words(range(after_value, start))[-2:])
+            start = min(
+                (word.start for word in takewhile(lambda word: word.text.isalpha(), before)), default=start
+            )
+        return range(start, span.end)
 
     def names_people(self, place: range) -> bool:
         words = self._words(place)[:WORDS_MAX]
@@ -64,7 +77,7 @@ class WordCheck:
     def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
         # The "not" of "not Friday" and the "days" of "3 days" belong to a value.
         ends_at_exception = any(
-            span.arg in {"except", "old"} and 0 <= span.start - run[-1].end <= 1 for span in spans
+            span.arg in {EXCEPT, OLD} and 0 <= span.start - run[-1].end <= 1 for span in spans
         )
         matches = self.course_words.matches(run)
         for at, word in enumerate(run):

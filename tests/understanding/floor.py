@@ -11,12 +11,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from bot.core.messages import Role
-from bot.understanding.current_model import load_model
-from bot.understanding.guess import FLOOR, guess
-from bot.understanding.intents import NONE, QUESTION, family, intents
-from bot.understanding.names import Names
-from bot.understanding.reader import CORRECTION
-from bot.understanding.sentence import read_sentence
+from bot.understanding.course_words import CourseWords
+from bot.understanding.guess import FLOOR, Guess
+from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
+from bot.understanding.tagger.inputs import Situation
+from bot.understanding.tagger.model import load_tagger
 from tests.understanding.measure import Case, read_cases
 
 WRONG_SHARE_MAX = 0.01
@@ -24,14 +23,14 @@ WRONG_SHARE_MAX = 0.01
 
 def wrong_guesses(cases: Sequence[Case]) -> list[tuple[float, str, str]]:
     """The probability, the intent and the message, the most likely first."""
-    model, found = load_model(), []
+    situation, found = Situation(CourseWords({}), is_staff=False), []
     allowed = {name for name, each in intents().items() if Role.STUDENT in each.roles}
     allowed = {name for name in allowed if family(name) != CORRECTION}
     for case in cases:
-        guessed = guess(model, read_sentence(case.message, Names(), model.vocabulary), allowed)
-        is_right = family(guessed.intent) in {QUESTION, NONE, case.intent, *case.also}
-        if intents()[guessed.intent].templates and not is_right:
-            found.append((guessed.probability, guessed.intent, case.message))
+        guess = Guess(load_tagger().read(case.message, situation).whole(allowed), is_staff=False)
+        is_right = guess.family in map(family, (QUESTION, NONE, case.intent, *case.also))
+        if guess.intent.templates and not is_right:
+            found.append((guess.probability, guess.intent.name, case.message))
     return sorted(found, reverse=True)
 
 

@@ -89,7 +89,12 @@ async def _play(person: Person, case: Case) -> Result:
     dialog = after.dialog or next(iter(course.begun), None)
     if course.saved or after.settings != before.settings:
         return Result(case, Outcome.SAVED, dialog.intent if dialog else "", {})
-    offered = [family(each.intent) for each in after.repeatable if each.is_offer]
+
+    def as_expected(intent: str) -> str:
+        """A case names a family of intents, or one variant."""
+        return intent if intent in wanted else family(intent)
+
+    offered = [as_expected(each.intent) for each in after.repeatable if each.is_offer]
     is_offered = not wanted.isdisjoint(offered)
     if dialog is None:
         remarks = [
@@ -98,7 +103,7 @@ async def _play(person: Person, case: Case) -> Result:
         outcome = Outcome.OFFERED if is_offered else Outcome.NOT_OFFERED
         names = " or ".join(offered or remarks) or shown[:60]
         return Result(case, Outcome.RIGHT if wanted & set(remarks) else outcome, names, {})
-    intent, values = family(dialog.intent), await _values(person, dialog)
+    intent, values = as_expected(dialog.intent), await _values(person, dialog)
     if intent not in wanted and intent == QUESTION:
         return Result(case, Outcome.OFFERED if is_offered else Outcome.NOT_OFFERED, intent, {})
     if intent not in wanted:

@@ -9,14 +9,14 @@ from itertools import product
 
 import numpy as np
 
-from bot.understanding.variation import CHOICE
+from bot.understanding.examples.expansion import CHOICE
 
 SHARE = 0.8
 """Two sentences are copies if this share of the longer one's words is in both, in the same order."""
 LONG_WORDS, LONG_SHARE = 7, 0.7
 """So many common words are seldom chance, so a lower share is enough."""
 _NAME = re.compile(
-    r"(?:\b(?:the|my|die|der) )?(?:\{(?!text|term|topic|instructor|dozent)[a-z]+\}s?|\b(?:"
+    r"(?:\b(?:the|my|die|der) )?(?:\{(?!\w*text|term|topic|instructor|dozent)[\w-]+\}s?|\b(?:"
     r"clocks on paper|five logs|replication check|raft basics|a counter that counts once"
     r"|(?:clocks|counter|logs) (?:one|thing|homework|assignment)"
     r"|(?:hw|homework|assignment|quiz|week|aufgabe|blatt) ?\d+|[amqs]\d+"
@@ -25,6 +25,7 @@ _NAME = re.compile(
     r"|(?:\d+|a|two|three) (?:day|week)s?|\d+(?:\.\d+)?)\b)"
 )
 """The placeholders of the examples, and what stands for them in the demo course."""
+_MARK = re.compile(r"\[[a-z_.]+(?:=\S+)?: |\]")
 _WORD = re.compile(r"\w+")
 
 
@@ -35,7 +36,7 @@ def words(text: str) -> list[str]:
 
 class Examples:
     def __init__(self, lines: Iterable[str]) -> None:
-        self._lines = list(lines)
+        self._lines = [_MARK.sub("", line) for line in lines]
         places = defaultdict(list)
         for at, line in enumerate(self._lines):
             # An alternative can be part of a word: "what('s| is)".
@@ -66,7 +67,8 @@ def _plain(text: str) -> str:
 
 def _sentences(example: str) -> Iterator[str]:
     parts = [part.split("|") if at % 2 else [part] for at, part in enumerate(CHOICE.split(example))]
-    return (" ".join("".join(each).split()) for each in product(*parts))
+    for sentence in dict.fromkeys(map("".join, product(*parts))):
+        yield from _sentences(sentence) if CHOICE.search(sentence) else [" ".join(sentence.split())]
 
 
 def _is_most(common: int, length: int) -> bool:

@@ -10,28 +10,16 @@ import pytest
 from bot.core import parser
 from bot.core.dialog import message_arg
 from bot.core.messages import Role
-from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
-from bot.understanding.variation import Variation
 from protos.limits import TEXT_CHARACTERS_MAX
 from tests.seeds import seeds
 from tests.understanding.course import Course
 from tests.understanding.measure import MISREAD
+from tests.understanding.sentences import sentence_of
 
 pytestmark = pytest.mark.slow
 
 UNUSED = "I did not use these words: "
-NAMES = {
-    **dict.fromkeys(("<assignment>", "<title>", "<either>"), "hw3"),
-    **dict.fromkeys(("<material>", "<topic>"), "M3"),
-    "<quiz>": "A5",
-    "<person>": "dmitri",
-    "<question>": "Q1",
-    "<submission>": "S4",
-    "<date>": "20 nov",
-    "<time>": "18:00",
-    "<period>": "two days",
-}
 USERS = {Role.STUDENT: "amara", Role.INSTRUCTOR: "okonkwo", Role.ADMINISTRATOR: "admin"}
 STRANGE = ("marmalade", "zeppelin", "quokka", "trombone", "4711")
 JOINTS = (" ", ", ", " with ", " - ", " but ", " except ", ". ")
@@ -46,19 +34,16 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int) -> None:
     """Puts strange words into an example of every intent that saves something. They must be in each dialog
     that the message begins or offers, and its card must show those that are unused."""
     random, checked = Random(seed), 0
-    variation = Variation(intents(), load_model().vocabulary, random)
     people = {role: await course.sign_in(user) for role, user in USERS.items()}
     for intent in (each for each in intents().values() if each.saves):
         person = next(people[role] for role in USERS if role in intent.roles)
-        request, _text = variation.message(intent, random.choice(intent.examples), noisy=False)
+        request = sentence_of(intent, random)
         words, strange = request.split(" "), random.sample(STRANGE, 2)
         if random.random() < 0.5:
             words.insert(random.randrange(len(words)), strange[0])
         message = (
             " ".join(words) + random.choice(JOINTS) + " ".join(strange[len(words) > request.count(" ") + 1 :])
         )
-        for placeholder, name in NAMES.items():
-            message = message.replace(placeholder, name)
         shown = await person.say(message)
         state = person.state
         for dialog in filter(None, (state.dialog, *state.repeatable)):

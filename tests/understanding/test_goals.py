@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any, cast
-
 import pytest
 
 from bot.arguments.letter_scales import parse_scale
 from bot.client import LetterScale
 from bot.commands.gradebook.goals import read_goal
 from bot.core.command import BadValue
-from bot.understanding.sentence import Sentence
-from bot.understanding.values.goals import find_goal
-from bot.understanding.values.source import Source
 from tests.understanding.course import Course
 
 GERMAN = "1,0 ab 95; 1,7 ab 85; 2,0 ab 80; 2,3 ab 75; 4,0 ab 50; 5,0 ab 0"
@@ -39,9 +34,12 @@ GERMAN = "1,0 ab 95; 1,7 ab 85; 2,0 ab 80; 2,3 ab 75; 4,0 ab 50; 5,0 ab 0"
         ("what do i need for a good grade", ""),
     ],
 )
-def test_the_goal_of_a_sentence_is_found(message: str, goal: str) -> None:
-    unused = cast(Any, None)
-    assert find_goal(Source(unused, unused, Sentence(message, (), (), ()), unused)) == goal
+@pytest.mark.slow
+async def test_the_goal_of_a_sentence_is_found(course: Course, message: str, goal: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(message)
+    found = (amara.state.dialog or course.begun[-1]).words.get("goal", "")
+    assert found.casefold() == goal.casefold()
 
 
 @pytest.mark.parametrize(

@@ -7,54 +7,46 @@ import subprocess
 import sys
 from dataclasses import replace
 from importlib.metadata import version
+from random import Random
 
-import numpy as np
 import pytest
 
 from bot.core.messages import Role
 from bot.tools.generate import full_registry
-from bot.understanding import training
-from bot.understanding.current_model import FILE, model_for
-from bot.understanding.intents import NONE, QUESTION, intents, value_names
-from bot.understanding.model import read_model
-from bot.understanding.names import Names
-from bot.understanding.sentence import read_sentence
-from bot.understanding.training import checksums, digest, train
-from bot.understanding.values.source import REMARK, VALUES
-from bot.understanding.variation import FILLINGS, PLACEHOLDER
+from bot.understanding.examples.__main__ import commands_without_intent, faults_in
+from bot.understanding.examples.messages import Messages
+from bot.understanding.examples.slots import arguments_to_say, commands
+from bot.understanding.intents import intents
+from bot.understanding.tagger.model import load_tagger
+from bot.understanding.tags import Span
 from tests.understanding.__main__ import MESSAGES
 from tests.understanding.course import Course
 from tests.understanding.measure import Case, Outcome, play, read_cases
 
 
-def test_the_stored_model_has_the_current_features_and_in_a_release_all_examples() -> None:
-    stored = read_model(FILE)
-    assert stored.digest == digest(), "run `python -m bot.understanding`"
-    is_complete = np.array_equal(stored.learnt, checksums(intents()))
-    assert is_complete or ".dev" in version("homeroom"), "run `python -m bot.understanding`"
+@pytest.mark.slow
+def test_the_examples_reach_every_command_and_argument() -> None:
+    assert commands_without_intent() == set()
+    assert faults_in(intents().values()) == []
+
+
+def test_an_argument_without_a_sentence_is_a_fault() -> None:
+    intent = replace(intents()["extend"], examples=("more time for {student} on {assignment}",))
+    assert faults_in([intent]) == ["/extend: no example has due"]
 
 
 @pytest.mark.slow
-def test_a_new_command_is_learnt_on_first_use_and_changes_no_other(tmp_path, monkeypatch) -> None:
-    few = {
-        name: replace(intents()[name], examples=intents()[name].examples[-9:])
-        for name in ("announce", "grades", NONE, QUESTION)
-    }
-    old = train(few)
-    old.save(file := tmp_path / "model.npz")
-    stored = file.read_bytes()
-    tips = replace(few["grades"], name="tips", examples=("(show|list) the reading tips", "any reading tips"))
-    declared = {"tips": tips} | {name: each for name, each in few.items() if name != "announce"}
-
-    new = model_for(declared, file)
-
-    assert new.ranked(read_sentence("reading tips please", Names(), new.vocabulary), declared)[0][0] == "tips"
-    assert new.intents == ["tips", "grades", NONE, QUESTION]
-    assert np.array_equal(new.intent_weights[:, 1:], old.intent_weights[:, 1:])
-    assert np.array_equal(new.text_weights, old.text_weights)
-    assert file.read_bytes() == stored
-    monkeypatch.delattr(training, "retrain")
-    assert np.array_equal(model_for(declared, file).intent_weights, new.intent_weights)
+def test_the_tagger_of_a_release_reaches_every_intent_and_argument() -> None:
+    labels = load_tagger().labels
+    missing = {f"/{name} {arg}" for name, command in commands().items() for arg in arguments_to_say(command)}
+    missing |= intents().keys() - set(labels.intents)
+    for name in intents().keys() & set(labels.intents):
+        tagged = [Span(labels.tags[tag], 0, 0).arg for tag in labels.tags_of.get(name, ())]
+        for template in intents()[name].templates[:1]:
+            missing -= {f"/{template.command} {arg}" for arg in (*template.words, *tagged)}
+    if missing and ".dev" in version("homeroom"):
+        pytest.xfail(f"not trained yet: {', '.join(sorted(missing))}")
+    assert not missing, "run `python -m bot.understanding`"
 
 
 @pytest.mark.slow
@@ -70,32 +62,19 @@ def test_every_intent_fits_its_command() -> None:
             args = {arg.name: arg for arg in commands[template.command].args}
             for name, word in template.words.items():
                 assert not (args[name].secret or args[name].files)
-                assert (
-                    {*VALUES, REMARK} >= set(value_names(word))
-                    if value_names(word)
-                    else args[name].takes(word)
-                )
+                assert word in {"{message}", ""} or args[name].takes(word), intent.name
+            assert all(args.keys() >= set(group) for group in intent.asks), intent.name
         if intent.templates:
             assert all(
                 any({role, Role.ANYONE} & commands[each.command].roles for each in intent.templates)
                 for role in intent.roles
             )
-        if intent.name != QUESTION:
-            assert {*PLACEHOLDER.findall(" ".join(intent.examples))} <= {*FILLINGS, "text", "term"}, (
-                intent.name
-            )
 
 
 @pytest.mark.slow
-def test_the_same_examples_give_the_same_model() -> None:
-    few = {
-        name: replace(intents()[name], examples=intents()[name].examples[-9:])
-        for name in ("announce", NONE, QUESTION)
-    }
-    first, second = train(few), train(few)
-    assert first.intent_weights.any()
-    assert np.array_equal(first.intent_weights, second.intent_weights)
-    assert np.array_equal(first.text_weights, second.text_weights)
+def test_the_same_examples_give_the_same_training_messages() -> None:
+    first, second = Messages(intents(), Random(0)), Messages(intents(), Random(0))
+    assert all(first.message().parts == second.message().parts for _number in range(100))
 
 
 @pytest.mark.slow
@@ -106,7 +85,7 @@ async def test_the_measure_is_strict_about_commands_and_values(course: Course) -
         Case("okonkwo", message, "extend", right),
         Case("okonkwo", message, "extend", right | {"due": "2026-11-05"}),
         Case("okonkwo", message, "extend", {"assignment": "A3", "student": "bilal"}),
-        Case("okonkwo", message, "move_due", right),
+        Case("okonkwo", message, "changeassignment.due", right),
     ]
     outcomes = [each.outcome for each in await play(course, cases)]
     assert outcomes == [Outcome.RIGHT, Outcome.WRONG_VALUES, Outcome.WRONG_VALUES, Outcome.WRONG]

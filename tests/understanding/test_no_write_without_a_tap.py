@@ -10,28 +10,13 @@ import pytest
 from bot.core.chat_state import NEXT_MESSAGE
 from bot.core.messages import Role
 from bot.core.vocabulary import CONFIRM_WORDS
-from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
-from bot.understanding.variation import Variation
 from tests.understanding.course import Course
+from tests.understanding.sentences import sentence_of
 
 pytestmark = pytest.mark.slow
 
 USERS = {Role.STUDENT: "amara", Role.INSTRUCTOR: "okonkwo", Role.ADMINISTRATOR: "admin"}
-NAMED = {
-    "<assignment>": ("A1", "hw2", "five logs", "clocks on paper", "the essay"),
-    "<quiz>": ("the first quiz", "A5"),
-    "<material>": ("week 3", "M5"),
-    "<topic>": ("replication",),
-    "<title>": ("counter",),
-    "<either>": ("clocks",),
-    "<person>": ("dmitri", "bilal", "Emeka"),
-    "<question>": ("Q1", "Q3"),
-    "<submission>": ("S2", "S4"),
-    "<date>": ("friday", "30 nov 18:00", "31.2."),
-    "<time>": ("22:00", "7am"),
-    "<period>": ("3 days",),
-}
 ANSWERS = (
     "A1",
     "A2",
@@ -65,19 +50,13 @@ ODD = (
 
 def messages(role: Role, random: Random, rounds: int) -> Iterator[str]:
     """Each intent of the role, sometimes garbled. One that saves is followed by answers to its questions."""
-    variation = Variation(intents(), load_model().vocabulary, random)
     own = [each for each in intents().values() if role in each.roles]
     if rounds == 1:
         # A short run takes each intent for one role only, and a fourth of those that only read.
         own = [each for each in own if role is min(each.roles, key=list(USERS).index)]
         own = [each for each in own if each.saves or random.random() < 0.25]
     for intent in own * rounds:
-        message, _text = variation.message(
-            intent, random.choice(intent.examples), noisy=random.random() < 0.5
-        )
-        for placeholder, names in NAMED.items():
-            message = message.replace(placeholder, random.choice(names))
-        words = message.split(" ")
+        words = sentence_of(intent, random).split(" ")
         if random.random() < 0.3:
             words.insert(random.randrange(len(words) + 1), random.choice(ODD))
         yield " ".join(words)

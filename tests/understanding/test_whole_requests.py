@@ -281,7 +281,7 @@ async def test_the_question_for_points_names_the_unused_difference(course: Cours
 async def test_an_addition_does_not_hide_the_request(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "don't notify anyone”" in await staff.say("move logs to next Friday and don't notify anyone")
-    assert staff.state.dialog.intent == "move_due"
+    assert staff.state.dialog.intent == "changeassignment.due"
 
 
 async def test_each_of_two_students_gets_the_extension(course: Course) -> None:

@@ -14,8 +14,8 @@ from bot.client import LivePoll, Part, Receipt
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.polls import router
 from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, prepared_card, prepared_row
-from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
 from bot.commands.polls.choices import without_choices
+from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
 from bot.commands.routing import menu_button
 from bot.content.quiz_formats.display import question_title
 from bot.core.blocks import Listing, Row

@@ -9,8 +9,8 @@ from bot.chat import Chat
 from bot.client import Part
 from bot.commands.polls import router
 from bot.commands.polls.cards import prepared_card
-from bot.commands.polls.fields import CHOICES, PREPARED_ID, QUESTION
 from bot.commands.polls.choices import split_sentence, typed_choices, without_choices
+from bot.commands.polls.fields import CHOICES, PREPARED_ID, QUESTION
 from bot.commands.routing import menu_button
 from bot.content.polls import with_choices
 from bot.content.quiz_formats.display import question_title

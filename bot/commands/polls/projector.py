@@ -15,8 +15,8 @@ from bot.client import LivePoll, Part
 from bot.commands.polls import router
 from bot.commands.polls.asking import take_step
 from bot.commands.polls.cards import Step, page_address, steps_of
-from bot.commands.polls.fields import PREPARED_ID
 from bot.commands.polls.choices import parse_choices, split_sentence
+from bot.commands.polls.fields import PREPARED_ID
 from bot.commands.polls.voting import POLL_ID
 from bot.content.polls import PollView, poll_view, shown_until
 from bot.core.command import STAFF

@@ -19,8 +19,8 @@ from bot.understanding.distress import wording
 from bot.understanding.distress.examples import Example, digest, examples
 from bot.understanding.distress.model import FILE, as_read, save
 from bot.understanding.encoder import LAYERS, TOKENS_MAX, Floats
-from bot.understanding.intents import intents
 from bot.understanding.examples.plain_text import plain_messages
+from bot.understanding.intents import intents
 from protos.shared.words import folded
 
 ENCODER = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
@@ -82,9 +82,7 @@ def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
     whole = AutoTokenizer.from_pretrained(ENCODER).backend_tokenizer
     whole.no_padding()
     letters = string.printable + "äöüß"
-    used = {
-        piece for text in (*texts, *frequent_words()) for piece in whole.encode(as_read(text)).ids
-    }
+    used = {piece for text in (*texts, *frequent_words()) for piece in whole.encode(as_read(text)).ids}
     used |= {whole.token_to_id(letter) for letter in letters} - {None}
     pieces = sorted({*range(_SPECIAL_TOKENS), *used})
     described = json.loads(whole.to_str())

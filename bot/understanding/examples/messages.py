@@ -202,7 +202,7 @@ def _refers_back(part: Part) -> bool:
 
 
 def _passes_message_on(intent: Intent) -> bool:
-    return "message" in intent.templates[0].value_names
+    return intent.templates[0].passes_message_on
 
 
 def _has_text(intent: Intent, part: Part) -> bool:

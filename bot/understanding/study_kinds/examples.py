@@ -11,10 +11,10 @@ from random import Random
 from bot.core.messages import Role
 from bot.core.understanding import StudyKind
 from bot.understanding.distress.model import as_read
-from bot.understanding.intents import NONE, QUESTION, intents
 from bot.understanding.examples.expansion import CHOICE, PLACEHOLDER
 from bot.understanding.examples.messages import FOLLOWS
 from bot.understanding.examples.plain_text import plain_messages
+from bot.understanding.intents import NONE, QUESTION, intents
 from bot.understanding.wording import everyday_words, wording_of
 
 EXAMPLES, FILLINGS = (Path(__file__).with_name(name) for name in ("examples.txt", "fillings.txt"))

@@ -2,7 +2,8 @@
 
 import pytest
 
-from bot.commands.polls.choices import parse_choices, requested_poll, split_sentence, typed_choices
+from bot.commands.polls.choices import parse_choices, split_sentence, typed_choices
+from tests.understanding.course import demo_course
 
 
 @pytest.mark.parametrize(
@@ -43,8 +44,14 @@ def test_only_a_list_after_the_question_becomes_its_choices(rest: str, choices: 
         ("start a poll:", []),
     ],
 )
-def test_a_plain_request_for_a_poll_keeps_its_question(message: str, words: list[str]) -> None:
-    assert list(requested_poll(message).values()) == words
+@pytest.mark.slow
+async def test_a_plain_request_for_a_poll_keeps_its_question(message: str, words: list[str]) -> None:
+    async with demo_course() as course:
+        staff = await course.sign_in("okonkwo")
+        await staff.say(message)
+        dialog = staff.state.dialog
+    found = dialog.words if dialog and dialog.command == "poll" else {}
+    assert [found[name] for name in ("question", "choices") if name in found] == words
 
 
 @pytest.mark.parametrize("separator", [" / ", " | ", "; ", "\n", ", ", " or "])

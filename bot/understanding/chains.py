@@ -1,0 +1,82 @@
+"""Reads the requests of a message in turn. A later one can refer to the one before: "… and remind them"."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.core.command import Command
+from bot.core.understanding import Reading, Recent, Sense
+from bot.understanding.corrections import LISTS_OF_STUDENTS
+from bot.understanding.guess import Guess
+from bot.understanding.intents import QUESTION
+from bot.understanding.message import Message
+from bot.understanding.tags import EXCEPT, OLD, Span
+
+ASSIGNMENT = "assignment"
+_ID = re.compile(r"[A-Z]\d+")
+
+
+async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Reading | None:
+    """Links the readings by `rest`. If one is refused, none is begun."""
+    readings: list[Reading] = []
+    unread: list[str] = []
+    spans: list[Span] = []
+    for part in parts:
+        if part.starts_command:
+            command = message.chat.registry.commands[part.intent.templates[0].command]
+            own = message.tagged.spans(part.request, part.intent.name)
+            spans = _spans_after(readings[-1], spans, command, own) if readings else own
+            # The other parts of a student's message may be the reason for this one.
+            is_letter = not part.is_staff and part.intent.templates[0].passes_message_on
+            reading = await message.reading(whole if is_letter else part, part.intent.name, spans)
+        else:
+            reading = await message.reading(part, QUESTION) if part.family == QUESTION else None
+        if reading is None:
+            unread += [] if part.intent.reply else [message.words_of(part)]
+        elif reading.sense is Sense.UNCLEAR:
+            return reading
+        elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
+            readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
+            message = replace(message, recent=_recent_after(message, reading))
+    chain = None
+    # Only a button sends a part of a message to the tutor.
+    readings.sort(key=lambda each: each.sense is Sense.QUESTION)
+    for reading in reversed(readings):
+        chain = replace(reading, rest=chain)
+    return chain and replace(chain, unused=(*chain.unused, *unread))
+
+
+def _recent_after(message: Message, reading: Reading) -> Recent:
+    values = (value for row in (reading.words, *reading.more_rows) for value in row.values())
+    usernames = {user.username for user in message.course.users}
+    lists = (value.replace(",", " ").split() for value in values)
+    # A text is no list of names.
+    names = dict.fromkeys(
+        word
+        for words in lists
+        if all(word in usernames or _ID.fullmatch(word) for word in words)
+        for word in words
+    )
+    people = tuple(name for name in names if name in usernames)
+    return Recent(people, tuple(filter(_ID.fullmatch, names)), reading)
+
+
+def _spans_after(
+    before: Reading, earlier: Sequence[Span], command: Command, own: Sequence[Span]
+) -> list[Span]:
+    """The list of the request before has not been made yet, so its conditions take the place of "them"."""
+    spans = list(own)
+    people = {f"{arg.name}{ending}=that" for arg in command.args if arg.people for ending in ("", ".names")}
+    them = next((span for span in spans if span.tag in people), None)
+    if them and before.command in LISTS_OF_STUDENTS:
+        spans.remove(them)
+        for name, word in LISTS_OF_STUDENTS[before.command].items():
+            spans.append(replace(them, tag=f"{them.arg}.{name}={word}"))
+        for span in earlier:
+            spans.append(span if span.arg in {EXCEPT, OLD} else replace(span, tag=f"{them.arg}.{span.tag}"))
+    needs_assignment = any(arg.name == ASSIGNMENT and arg.required for arg in command.args)
+    if needs_assignment and all(span.arg != ASSIGNMENT for span in spans):
+        spans += (replace(span, tag=ASSIGNMENT) for span in earlier if span.tag.endswith(ASSIGNMENT))
+    return spans

@@ -1,0 +1,170 @@
+"""A tagged message, and the reading that one of its requests has with a given intent."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from bot.chat import Chat
+from bot.core.command import Command
+from bot.core.errors import unless_failed
+from bot.core.i18n import _
+from bot.core.messages import Role
+from bot.core.phrases import shorten
+from bot.core.understanding import Reading, Recent, Sense
+from bot.understanding.course import Course
+from bot.understanding.guess import CANCEL, Guess
+from bot.understanding.intents import QUESTION, Template, family, intents
+from bot.understanding.tagger.model import Tagged
+from bot.understanding.tags import Span
+from bot.understanding.unused import WordCheck, quoted
+from bot.understanding.values import Source, fill
+from bot.understanding.values.names import items_like
+from bot.understanding.wording import frequent_words, is_known
+from protos.shared.names import Item
+from protos.shared.words import split
+
+OFFERED_MIN = 0.05
+"""A less likely command is not offered."""
+OFFERS_MAX = 2
+SEARCH_WORDS_MAX = 8
+_SENSES = {QUESTION: Sense.QUESTION, CANCEL: Sense.CANCEL}
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    chat: Chat
+    course: Course
+    text: str
+    tagged: Tagged
+    recent: Recent
+    known_words: Mapping[str, str] = field(default_factory=dict)
+    """Those of the request that it corrects."""
+
+    async def reading(
+        self, guess: Guess, name: str = "", spans: Sequence[Span] | None = None
+    ) -> Reading | None:
+        """By default, with the likeliest intent and its spans."""
+        chat, intent = self.chat, intents()[name] if name else guess.intent
+        probability = guess.probability_of(family(intent.name))
+        if not intent.templates:
+            if chat.role is Role.ANYONE and intent.name == "greeting":
+                return Reading(Sense.COMMAND, probability, command="start")
+            return Reading(Sense.REMARK, probability, intent.name, _(intent.reply)) if intent.reply else None
+        commands = chat.registry.commands
+        permitted = (each for each in intent.templates if chat.roles & commands[each.command].roles)
+        template = next(permitted, intent.templates[0])
+        command = commands[template.command]
+        if not chat.signed_in and not chat.roles & command.roles:
+            return Reading(Sense.COMMAND, probability, command="start", label=_("Sign in"))
+        if chat.role is Role.GROUP and intent.saves and command.works_in_groups:
+            return None  # a group has no cards
+        sense = _SENSES.get(family(intent.name), Sense.COMMAND)
+        reading = Reading(sense, probability, intent.name, _(intent.label), command.name)
+        if sense is Sense.QUESTION:
+            return await self._as_question(reading, guess, template)
+        if spans is None:
+            spans = self.tagged.spans(guess.request, intent.name)
+        return await self.with_values(reading, guess, template, spans)
+
+    async def offers(self, *guesses: Guess, besides: str = "") -> list[Reading]:
+        """The likely commands, each once."""
+        ranked = ((guess, *each) for guess in guesses for each in guess.request.ranked)
+        likely = {name: guess for guess, name, share in ranked if share >= OFFERED_MIN and name != besides}
+        offers: list[Reading] = []
+        for name, guess in likely.items():
+            if family(name) != QUESTION and len(offers) < OFFERS_MAX:
+                reading = await self.reading(guess, name)
+                if reading and reading.intent and reading.sense is Sense.COMMAND:
+                    offers.append(reading)
+        return offers
+
+    async def question(self, guess: Guess) -> list[Reading]:
+        """The reading that asks the tutor or searches the materials, if the user has one."""
+        reading = await self.reading(guess, QUESTION)
+        return [reading] if reading else []
+
+    def assignments_named(self, guess: Guess, intent: str) -> list[list[str]]:
+        """For each name of an assignment, the ids that fit it."""
+        items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]
+        spans = (span for span in self.tagged.spans(guess.request, intent) if span.tag == "assignment")
+        return [items_like(self.text[span.start : span.end], items) for span in spans]
+
+    def words_of(self, guess: Guess) -> str:
+        words = self.text[guess.request.start : guess.request.end]
+        return words.lstrip(",.;& \n") if guess.request.start else words
+
+    async def with_values(
+        self, reading: Reading, guess: Guess, template: Template, spans: Sequence[Span]
+    ) -> Reading:
+        """Adds the values and the unused words. The result is unclear if it would do more than was asked."""
+        intent, command = intents()[reading.intent], self.chat.registry.commands[template.command]
+        place = range(guess.request.start, guess.request.end)
+        source = Source(self.chat, self.course, self.text, self.recent, self.known_words, place)
+        filled = await fill(source, template, spans)
+        reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
+        if template.passes_message_on or any(arg.secret for arg in command.args):
+            return reading  # words beside a password may be one
+        check = WordCheck(self.text, self.course.words, intent)
+        lost = [*filled.unused, *filled.not_excluded]
+        places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
+        reading = replace(reading, unused=quoted(self.text, places))
+        if not intent.saves:
+            return reading
+        if filled.not_excluded:
+            return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
+        if guess.is_staff and not _has_audience(command, reading):
+            audience = [check.place_of(span, spans) for span in lost if _limits_audience(command, span)]
+            if unplaced := [*audience, *filter(check.names_people, places)]:
+                return _warning(reading, quoted(self.text, unplaced))
+        return reading
+
+    async def _as_question(self, reading: Reading, guess: Guess, template: Template) -> Reading | None:
+        text = self.words_of(guess)
+        if template is not intents()[reading.intent].templates[0]:
+            text, reading = await self._search_terms(text), replace(reading, label=_("Search the materials"))
+        words = dict.fromkeys(template.words, text) | template.fixed_words
+        return replace(reading, words=words) if text else None
+
+    async def _search_terms(self, text: str) -> str:
+        """A search needs all of its words, so the commonest are left out until it finds something."""
+        words = [word for word in split(text) if word.text.isalpha() and word.text not in frequent_words()]
+        del words[SEARCH_WORDS_MAX:]
+        rarest = sorted(words, key=lambda word: (is_known(word.text), -len(word.text)))
+        attempts = [
+            " ".join(text[word.start : word.end][:60] for word in words if word in rarest[:count])
+            for count in range(len(words), 0, -1)
+        ]
+        for terms in attempts:
+            if await unless_failed(self.chat.lms.materials(terms, limit=1)) != []:
+                return terms
+        return "".join(attempts[:1])
+
+
+def _has_audience(command: Command, reading: Reading) -> bool:
+    """Whether the command has the people whom it concerns, or will ask for them."""
+    asked = {name for group in intents()[reading.intent].asks for name in group}
+    return any(arg.people and (arg.required or arg.name in {*asked, *reading.words}) for arg in command.args)
+
+
+def _limits_audience(command: Command, span: Span) -> bool:
+    arg = command.arg(span.arg)
+    return arg is not None and (bool(arg.people) or arg.name in {"section", "outstanding"})
+
+
+def _refusal(words: Sequence[str]) -> Reading:
+    reply = _(
+        "I cannot make an exception (“{words}”), so nothing has changed. Please name only the people or "
+        "items that you mean, one at a time.",
+        words=", ".join(words),
+    )
+    return Reading(Sense.UNCLEAR, 1.0, label=reply)
+
+
+def _warning(reading: Reading, words: Sequence[str]) -> Reading:
+    reply = _(
+        "I could not use “{words}”, so this might concern more people than you mean. Please say it in "
+        "another way, or go on without these words.",
+        words=shorten(", ".join(words)),
+    )
+    return Reading(Sense.UNCLEAR, 1.0, label=reply, others=[replace(reading, sense=Sense.COMMAND)])
