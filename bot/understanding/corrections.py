@@ -32,7 +32,7 @@ def command_before(dialog: Dialog | None) -> str:
 
 
 async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Reading | None:
-    """None if the message is something else. An answer without words is for the command to read."""
+    """None if the message is something else."""
     if guess.intent.name == f"{CORRECTION}.command" and guess.is_sure:
         instead = "ask" if message.chat.role is Role.STUDENT else ""
         return Reading(Sense.WRONG_COMMAND, guess.probability, QUESTION, "", instead, {"to": "tutor"})
@@ -56,15 +56,15 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     )
     if reading.sense is Sense.UNCLEAR:
         return reading
-    rows = dict.fromkeys(dialog.words, "") | dict(reading.words)
-    words = {name: word for name, word in rows.items() if word != dialog.words.get(name)}
-    if not (spans or reading.unused):  # "no, the other one"
-        words = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
-    if not (words or spans):
-        return None
-    leaves_question = command.collects or (asked and asked.name not in words) or "" in words.values()
-    sense = Sense.WRONG_ITEM if corrects and words and leaves_question else Sense.ANSWER
-    return Reading(sense, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
+    if spans:
+        removed = dict.fromkeys(dialog.words.keys() - reading.words.keys(), "")
+    else:  # "no, the other one"
+        removed = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
+    words = {**reading.words, **removed}
+    # A draft takes any answer for a part of the work.
+    sense = Sense.WRONG_ITEM if corrects and command.collects and words != dialog.words else Sense.ANSWER
+    answer = Reading(sense, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
+    return answer if spans or (removed and not reading.unused) else None
 
 
 def _intent_of(dialog: Dialog) -> Intent | None:

@@ -6,6 +6,7 @@ import asyncio
 import re
 from collections.abc import Sequence
 from dataclasses import replace
+from weakref import WeakKeyDictionary
 
 from bot.arguments.titles import id_of
 from bot.chat import Chat
@@ -25,7 +26,7 @@ from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.passwords import is_password, is_unlearned, may_be_secret
 from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
-from bot.understanding.tagger.model import load_tagger
+from bot.understanding.tagger.model import Tagged, load_tagger
 from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
 
@@ -43,6 +44,7 @@ class Reader:
 
     def __init__(self, encoding: asyncio.Lock) -> None:
         self._tagger, self._encoding = load_tagger(), encoding
+        self._tagged: WeakKeyDictionary[Chat, dict[tuple[str, Situation], Tagged]] = WeakKeyDictionary()
         frequent_words()
 
     async def read(self, chat: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
@@ -55,8 +57,7 @@ class Reader:
         roles = STUDENTS if chat.role in {Role.ANYONE, Role.GROUP} else chat.roles | {chat.role}
         course, is_staff = await read_course(chat), Role.STUDENT not in roles
         situation = Situation(course.words, is_staff, command_before(dialog))
-        async with self._encoding:
-            tagged = await asyncio.to_thread(self._tagger.read, line, situation)
+        tagged = await self._tag(chat, line, situation)
         message = Message(chat, course, line, tagged, chat.recent)
         allowed = {name for name, intent in intents().items() if roles & intent.roles}
         if not may_be_secret(message, open_dialog):
@@ -67,6 +68,8 @@ class Reader:
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
         if dialog and may_correct and (correction := await correction_of(dialog, message, whole)):
             return correction
+        if _LATE_ANSWER.fullmatch(line):
+            return None
         allowed = {name for name in allowed if family(name) != CORRECTION}
         whole = _adjusted(message, Guess(tagged.whole(allowed), is_staff))
         parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
@@ -74,6 +77,14 @@ class Reader:
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:
         return await cards.card_for(chat, dialog)
+
+    async def _tag(self, chat: Chat, line: str, situation: Situation) -> Tagged:
+        """The core reads a correction once for each row of a card. A `Chat` lasts for one message."""
+        known = self._tagged.setdefault(chat, {})
+        if (line, situation) not in known:
+            async with self._encoding:
+                known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)
+        return known[line, situation]
 
 
 def _adjusted(message: Message, whole: Guess) -> Guess:
@@ -91,8 +102,6 @@ def _adjusted(message: Message, whole: Guess) -> Guess:
 async def _new_request(
     message: Message, whole: Guess, parts: Sequence[Guess], dialog: Dialog | None
 ) -> Reading | None:
-    if _LATE_ANSWER.fullmatch(message.text):
-        return None
     if not whole.is_sure and (material := id_of(message.text, message.course.materials)):
         label, others = _(intents()[MATERIALS].label), await message.question(whole)
         return Reading(Sense.COMMAND, FLOOR, MATERIALS, label, MATERIALS, {"which": material}, others=others)
