@@ -6,13 +6,13 @@ import asyncio
 import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, User
-from bot.core.dates import elapsed
+from bot.core.errors import unless_failed
 from bot.core.messages import Role
-from bot.understanding.names import Names
-from protos.shared.names import Item
+from bot.understanding.course_words import CourseWords, NameKind
 
 log = logging.getLogger(__name__)
 
@@ -21,48 +21,65 @@ SECONDS_MAX = 5.0
 
 @dataclass(frozen=True, slots=True)
 class Course:
+    """Students get only assignments and materials, so that their messages cost two reads."""
+
     assignments: Sequence[Assignment] = ()
     materials: Sequence[Material] = ()
     users: Sequence[User] = ()
-    """The people whom the user can name in a command."""
+    sections: Sequence[str] = ()
+    groups: Sequence[str] = ()
+    """The names of the groups of the course total."""
 
-    def names(self, chat: Chat) -> Names:
-        now = chat.calendar.now()
-        return Names(
-            [
-                Item(
-                    each.id,
-                    each.title,
-                    bool(each.questions),
-                    (-elapsed(each.due, now)).total_seconds(),
-                    each.rules.on_paper,
-                    each.instructions,
-                )
-                for each in self.assignments
-            ],
-            [Item(each.id, each.title) for each in self.materials],
-            {each.username: each.display_name for each in self.users},
-        )
+    @property
+    def week_titles(self) -> dict[int, str]:
+        items: list[Assignment | Material] = [*self.assignments, *self.materials]
+        places = (item.placement for item in items)
+        return {place.week: place.week_title for place in places if place.week is not None}
+
+    @property
+    def words(self) -> CourseWords:
+        names = {
+            NameKind.PERSON: [name for user in self.users for name in (user.display_name, user.username)],
+            NameKind.SECTION: self.sections,
+            NameKind.GROUP: self.groups,
+            NameKind.WEEK: list(self.week_titles.values()),
+            NameKind.ASSIGNMENT: [each.title for each in self.assignments if not each.questions],
+            NameKind.QUIZ: [each.title for each in self.assignments if each.questions],
+            NameKind.MATERIAL: [each.title for each in self.materials],
+        }
+        return _indexed(tuple((kind, tuple(texts)) for kind, texts in names.items()))
+
+
+@lru_cache(8)
+def _indexed(names: tuple[tuple[NameKind, tuple[str, ...]], ...]) -> CourseWords:
+    return CourseWords(dict(names))
 
 
 async def read_course(chat: Chat) -> Course:
     """Returns an empty course if the classroom cannot be read now. The command then reports why."""
     if not chat.signed_in:
         return Course()
-    lms = chat.lms
     try:
         async with asyncio.timeout(SECONDS_MAX):
             # Together, they share one round of messages between the nodes.
-            assignments, materials = await asyncio.gather(
-                lms.assignments(counts=False),
-                lms.materials(),
+            assignments, materials, for_staff = await asyncio.gather(
+                chat.lms.assignments(counts=False), chat.lms.materials(), _names_for_staff(chat)
             )
-            users = [] if chat.role in {Role.STUDENT, Role.GROUP} else await lms.users()
     except (LmsError, TimeoutError) as error:
         log.info("a message is read without the names of the course: %s", type(error).__name__)
         return Course()
     return Course(
         [each for each in assignments if not each.withdrawn],
         [each for each in materials if not each.withdrawn],
-        [each for each in users if Role.ADMINISTRATOR in chat.roles or each.role == Role.STUDENT.value],
+        *for_staff,
     )
+
+
+async def _names_for_staff(chat: Chat) -> tuple[list[User], list[str], list[str]]:
+    if chat.role in {Role.STUDENT, Role.GROUP}:
+        return [], [], []
+    users, sections, weights = await asyncio.gather(
+        chat.lms.users(), unless_failed(chat.lms.sections()), unless_failed(chat.lms.grade_weights())
+    )
+    groups = [group.name for group in weights.groups] if weights else []
+    return users, [section.id for section in sections or ()], groups

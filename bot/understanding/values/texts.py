@@ -1,152 +1,132 @@
-"""Values that are words of the sentence."""
+"""Texts, which stay as they were typed, and short words that a parser checks."""
 
 from __future__ import annotations
 
 import re
 from dataclasses import replace
-from itertools import pairwise
 
-from bot.understanding.address import end_of_address, latest_start_of_comment, start_of_comment
-from bot.understanding.intents import Template, family
-from bot.understanding.mentions import Kind
-from bot.understanding.model import Model
-from bot.understanding.sentence import Sentence
-from bot.understanding.values.source import Source, likeliest, value
-from bot.understanding.wording import FILLERS, wording
-from protos.shared.names_nouns import NOUNS
-from protos.shared.words import folded
+from bot.arguments.number_words import in_figures, read_number, written
+from bot.core.date_phrases import WEEKDAY_WORDS
+from bot.core.inputs import Kind
+from bot.core.meanings import Meaning, Sort
+from bot.understanding.tags import NEW, OLD, ORDER
+from bot.understanding.values.catalog import entries
+from bot.understanding.values.items import read_items
+from bot.understanding.values.names import names_like
+from bot.understanding.values.numbers import SHARES
+from bot.understanding.values.slot import Job, Slot
 
-SENT_TEXTS = frozenset({"text", "letter", "comment", "work"})
-"""The values that go to a person."""
-_FOUND_BY_MODEL = frozenset({"text", "comment", "title", "work", "subject", "partners", "username"})
-_NEW_CLAUSE = re.compile(
-    r"\w+ing|which|where|when|but|then|because|available|opens|starts|begins|closes|ends|expires|deadline"
-    r"|aber|dann|f(ä|ae?)llig|startet|beginnt|endet|schlie(ß|ss)t|abgabe|frist"
+_QUOTED = re.compile(r"""["“„]([^"“„”]+)["“”]|'([^']+)'""")
+_SHAPES = (
+    r"\d\d?(?::\d\d)? ?(?:[ap]m|uhr)|\d\d?:\d\d|noon|midnight",
+    "|".join(("today", "tomorrow", "heute", "morgen", *(day for day in WEEKDAY_WORDS if len(day) > 3))),
 )
-_TERMS = frozenset(kind.value for kind in (Kind.TITLE, Kind.TOPIC, Kind.EITHER))
-_CALLED = frozenset({"called", "named", "titled", "namens"})
-_QUOTES = "\"“”„«»'"
-
-
-def text_place(model: Model, sentence: Sentence, intent: str, template: Template) -> range:
-    """Returns the value of `Source.text`. The model only says whether there is a text, and where it is for
-    the search for other values: `address` decides what goes to a person."""
-    names = template.value_names
-    if "text" in names and (start := end_of_address(sentence)):
-        return range(start, len(sentence.text))
-    place = range(0) if names.isdisjoint(_FOUND_BY_MODEL) else model.text_place(sentence, intent)
-    if "comment" in names and (latest := latest_start_of_comment(sentence, has_points="points" in names)):
-        return range(min(latest, place.start) if place else latest, len(sentence.text))
-    if "title" in names and (place := place or _noun_as_title(sentence)):
-        return range(place.start, _end_of_title(sentence, place.stop, family(intent)))
-    return place
-
-
-def _end_of_title(sentence: Sentence, end: int, name: str) -> int:
-    """The model stops at a word of any command, as in "Midterm review". A title goes on until a mark, a
-    value, a new clause or a word of its own family `name`."""
-    for token in (each for each in sentence.tokens if each.start >= end):
-        word = token.text
-        is_wording = word in FILLERS or word in wording(name) or _NEW_CLAUSE.fullmatch(word)
-        if is_wording or not (word.isalpha() or word in _TERMS) or not sentence.text[end - 1].isalnum():
-            break
-        end = token.end
-    return end
-
-
-def _noun_as_title(sentence: Sentence) -> range:
-    """The model reads no capitals, so it takes the title in "new homework Lab report" for a kind of work."""
-    title = range(0)
-    for before, word in pairwise(sentence.tokens):
-        is_noun = before.text in NOUNS and word.text in NOUNS
-        if (is_noun or before.text in _CALLED) and (title or sentence.text[word.start].isupper()):
-            title = range(title.start or word.start, word.end)
-        elif title:
-            break
-    return title
-
-
-@value
-def find_message(source: Source) -> str:
-    return source.sentence.text
-
-
-@value
-def find_letter(source: Source) -> str:
-    """The whole message, without an address at its beginning."""
-    return _text_from(source, end_of_address(source.sentence))
-
-
-@value
-def find_text(source: Source) -> str:
-    """The message without its address, or nothing if it has no text to send: "make an announcement"."""
-    return find_letter(source) if source.text else ""
-
-
-@value
-def find_comment(source: Source) -> str:
-    """The text without the words that say which item it is about, and with how many points."""
-    sentence, before = source.sentence, source.sentence.text[: source.text.start].rstrip()
-    latest = len(before.rstrip(_QUOTES[:-1]))
-    start = start_of_comment(sentence, latest, has_points="points" in source.words) if source.text else 0
-    return _text_from(source, start) if start else find_text(source)
-
-
-def _text_from(source: Source, start: int) -> str:
-    """Returns the rest of the message. After an address, quotation marks around it are removed."""
-    source.taken.append(range(len(source.sentence.text)))
-    text = source.sentence.text[start:].strip()
-    return _unquoted(text) if start else text
 
 
 def _unquoted(text: str) -> str:
-    is_quoted = len(text) > 1 and text[0] in _QUOTES and text[-1] in _QUOTES
-    return text[1:-1].strip() if is_quoted and not set(text[1:-1]) & set(_QUOTES[:-1]) else text
+    quoted = _QUOTED.fullmatch(text)
+    return quoted[1] or quoted[2] if quoted else text
 
 
-@value
-def find_title(source: Source) -> str:
-    """The words that the model has found, which can be anywhere in the message."""
-    whole, place = source.sentence.text, source.text
-    title = _unquoted(whole[place.start : place.stop].strip().lstrip(":,").strip())
-    # A mark at the end of the message belongs to it.
-    return title + whole[place.stop :] if title and not whole[place.stop :].strip("?!. ") else title
+def message_of(job: Job) -> str:
+    """The request without the order at its beginning and its end. Values within an order belong to it."""
+    text = job.source.text
+    place = job.source.place or range(len(text))
+    start, end = place.start, place.stop
+    orders = job.tagged(ORDER)
+    values = {at for span in job.spans for at in range(span.start, span.end)}
+
+    def free_words(first: int, last: int) -> int:
+        return len(re.findall(r"\w+", "".join(text[at] for at in range(first, last) if at not in values)))
+
+    for span in orders:
+        if free_words(start, span.start) < min(3, max(1, free_words(span.end, end))):
+            start = span.end
+    for span in reversed(orders):
+        if span.start >= start and free_words(span.end, end) < 3:
+            end = span.start
+    message = text[start:end].strip()
+    if start > place.start:
+        message = re.sub(r"^(?:[:,.?!]|[-–—](?=\s))\s*", "", message)
+    return _unquoted(message.rstrip(", ")) if orders else message
 
 
-@value
-def find_work(source: Source) -> str:
-    """The text to hand in. It has to follow a colon, so that no remark is handed in."""
-    head, colon, rest = source.sentence.text.partition(":")
-    return rest.strip() if source.text and colon and source.text.start >= len(head) else ""
+async def read_text(slot: Slot) -> list[str]:
+    if slot.has("topic", "student", "date") and slot.subject:
+        # It describes a second item, such as the thread to merge with.
+        return await read_items(replace(slot, meaning=Meaning(Sort.ITEM, letters=slot.subject[0])))
+    spans = slot.take("")
+    pieces = [_unquoted(slot.word(span)) for span in spans]
+    if slot.arg.kind is not Kind.TEXT and len(set(pieces)) > 1:
+        return pieces
+    text = " ".join(dict.fromkeys(pieces))
+    if len(spans) > 1 and not any(spans[0].end <= other.start < spans[-1].start for other in slot.job.spans if other not in spans):
+        text = slot.job.source.text[spans[0].start : spans[-1].end]
+    if more := slot.words("more", "number"):
+        text = text or slot.row.get(slot.arg.name) or await _present_text(slot)
+        if slot.meaning.letters and not text:
+            return slot.give_up()
+        separator = "\n" if slot.has("more") and slot.arg.kind is Kind.TEXT else " "
+        text = separator.join([text, *(_unquoted(each) for each in more if each not in text)]).strip()
+    return [text]
 
 
-@value
-def find_subject(source: Source) -> str:
-    anywhere = replace(source, text=range(0))
-    if found := likeliest(source.mentions(Kind.MATERIAL)) or likeliest(anywhere.mentions(Kind.MATERIAL)):
-        source.take(*(each for each in anywhere.mentions(Kind.MATERIAL) if each.value == found))
-        return next((each.title for each in source.course.materials if each.id == found), "")
-    return find_title(source).rstrip("?!. ")
+async def _present_text(slot: Slot) -> str:
+    own = [entry.text for entry in await entries(slot, slot.meaning.letters) if entry.id == slot.subject]
+    return await slot.current() or "".join(own)
 
 
-@value
-def find_partners(source: Source) -> str:
-    return re.sub(r" (?:and|und|&) ", ", ", find_subject(source))
+async def edited_text(slot: Slot) -> str:
+    """The text with the `new` words in the place of the `old` ones. Empty if that place is not certain."""
+    olds, news = ([_unquoted(slot.typed(span)) for span in slot.job.tagged(tag)] for tag in (OLD, NEW))
+    text = await _present_text(slot)
+    if not text and slot.meaning.separator and len(olds) == 1 >= len(news):
+        return slot.meaning.separator.join((olds[0], "".join(news))).strip()
+    patterns = [*map(re.escape, olds)] or [*map(_shape_of, news)]
+    if news and len(news) != len(patterns):
+        return ""
+    for pattern, new in zip(patterns, news or [""] * len(patterns), strict=True):
+        pieces = re.split(rf"(?<!\w)(?:{pattern})(?!\w){'' if new else ' ?'}", text, flags=re.IGNORECASE)
+        if len(pieces) < 2 or (len(pieces) > 2 and not olds):
+            return ""
+        text = new.join(pieces)
+    return text.strip()
 
 
-@value
-def find_username(source: Source) -> str:
-    name = find_subject(source)
-    return "" if " " in name else name
+def _shape_of(new: str) -> str:
+    """A pattern for the words that these replace: a time, a day, or the same words with another number."""
+    numbered = re.sub(r"\w*\d\w*", lambda _found: r"\w*\d\w*", re.escape(new))
+    return next((shape for shape in _SHAPES if re.fullmatch(shape, new, re.IGNORECASE)), numbered)
 
 
-@value
-async def find_keywords(source: Source) -> str:
-    """A search needs all of its words, so everyday words are left out until it finds something."""
-    words = source.unknown_words()
-    rarest = sorted(words, key=lambda word: (source.vocabulary.is_word(folded(word)), -len(word)))
-    for count in range(len(words), 0, -1):
-        kept = " ".join(word for word in words if word in rarest[:count])
-        if await source.chat.lms.materials(kept, limit=1):
-            return kept
-    return " ".join(words)
+def _accepted(slot: Slot, typed: str) -> str:
+    number = read_number(typed)
+    labels = {word: f"{word} {label}" for word, label in slot.arg.declared_input.choices}
+    choices = names_like(typed, labels)
+    forms = [typed, in_figures(typed), SHARES.get(typed, ""), "" if number is None else written(number)]
+    return next(filter(slot.arg.takes, filter(None, forms)), choices[0] if len(choices) == 1 else typed)
+
+
+async def read_word(slot: Slot) -> list[str]:
+    words = list(dict.fromkeys(_accepted(slot, word) for word in slot.words("", "word")))
+    is_contradiction = len(words) > 1 and slot.arg.kind in {Kind.CHOICE, Kind.SWITCH} and not slot.job.command.aside
+    return slot.give_up() if is_contradiction else words
+
+
+async def read_list(slot: Slot) -> list[str]:
+    """Choices join the present ones. Other words replace them, unless they are marked as a change."""
+    separator, added = slot.meaning.separator, slot.words("", "more")
+    removed = slot.words("remove")
+    if slot.earlier:
+        removed += map(slot.typed, slot.job.tagged(OLD))
+    keeps = removed or slot.has("more") or all(span.fixed for span in slot.spans)
+    start = await slot.current() if keeps else ""
+    for whole in {"all", slot.arg.none_word}.intersection(span.fixed for span in slot.spans):
+        start, added = whole, [each for each in added if each != whole]
+        if not (added or removed):
+            return [whole]
+    parsed = slot.arg.parse(start) if start and slot.arg.takes(start) else start
+    members = [each.strip() for each in (parsed.split(separator.strip(" ")) if isinstance(parsed, str) else parsed)]
+    gone = {each for word in removed for each in names_like(word, {name: name for name in members})}
+    kept = [each for each in members if each and each not in gone]
+    return [separator.join(dict.fromkeys([*kept, *added])) or slot.arg.none_word]

@@ -1,0 +1,72 @@
+"""How an argument says what its value means, so that it can be read from a sentence."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum, auto
+
+
+class Sort(Enum):
+    """Each has one reader in `bot.understanding.values`."""
+
+    TEXT = auto()
+    WORD = auto()
+    """A choice, or another short value that the parser checks."""
+    LIST = auto()
+    SEARCH = auto()
+    """A part of a person's name."""
+    NUMBER = auto()
+    RANGE = auto()
+    FACTOR = auto()
+    GRADE = auto()
+    """A letter or a percentage."""
+    MARKS = auto()
+    """The points for a piece of work."""
+    SIGNED_POINTS = auto()
+    DATE = auto()
+    DAYS = auto()
+    TIME = auto()
+    HOURS = auto()
+    ZONE = auto()
+    ITEM = auto()
+    WEEK = auto()
+    TOPIC = auto()
+    """A week, or any other words."""
+    TERM = auto()
+    PEOPLE = auto()
+    NEW_NAME = auto()
+    SECTION = auto()
+    TEAMS = auto()
+    PENALTY = auto()
+    NAMED_NUMBERS = auto()
+    """Rows of a name and a number, such as a rubric."""
+    GROUPS = auto()
+    RULES = auto()
+    COLUMNS = auto()
+
+
+class Unit(Enum):
+    """A unit of time has its seconds as the value."""
+
+    MEGABYTES = 0
+    SECONDS = 1
+    MINUTES = 60
+    DAYS = 24 * 60 * 60
+
+
+@dataclass(frozen=True, slots=True)
+class Meaning:
+    """Texts, choices, numbers without a unit, dates, ids and people need none."""
+
+    sort: Sort
+    unit: Unit | None = None
+    letters: str = ""
+    """Those of the ids that it takes besides other words. For a text: of the items whose text it replaces."""
+    separator: str = ""
+    """It takes several values, with this between them."""
+    counts_from: str = ""
+    """The argument from whose date a period counts, if this one has no value yet."""
+    default: str = ""
+    """The reference that a sentence without this value means, such as "latest"."""
+    unclear_word: str = ""
+    """The value that makes the command ask."""

@@ -1,0 +1,216 @@
+"""Dates and times. What the parser refuses is passed on, so that the command says why."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date, datetime, time, timedelta
+from functools import cache
+from zoneinfo import available_timezones
+
+from bot import arguments
+from bot.arguments.days import BY, day_of
+from bot.arguments.loose_dates import LooseDate, read_shift, read_stretch, read_time
+from bot.arguments.number_words import read_period
+from bot.core.command import BadValue
+from bot.core.inputs import Kind
+from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.understanding.values.names import names_like
+from bot.understanding.values.slot import Slot
+
+_DAY = timedelta(days=1)
+
+
+def _today(slot: Slot) -> date:
+    return day_of(slot.chat.calendar.now(), slot.chat.calendar)
+
+
+def _moment(slot: Slot, words: str) -> datetime | None:
+    with suppress(BadValue):
+        return slot.chat.calendar.parse_any(words)
+    return None
+
+
+async def _stored(slot: Slot) -> datetime | None:
+    """The date that the command would replace, for the target of this row."""
+    client, subject = slot.chat.lms, slot.subject
+    if slot.job.command.present:
+        return _moment(slot, await slot.stored())
+    if arguments.is_item_id(subject, "P"):
+        return (await client.scheduled_item(subject)).at
+    if arguments.is_item_id(subject, "Q"):
+        request = (await client.thread(subject)).time_request
+        return request.current_due if request else None
+    if (assignment := slot.assignment) is None:
+        return None
+    if slot.arg.named and slot.arg.name in ASSIGNMENT_SETTINGS.names:
+        return _moment(slot, ASSIGNMENT_SETTINGS[slot.arg.name].typed(assignment.content, slot.chat.calendar))
+    whose = next((slot.row.get(arg.name, "") for arg in slot.job.command.args if arg.people), "")
+    if any(user.username == whose for user in slot.course.users):
+        return (await client.assignment_for(assignment.id, whose)).due
+    return next((each.due for each in assignment.section_dues if each.section == whose), assignment.due)
+
+
+async def _anchor(slot: Slot) -> datetime | None:
+    name = slot.meaning.counts_from
+    return _moment(slot, slot.row.get(name) or await slot.stored(name)) if name else None
+
+
+def _moved(slot: Slot, start: datetime | None, period: timedelta | None) -> list[str]:
+    if start is None or period is None:
+        return slot.give_up()
+    # In the course's zone, so that the time of day stays when summer time begins or ends.
+    calendar = slot.chat.calendar
+    return [calendar.canonical(start.astimezone(calendar.course_zone) + period)]
+
+
+async def read_date(slot: Slot) -> list[str]:
+    now = slot.chat.calendar.now()
+    is_past = slot.arg.takes("-7d") and not slot.arg.takes("+7d")
+    is_earlier = slot.one("direction") == "earlier"
+    said = list(dict.fromkeys(slot.typed(span) for span in slot.take("", "more") if not span.fixed))
+    if not said:
+        return await _implied(slot, is_past=is_past)
+    # In "two more days, until Friday", the date says it exactly.
+    periods = [words for words in said if read_period(words) is not None]
+    words = " ".join(each for each in said if each not in periods)
+    loose = LooseDate.of(words)
+    if (shift := read_shift(words)) is not None and shift % _DAY:
+        return _moved(slot, now, shift)
+    if periods and not loose.day:
+        if len(periods) > 1 or (period := read_period(periods[0])) is None:
+            return slot.give_up()
+        start = now if is_past else await _start_of_period(slot, is_earlier=is_earlier)
+        moved = _moved(slot, start, -period if is_past or is_earlier else period)
+        if not (moved and words):
+            return moved
+        loose = replace(loose, day=moved[0].split()[0])
+    if is_past:
+        return [_past(slot, loose)]
+    return [await _coming(slot, loose, is_earlier=is_earlier)]
+
+
+async def _implied(slot: Slot, *, is_past: bool) -> list[str]:
+    if after := slot.one("after"):
+        return _moved(slot, await _anchor(slot), timedelta() if after == "0" else read_period(after))
+    match slot.one("word"):
+        case "due":
+            due = await _stored(slot)
+            return _moved(slot, due and min(due, slot.chat.calendar.now()), timedelta())
+        case "now":
+            return _moved(slot, slot.chat.calendar.now(), timedelta()) if is_past else []
+    return [slot.one()] if slot.has("") else slot.give_up()
+
+
+async def _start_of_period(slot: Slot, *, is_earlier: bool) -> datetime | None:
+    """None if the item is not known yet, whose date it would be."""
+    on_card = _moment(slot, slot.earlier)
+    if on_card and (is_earlier or slot.has("more")):
+        return on_card
+    if slot.meaning.counts_from_now and not slot.has("more"):
+        return slot.chat.calendar.now()
+    if start := await _stored(slot) or await _anchor(slot) or on_card:
+        return start
+    has_item = any(arg.choices and arg.required and not arg.rest for arg in slot.job.command.args[:1])
+    return None if is_earlier or has_item else slot.chat.calendar.now()
+
+
+def _past(slot: Slot, said: LooseDate) -> str:
+    day, _space, at = slot.earlier.partition(" ")
+    day = said.plain_day(_today(slot), back=True) or day or "today"
+    if slot.arg.kind is Kind.DAY or not (said.time or slot.arg.required):
+        return day  # "since this morning"
+    return f"{day} {said.plain_time(at if ':' in at else '')} {said.zone}".strip()
+
+
+async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
+    """A correction of the day keeps the time, and one of the time keeps the day."""
+    calendar, today = slot.chat.calendar, _today(slot)
+    now, on_card = calendar.now(), _moment(slot, slot.earlier)
+    is_open = said.is_weekday or not said.day or said.plain_day(today, back=False) != said.day
+    stored = await _stored(slot) if is_open and not slot.meaning.counts_from_now else None
+    anchor = await _anchor(slot) if is_open else None
+    start = max(now, stored or anchor or now)
+    usual_time = slot.arg.declared_input.time
+    if usual_time and not said.time and said.part_of_day in {"morning", "früh"}:
+        said = replace(said, time=usual_time)
+    at = said.plain_time(calendar.on_clock(on_card).split()[1] if on_card else usual_time)
+    # "The 20th" is the one that is nearest to the present date.
+    day = said.plain_day(today, back=False, start=max(today, day_of(on_card or start, calendar) - 14 * _DAY))
+    if not day and slot.earlier and not on_card:
+        day = LooseDate.of(slot.earlier).day
+    if not day:
+        day = str(day_of(on_card or start, calendar))
+        if not (on_card or stored) and (moment := _moment(slot, f"{day} {at}")) and moment <= start:
+            day = str(day_of(start, calendar) + _DAY)
+    words = " ".join(filter(None, (day, at, said.zone)))
+    if said.is_weekday and (stored or anchor):
+        after = (stored or anchor or now).astimezone(calendar.zone)
+        if is_earlier:
+            after = (after - 8 * _DAY).replace(hour=23, minute=59)
+        elif stored and not said.time:
+            after = after.replace(hour=23, minute=59)
+        calendar = replace(calendar, now=lambda: max(after, now))
+    try:
+        return calendar.canonical(calendar.parse_any(words))
+    except BadValue:
+        return words
+
+
+def days_meant(slot: Slot, typed: str) -> set[date]:
+    """The days by which an item can be described. "Friday" is the last one and the next one."""
+    calendar, today, said = slot.chat.calendar, _today(slot), LooseDate.of(typed)
+    if ends := read_stretch(said.day, today):
+        return {ends[0] + count * _DAY for count in range((ends[1] - ends[0]).days + 1)}
+    days = set()
+    for back, parse in (True, calendar.parse_since), (False, calendar.parse_any):
+        with suppress(BadValue):
+            days.add(day_of(parse(said.plain_day(today, back=back) or "today"), calendar))
+    return days
+
+
+async def read_days(slot: Slot) -> list[str]:
+    found, today = [], _today(slot)
+    for typed in slot.words(""):
+        said = LooseDate.of(typed)
+        is_limit = typed.lower().startswith((BY, "before ", "until ", "til", "bis ", "vor "))
+        if slot.arg.takes(typed):
+            found.append(typed)
+        elif ends := read_stretch(said.day, today):
+            found.append(f"{today if is_limit else ends[0]} - {ends[1]}")
+        else:
+            found.append(BY * is_limit + (said.plain_day(today, back=False) or typed))
+    return found
+
+
+def _on_clock(typed: str) -> str:
+    at = read_time(typed)
+    return typed if at is None else f"{at:%H:%M}"
+
+
+async def read_time_of_day(slot: Slot) -> list[str]:
+    return [_on_clock(slot.one())]
+
+
+async def read_hours(slot: Slot) -> list[str]:
+    """An end that is not said stays as it is. "From 10 to 7" begins in the evening."""
+    begin, _dash, end = (slot.one() or await slot.current()).partition("-")
+    first, last = slot.one("from"), slot.one("until") or end
+    at, until = read_time(first), read_time(last)
+    if at and re.fullmatch(r"[1-9]\d?(?::\d\d)?", first) and (until or time()) <= at < time(13):
+        first = f"{(at.hour + 12) % 24}:{at.minute:02}"
+    return [f"{_on_clock(first or begin)}-{_on_clock(last)}"]
+
+
+@cache
+def _cities() -> dict[str, str]:
+    return {name.rpartition("/")[2]: name for name in sorted(available_timezones(), reverse=True) if "/" in name}
+
+
+async def read_zone(slot: Slot) -> list[str]:
+    typed = slot.one()
+    if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
+        return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
+    found = [] if slot.arg.takes(typed) or len(typed) < 4 else names_like(typed, {name: city for city, name in _cities().items()})
+    return found if len(found) == 1 else [typed]

@@ -1,0 +1,157 @@
+"""Reads all arguments of a request, and accounts for every span."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from bot.client import LmsError
+from bot.core.command import Arg, BadValue
+from bot.core.inputs import Kind
+from bot.core.meanings import Meaning, Sort
+from bot.understanding.intents import Template
+from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
+from bot.understanding.values.clauses import clauses
+from bot.understanding.values.readers import READERS, TARGETS, meaning_of
+from bot.understanding.values.slot import Job, Row, Slot, Source
+from bot.understanding.values.texts import edited_text, message_of
+from protos.limits import CHOSEN_STUDENTS_MAX
+
+log = logging.getLogger(__name__)
+
+MESSAGE = "{message}"
+ROWS_MAX = CHOSEN_STUDENTS_MAX
+
+
+@dataclass(frozen=True, slots=True)
+class Filled:
+    rows: tuple[Row, ...]
+    """The words by argument: one row, or one for each target that the command cannot take together."""
+    unused: tuple[Span, ...] = ()
+    """The spans that gave no value."""
+    not_excluded: tuple[Span, ...] = ()
+    """The `except` spans that were not subtracted. The rows may include what they name."""
+
+
+async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
+    """Saves nothing. The command asks for what is missing or unclear."""
+    command = source.chat.registry.commands[template.command]
+    job = Job(source, command, sorted(spans, key=lambda span: span.start), _read_rows)
+    job.taken.update(job.tagged(ORDER))
+    start = {name: word for name, word in template.words.items() if not word.startswith("{")}
+    if not source.words and (message := message_of(job)):
+        start |= {name: message for name, word in template.words.items() if word == MESSAGE}
+    rows = await _read_rows(job, start | dict(source.words))
+    for row in rows:
+        await _edit_text(job, row)
+        await _drop_implied(job, row)
+    return Filled(
+        tuple(_together(job, rows)),
+        tuple(span for span in job.unused if span.arg != EXCEPT),
+        tuple(span for span in job.unused if span.arg == EXCEPT),
+    )
+
+
+def _sayable(job: Job) -> list[Arg]:
+    return [arg for arg in job.command.args if not (arg.secret or arg.files)]
+
+
+async def _read_rows(job: Job, start: Row) -> list[Row]:
+    meanings = {arg.name: meaning_of(arg) for arg in _sayable(job)}
+
+    def order(arg: Arg) -> int:
+        meaning = meanings[arg.name]
+        return TARGETS.index(meaning.sort) if meaning.sort in TARGETS else len(TARGETS) + bool(meaning.counts_from)
+
+    found = []
+    for clause in clauses([span for span in job.spans if span.arg in meanings], meanings):
+        rows = [dict(start)]
+        for arg in sorted(_sayable(job), key=order):
+            spans = [span for span in clause if span.arg == arg.name]
+            slots = [Slot(job, arg, meanings[arg.name], spans, row) for row in rows]
+            rows = [row for slot in slots for row in await _rows_with(slot)]
+            if len(rows) > ROWS_MAX:
+                job.failed.update(job.spans)
+                return [dict(start)]
+        found += rows
+    return found
+
+
+async def _rows_with(slot: Slot) -> list[Row]:
+    """The slot's row, once for each of its values. A value that was corrected in vain is removed."""
+    job, name = slot.job, slot.arg.name
+    if slot.arg.is_date and slot.arg.is_date(slot.row):
+        slot = replace(slot, meaning=Meaning(Sort.DATE))
+    may_shrink = READERS[slot.meaning.sort].subtracts and (job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD)))
+    if not (slot.spans or may_shrink or slot.meaning.is_last_question):
+        return [dict(slot.row)]
+    try:
+        words = await _words(slot)
+    except (BadValue, LmsError) as error:
+        log.info("no value for %s: %s", name, type(error).__name__)
+        slot.give_up()
+        words = slot.unclear() if slot.meaning.sort in TARGETS else []
+    others = {key: word for key, word in slot.row.items() if key != name or not slot.spans}
+    return [others | {name: word} for word in dict.fromkeys(words) if word] or [others]
+
+
+async def _words(slot: Slot) -> list[str]:
+    reader, sort = READERS[slot.meaning.sort], slot.meaning.sort
+    resolved = reader.references.split()
+    if sort in TARGETS and not all(map(reader.reads, slot.spans)):
+        return slot.unclear()
+    unknown = REFERENCES.difference(resolved, ("all",))
+    if sort is not Sort.WORD and any(span.fixed in unknown and not span.part for span in slot.spans):
+        return slot.unclear() if sort in TARGETS else [slot.earlier]
+    is_fixed = all(span.fixed and not span.part and span.fixed not in resolved for span in slot.spans)
+    may_subtract = reader.subtracts and slot.job.tagged(EXCEPT)
+    if slot.spans and is_fixed and sort not in {Sort.LIST, Sort.WORD} and not may_subtract:
+        return [slot.one()]
+    return await reader.read(slot)
+
+
+async def _edit_text(job: Job, row: Row) -> None:
+    """`old` and `new` change a text. Beside another value, `old` only says what that replaces."""
+    olds, news = job.tagged(OLD), job.tagged(NEW)
+    said = {span.arg for span in job.spans}
+    has_value = any(
+        arg.name in said and not arg.replaced_by and (job.source.words or meaning_of(arg).sort not in TARGETS)
+        for arg in _sayable(job)
+    )
+    if not news and (has_value or not olds):
+        job.taken.update(olds)
+        return
+    texts = [arg for arg in _sayable(job) if meaning_of(arg).sort is Sort.TEXT and arg.name not in said]
+    chosen = [arg for arg in texts if arg.name in row.values()]
+    for arg in chosen or sorted(texts, key=lambda arg: arg.kind is not Kind.TEXT):
+        if text := await edited_text(Slot(job, arg, meaning_of(arg), (), row)):
+            row[arg.name] = text
+            job.taken.update(olds, news)
+            return
+    if not news and not job.source.words:
+        job.taken.update(olds)
+
+
+async def _drop_implied(job: Job, row: Row) -> None:
+    """Drops a word that only makes the command ask for values which the row has."""
+    for arg in job.command.args:
+        if row.get(arg.name) in arg.replaced_by and row[arg.name] in row:
+            del row[arg.name]
+    fields = {arg.name for arg in job.command.fields if not arg.required}
+    others = {arg.name for arg in job.command.args if not (arg.label or arg.required)}
+    if fields & row.keys() and others & row.keys() and (present := await job.present(row)):
+        for name in present.implied:
+            row.pop(name, None)
+
+
+def _together(job: Job, rows: list[Row]) -> list[Row]:
+    """Joins the rows that differ only in a student, if the command takes a list."""
+    name = next((arg.name for arg in job.command.args if arg.people and arg.people.with_commas), "")
+    joined: dict[frozenset[tuple[str, str]], Row] = {}
+    for row in rows:
+        can_join = name in row and row[name] not in job.source.course.sections
+        first = joined.setdefault(frozenset((row | {name: ""} if can_join else row).items()), row)
+        if can_join and row[name] not in (first[name], *first[name].split(",")):
+            first[name] += f",{row[name]}"
+    return list(joined.values())

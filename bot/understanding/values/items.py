@@ -1,0 +1,283 @@
+"""Items by their id, their title, a reference such as "the other one", or a description."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot import arguments
+from bot.arguments.all_assignments import ALL
+from bot.arguments.days import day_of
+from bot.arguments.number_words import read_position
+from bot.arguments.weeks import week_named
+from bot.core.dates import elapsed
+from bot.core.messages import Role
+from bot.understanding.tags import EXCEPT, REFERENCES, Span
+from bot.understanding.values import names
+from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
+from bot.understanding.values.dates import days_meant
+from bot.understanding.values.people import full_names, people_in, without_excluded
+from bot.understanding.values.slot import Slot, records
+from bot.understanding.values.weeks import week_number
+from protos.shared.name_search import called
+from protos.shared.names import Item, is_of_kind
+from protos.shared.names_nouns import GENERAL, KINDS, NOUNS
+from protos.shared.words import split
+
+DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind")
+
+
+async def read_items(slot: Slot) -> list[str]:
+    letters = slot.meaning.letters
+    if "S" in letters and (slot.has("student") or (slot.has("assignment") and _names_work(slot))):
+        return await _work(slot)
+    spans = slot.take("", "position", *DESCRIPTIONS)
+    if not spans:
+        return await _without_excluded(slot, [slot.earlier]) if slot.earlier else []
+    groups = [[span for (span,) in record.values()] for record in records(spans)]
+    parts = [span.part for span in spans]
+    shared = [span for span in spans if span.part in DESCRIPTIONS and parts.count(span.part) == 1]
+    found = []
+    for group in groups:
+        own = await _described(replace(slot, spans=list(dict.fromkeys((*group, *shared)))))
+        if not own and len(groups) > 1:
+            slot.give_up(group)
+        found += own
+    return await _without_excluded(slot, found)
+
+
+def _names_work(slot: Slot) -> bool:
+    """Whether an assignment alone is only a part of the value."""
+    return bool(slot.arg.people) or "A" not in slot.meaning.letters or slot.earlier.startswith("S")
+
+
+async def _described(slot: Slot) -> list[str]:
+    """The slot has the spans for one item, or for all of a kind."""
+    letters, first = slot.meaning.letters, slot.spans[0]
+    is_all = any(span.fixed == "all" for span in slot.spans)
+    takes_words = slot.arg.takes("any words")
+    if len(slot.spans) == 1 and (word := await _plain_word(slot, first)) is not None:
+        return [word]
+    found = await entries(slot, "S" if slot.arg.people else letters)
+    ids = [entry.id for entry in found]
+    # References come last, because "the latest" is the latest of those that fit.
+    for span in sorted(slot.spans, key=lambda span: span.part not in DESCRIPTIONS):
+        ids = await _fitting(slot, span, [entry for entry in found if entry.id in ids])
+    if is_all:
+        offered = await slot.choices() if slot.arg.choices else ids
+        return [each for each in ids if each in offered] or slot.give_up()
+    if len(ids := await _narrowed(slot, ids)) == 1:
+        return ids
+    said = [span for span in slot.spans if not span.fixed and span.part in {"", "material", "assignment", "topic"}]
+    if takes_words:
+        return await _search_words(slot, said)
+    if said and said[0].part != "topic" and set(letters) & set("AM") and not slot.meaning.unclear_word:
+        typed = slot.typed(said[0])
+        if not ids or len(called(typed, {entry.id: entry.text for entry in found})) > 1:
+            return [typed]  # the command says that there is none, or asks which
+    if not ids:
+        slot.give_up(span for span in slot.spans if not span.fixed)
+    return slot.unclear()
+
+
+async def _plain_word(slot: Slot, span: Span) -> str | None:
+    """The value, if it needs no list. An unknown id counts: the command then says so."""
+    if span.fixed == "all" and not slot.job.tagged(EXCEPT) and not _kinds_in(slot.typed(span)) - GENERAL:
+        return next(filter(slot.arg.takes, (ALL, "all")), None if slot.arg.required else "")
+    if span.fixed:
+        return None if span.part or span.fixed in REFERENCES else span.fixed
+    typed = slot.typed(span)
+    if arguments.is_item_id(arguments.plain_id(typed), slot.meaning.letters):
+        return arguments.plain_id(typed)
+    if slot.arg.takes("any words"):
+        if span.part == "week" or week_named(typed) is not None:
+            return (await _search_words(replace(slot, spans=[replace(span, tag=f"{span.arg}.week")]), [span]))[0]
+        if span.part == "topic" and "M" in slot.meaning.letters:
+            found = await slot.chat.lms.materials(typed, limit=2)
+            return found[0].id if len(found) == 1 else None
+    return None
+
+
+async def _search_words(slot: Slot, said: Sequence[Span]) -> list[str]:
+    if slot.has("week") and (week := await week_number(slot, slot.one("week"))) is not None:
+        return [f"week {week}"]
+    said = [span for span in said if span.part == "topic"] or said
+    slot.give_up(span for span in slot.spans if span.part in {"date", "week", "position"} or not said)
+    return [" ".join(map(slot.typed, said))]
+
+
+async def _narrowed(slot: Slot, ids: list[str]) -> list[str]:
+    """Of several, those that the command can act on, and then the one that the conversation is about."""
+    if len(ids) < 2:
+        return ids
+    offered = await slot.choices()
+    ids = [each for each in ids if each in offered] or ids
+    shown = [each for each in slot.recent.items if each[0] == ids[0][0]]
+    return shown if len(shown) == 1 and shown[0] in ids and not slot.earlier else ids
+
+
+async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
+    typed = slot.typed(span)
+    texts = {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found}
+    match span.part:
+        case "student":
+            return _of_person(slot, span, found)
+        case "assignment":
+            wanted = await assignments_in(slot, span)
+            unbound = {entry.id: texts[entry.id] for entry in found if not entry.assignment and entry.id[0] != "M"}
+            return [entry.id for entry in found if entry.assignment in wanted] or names.names_like(typed, unbound)
+        case "topic":
+            return names.texts_about(typed, texts)
+        case "date":
+            days = days_meant(slot, typed)
+            return [entry.id for entry in found if entry.date and day_of(entry.date, slot.chat.calendar) in days]
+        case "week":
+            week = await week_number(slot, typed)
+            return [entry.id for entry in found if week is not None and entry.week == week]
+        case "kind":
+            return [entry.id for entry in found if entry.kind == span.fixed]
+        case "position":
+            listed = [each for each in slot.recent.items if each in texts]
+            listed = listed or [each for each in await slot.choices() if each in texts]
+            at = read_position(typed, len(listed))
+            return [] if at is None else [listed[at]]
+    if span.fixed:
+        return await _referred(slot, span, found)
+    letters = "M" if span.part == "material" else slot.meaning.letters
+    if set(letters) & set("AM"):
+        return [each for each in titled(slot, typed, letters) if each in texts]
+    return [each for each in texts if each == arguments.plain_id(typed)] or names.names_like(typed, texts)
+
+
+def _of_person(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
+    known = full_names(slot)
+    wanted = [known[each] for each in people_in(slot, span) if each in known]
+    people = {entry.id: entry.person for entry in found if entry.person}
+    if wanted:
+        return [key for key, person in people.items() if any(called(name, {key: person}) for name in wanted)]
+    return [] if span.fixed else names.people_like(slot.typed(span), people)
+
+
+def _items(slot: Slot) -> list[Item]:
+    now = slot.chat.calendar.now()
+    return [
+        Item(each.id, each.title, bool(each.questions), elapsed(now, each.due).total_seconds(), each.rules.on_paper, each.instructions)
+        for each in slot.course.assignments
+    ]
+
+
+def titled(slot: Slot, typed: str, letters: str = "A") -> list[str]:
+    """The assignments or materials that the words name."""
+    if arguments.is_item_id(arguments.plain_id(typed), letters):
+        return [arguments.plain_id(typed)]
+    lists = {"A": _items(slot), "M": [Item(each.id, each.title) for each in slot.course.materials]}
+    return [each for letter in letters if letter in lists for each in names.items_like(typed, lists[letter])]
+
+
+async def assignments_in(slot: Slot, span: Span) -> list[str]:
+    if span.fixed:
+        return await _referred(slot, span, await entries(slot, "A"))
+    return titled(slot, slot.typed(span))
+
+
+def _kinds_in(typed: str) -> set[str]:
+    return {KINDS[word.text] for word in split(typed) if word.text in NOUNS}
+
+
+async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
+    """A noun in the span narrows the reference: "the other lab", "all quizzes"."""
+    kinds = _kinds_in(slot.typed(span)) - {"assignment"}
+    others = {item.id for item in _items(slot) if not all(is_of_kind(item, kind) for kind in kinds)}
+    ids = [entry.id for entry in found if entry.id not in others]
+    earlier = [each for each in slot.earlier.split() if each in ids]
+    shown = [each for each in slot.recent.items if each in ids]
+    if span.fixed == "that":
+        return earlier or shown or (ids if kinds else await _default(slot))
+    if span.fixed == "other":
+        rest = [each for each in ids if each not in (earlier or shown[:1])]
+        return [each for each in rest if each in shown] or rest
+    if span.fixed == "all":
+        return ids
+    if span.fixed == "latest" and len(slot.spans) == 1 and (own := await _default(slot)):
+        return own
+    offered, now = set(await slot.choices()).intersection(ids) or set(ids), slot.chat.calendar.now()
+    ordered = sorted((entry for entry in found if entry.id in offered), key=lambda entry: (entry.date or now, arguments.number_of(entry.id)))
+    past = [entry.id for entry in ordered if (entry.date or now) <= now]
+    coming = [entry.id for entry in ordered if entry.id not in past]
+    if span.fixed == "next":
+        return coming[:1] or [each for each in past if each[0] not in "AM"][:1]
+    return past[-1:] or sorted(coming, key=arguments.number_of)[-1:]
+
+
+async def _default(slot: Slot) -> list[str]:
+    """The user's last question, if the argument is about that by default."""
+    if not slot.meaning.is_last_question:
+        return []
+    if slot.chat.role is Role.GROUP:
+        return [entry.id for entry in await entries(slot, "Q")][:1]
+    latest = await slot.chat.lms.latest_own_thread() if slot.chat.role is Role.STUDENT else None
+    return [latest.id] if latest else []
+
+
+async def read_item_or_default(slot: Slot) -> list[str]:
+    if slot.spans or slot.earlier or not slot.meaning.is_last_question:
+        return await read_items(slot)
+    shown = [each for each in slot.recent.items if each.startswith("Q")]
+    return shown if len(shown) == 1 else await _default(slot)
+
+
+async def _without_excluded(slot: Slot, ids: list[str]) -> list[str]:
+    for span in slot.job.tagged(EXCEPT):
+        found = [entry for entry in await entries(slot, slot.meaning.letters) if entry.id in ids]
+        named = titled(slot, slot.typed(span), f"A{slot.meaning.letters}")
+        left_out = _of_person(slot, span, found) or [entry.id for entry in found if entry.id in named or entry.assignment in named]
+        if left_out and len(left_out) < len(ids):
+            ids = [each for each in ids if each not in left_out]
+            slot.job.taken.add(span)
+    return ids
+
+
+async def _work(slot: Slot) -> list[str]:
+    """Submissions by student and assignment. A correction of one keeps the other."""
+    assignment, student = await work_parts(slot, slot.earlier)
+    students = [each for span in slot.take("student") for each in people_in(slot, span, or_typed=True)]
+    students = without_excluded(slot, students) if slot.has("student") else [student]
+    slot.job.taken.update(span for span in slot.spans if not span.part and span.fixed)
+    fits = [await assignments_in(slot, span) for span in slot.take("assignment")]
+    if not all(fits):
+        return slot.give_up() or slot.unclear()
+    found = []
+    for ids in fits or [[assignment] if assignment else []]:
+        for student in students or [""]:
+            found += await _work_of(slot, ids, student) or slot.give_up() or slot.unclear()
+    return found
+
+
+async def work_parts(slot: Slot, work: str) -> tuple[str, str]:
+    """The assignment and the student of "S7" or "A1 ada"."""
+    if arguments.is_item_id(work, "S"):
+        submission = await slot.chat.lms.submission(work)
+        return submission.assignment_id, submission.student
+    assignment, _space, student = work.partition(" ")
+    return (assignment, student) if arguments.is_item_id(assignment, "A") else ("", "")
+
+
+async def _work_of(slot: Slot, assignments: Sequence[str], student: str) -> list[str]:
+    """The newest submission. Of several assignments: the one that was shown, or the one without a grade."""
+    found = []
+    if student in full_names(slot):
+        works = (await slot.chat.lms.submissions_part(NEWEST, "", student)).items
+        found = [work for work in works if not assignments or work.assignment_id in assignments]
+    if slot.has("date"):
+        days = days_meant(slot, slot.one("date"))
+        found = [work for work in found if day_of(work.submitted_at, slot.chat.calendar) in days]
+    if any(span.fixed == "latest" and not span.part for span in slot.spans):
+        found = found[:1]
+    shown = [each for each in slot.recent.items if each.startswith("A")]
+    if len(shown) == 1 and (not assignments or shown[0] in assignments):
+        assignments, found = shown, [work for work in found if work.assignment_id in shown]
+    newest = list({work.assignment_id: work for work in reversed(found)}.values())
+    meant = newest if len(newest) == 1 else [work for work in newest if not work.graded]
+    if len(meant) == 1:
+        return [meant[0].id]
+    return [f"{assignments[0]} {student}".strip()] if slot.arg.people and len(assignments) == 1 else []

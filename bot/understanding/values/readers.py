@@ -1,0 +1,81 @@
+"""Chooses the reader of an argument from its declaration."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+
+from bot.core.command import Arg
+from bot.core.dates import continues_date
+from bot.core.inputs import Kind
+from bot.core.meanings import Meaning, Sort
+from bot.understanding.tags import Span
+from bot.understanding.values import dates, items, numbers, people, tables, teams, texts, weeks
+from bot.understanding.values.catalog import LETTERS
+from bot.understanding.values.slot import Slot
+
+
+@dataclass(frozen=True, slots=True)
+class Reader:
+    read: Callable[[Slot], Awaitable[list[str]]]
+    """Returns a value for each row. May raise BadValue and LmsError."""
+    parts: str = ""
+    """The parts of tags that it reads, with spaces between them."""
+    references: str = ""
+    """The fixed values that it resolves. Any other is the argument's word."""
+    subtracts: bool = False
+    """It reads `except`, even if the argument has no span."""
+
+    def reads(self, span: Span) -> bool:
+        return not span.part or span.part.partition(".")[0] in self.parts.split()
+
+
+_CONDITIONS = " ".join(arg.name for arg in people.SELECTING)
+READERS: Mapping[Sort, Reader] = {
+    Sort.ITEM: Reader(items.read_item_or_default, " ".join(("position", *items.DESCRIPTIONS)), "that other latest next all", subtracts=True),
+    Sort.WEEK: Reader(weeks.read_weeks, "", "that latest next all"),
+    Sort.PEOPLE: Reader(people.read_people, f"position more {_CONDITIONS}", "that other all me", subtracts=True),
+    Sort.SECTION: Reader(people.read_sections, "more", "that other all me", subtracts=True),
+    Sort.SEARCH: Reader(people.read_search, "position", "that other me"),
+    Sort.NEW_NAME: Reader(people.read_new_name, "username first last"),
+    Sort.TEAMS: Reader(teams.read_teams, "student next size assignment team swap", subtracts=True),
+    Sort.TOPIC: Reader(weeks.read_topic),
+    Sort.TERM: Reader(weeks.read_term, "position", "latest"),
+    Sort.TEXT: Reader(texts.read_text, "more number topic student date"),
+    Sort.WORD: Reader(texts.read_word, "word"),
+    Sort.LIST: Reader(texts.read_list, "more remove"),
+    Sort.NUMBER: Reader(numbers.read_count, "more less student", "latest"),
+    Sort.RANGE: Reader(numbers.read_range),
+    Sort.FACTOR: Reader(numbers.read_factor, "extra"),
+    Sort.GRADE: Reader(numbers.read_grade),
+    Sort.MARKS: Reader(numbers.read_marks, "more less bonus word name number"),
+    Sort.SIGNED_POINTS: Reader(numbers.read_signed_points, "more less sign"),
+    Sort.DATE: Reader(dates.read_date, "direction more after word"),
+    Sort.DAYS: Reader(dates.read_days),
+    Sort.TIME: Reader(dates.read_time_of_day),
+    Sort.HOURS: Reader(dates.read_hours, "from until"),
+    Sort.ZONE: Reader(dates.read_zone),
+    Sort.PENALTY: Reader(tables.read_penalty, "percent per after"),
+    Sort.NAMED_NUMBERS: Reader(tables.read_named_numbers, "name number", subtracts=True),
+    Sort.GROUPS: Reader(tables.read_groups, "name number assignment drop extra", subtracts=True),
+    Sort.RULES: Reader(tables.read_rules, "kind name number source otherwise remove"),
+    Sort.COLUMNS: Reader(tables.read_columns, "student username name section assignment"),
+}
+TARGETS = (Sort.ITEM, Sort.WEEK, Sort.PEOPLE, Sort.SECTION)
+"""What a command acts on. They are read first, in this order, because other values depend on them."""
+
+
+def meaning_of(arg: Arg) -> Meaning:
+    if declared := arg.meaning or arg.declared_input.meaning:
+        return declared
+    if arg.people and not arg.people.after_item:
+        return Meaning(Sort.PEOPLE, separator=", " if arg.people.several else "")
+    if arg.kind in {Kind.DATE, Kind.DAY} or arg.goes_on is continues_date:
+        return Meaning(Sort.DATE)
+    if arg.declared_input.kind in {Kind.NUMBER, Kind.DECIMAL}:
+        return Meaning(Sort.NUMBER)
+    # The parser is asked, so that one which wraps `item_id` need not repeat its letters.
+    letters = "".join(letter for letter in LETTERS if arg.takes(f"{letter}1"))
+    if letters not in {"", LETTERS}:
+        return Meaning(Sort.ITEM, letters=letters)
+    return Meaning(Sort.TEXT if arg.kind is Kind.TEXT or arg.takes("any words") else Sort.WORD)

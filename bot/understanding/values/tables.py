@@ -1,0 +1,166 @@
+"""Values with rows: penalties, rubrics, letters, the course total, and the columns of a file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+
+from bot.arguments import late_penalties
+from bot.arguments.grade_groups import group_rows
+from bot.arguments.number_words import in_figures, read_number, read_period, written
+from bot.arguments.total_rules import Names, parse_rules, rule_text
+from bot.client import RuleKind
+from bot.core.parser import quote
+from bot.understanding.tags import EXCEPT, OLD, Span
+from bot.understanding.values.items import assignments_in, titled
+from bot.understanding.values.names import names_like
+from bot.understanding.values.numbers import as_grade
+from bot.understanding.values.slot import Slot, records
+
+
+def _number(typed: str) -> str:
+    number = read_number(in_figures(typed).removesuffix("%"))
+    return typed if number is None else written(number)
+
+
+def _known(typed: str, names: Iterable[str]) -> str:
+    """The row that a name means, or the name for a new one. "B" is not "B+"."""
+    rows = {name: name for name in names}
+    found = [name for name in rows if name.casefold() == typed.casefold()]
+    found = found or (names_like(typed, rows) if len(typed.rstrip("+-")) > 1 else [])
+    return found[0] if len(found) == 1 else typed
+
+
+async def read_penalty(slot: Slot) -> list[str]:
+    """What is not said of a rate stays as it is."""
+    if not slot.has("percent", "per", "after"):
+        return [in_figures(slot.one())]
+    current = await slot.current()
+    old_percent, _sign, old_when = ("" if "," in current else current).partition("%")
+    steps = []
+    for record in records(slot.take("percent", "per", "after")):
+        said = {part: slot.word(span) for part, (span,) in record.items()}
+        when = old_when
+        if "per" in said:
+            when = " at once" if said["per"] == "once" else f"/{said['per']}"
+        if "after" in said:
+            period = read_period(said["after"])
+            if period is None or said.get("per", "once") != "once":
+                return slot.give_up()  # a rate cannot begin later
+            when = f" after {period // timedelta(minutes=1)} min"
+        elif slot.has("after") and "per" not in said:
+            when = " at once"
+        steps.append(f"{_number(said.get('percent', old_percent))}%{when}")
+    words = ", ".join(steps)
+    return [late_penalties.typed(late_penalties.parse(words)) if slot.arg.takes(words) else words]
+
+
+async def read_named_numbers(slot: Slot) -> list[str]:
+    """The other rows stay, unless the sentence has several rows and all are new."""
+    rows, start = slot.arg.declared_input.rows, slot.one() or await slot.current()
+    if rows is None:
+        return slot.give_up()
+    table = {name: number for name, number in rows.read(start)} if start else {}  # noqa: C416
+    said, before = {}, dict(table)
+    for record in records(slot.take("name", "number")):
+        if "name" not in record:
+            return slot.give_up()
+        name = slot.typed(record["name"][0])
+        name = _known(as_grade(name) if name[0].isalpha() else name, table)
+        said[name] = _number(slot.word(record["number"][0])) if "number" in record else "0"
+    if len(said) > 1 and not slot.earlier and (said.keys().isdisjoint(table) or "0" in said.values()):
+        table = {}
+    for span in (*slot.job.tagged(EXCEPT), *slot.job.tagged(OLD)):
+        if table.pop(_known(as_grade(slot.typed(span)), table), None):
+            slot.job.taken.add(span)
+    if not slot.spans and table == before:
+        return [slot.earlier]
+    for number in said.values():
+        rows.columns[1].parse(number)
+    return [rows.write(list((table | said).items()))]
+
+
+async def read_groups(slot: Slot) -> list[str]:
+    """What is not named stays. A new group gets the free assignments that its name fits."""
+    rows, start = group_rows(slot.course.assignments), await slot.current()
+    columns = ("name", "number", "assignment", "drop", "extra")
+    groups = {cells[0]: dict(zip(columns, cells, strict=True)) for cells in rows.read(start)}
+
+    def take_out(ids: list[str]) -> None:
+        for group in groups.values():
+            group["assignment"] = " ".join(each for each in group["assignment"].split() if each not in ids)
+
+    for span in slot.job.tagged(EXCEPT):
+        ids = titled(slot, slot.typed(span))
+        if groups.pop(_known(slot.typed(span), groups), None):
+            slot.job.taken.add(span)
+        elif len(ids) == 1:
+            take_out(ids)
+            slot.job.taken.add(span)
+    for record in records(slot.take(*columns), lists=("assignment",)):
+        fits = [await assignments_in(slot, span) for span in record.pop("assignment", ())]
+        if "name" not in record or any(len(ids) != 1 for ids in fits):
+            return slot.give_up()
+        name, ids = _known(slot.typed(record.pop("name")[0]), groups), [each for (each,) in fits]
+        if name not in groups and not ids:
+            placed = " ".join(group["assignment"] for group in groups.values()).split()
+            ids = [each for each in titled(slot, name) if each not in placed]
+        take_out(ids)
+        group = groups.setdefault(name, dict.fromkeys(columns, "") | {"name": name})
+        group |= {part: _number(slot.word(span)) for part, (span,) in record.items()}
+        group["assignment"] = " ".join([*group["assignment"].split(), *ids])
+        rows.columns[columns.index("drop")].parse(group["drop"] or "0")
+    return [rows.write([list(group.values()) for group in groups.values()])]
+
+
+async def _work_in_rule(slot: Slot, spans: Iterable[Span]) -> str:
+    found = []
+    for span in spans:
+        name, ids = _known(slot.typed(span), slot.course.groups), await assignments_in(slot, span)
+        is_group = name in slot.course.groups and (len(ids) != 1 or name.casefold() == slot.typed(span).casefold())
+        found.append(ids[0] if len(ids) == 1 and not is_group else quote(name))
+    return ", ".join(found)
+
+
+async def read_rules(slot: Slot) -> list[str]:
+    """Adds a rule, or replaces or removes the one of the same kind for the same work."""
+    names = Names(slot.course.groups)
+    rules = [rule_text(rule, names) for rule in parse_rules(await slot.current(), names)]
+    kind = slot.one("kind")
+    if kind and kind not in {each.value for each in RuleKind}:
+        kind = f"{RuleKind.REPLACE.value} {kind}"
+    work = names.written(names.read(await _work_in_rule(slot, slot.take("name"))))
+    heads = {rule: rule.partition(":")[0] for rule in rules}
+    same = [rule for rule, head in heads.items() if head.startswith(kind) and head.endswith(f" {work}".rstrip())]
+    if slot.one("remove"):
+        kept = [rule for rule in rules if rule not in same]
+        return ["\n".join(kept) or slot.arg.none_word] if len(same) == 1 else slot.give_up()
+    head, value, limit = f"{kind} {work}", "", ""
+    if not (kind and work):
+        if not same or not (slot.earlier or len(same) == 1):
+            return slot.give_up()
+        same = same[-1:]
+        head, _colon, value = same[0].partition(": ")
+        value, _else, limit = value.partition(" else ")
+    numbers = [*map(in_figures, slot.words("number"))]
+    has_unit = head.split()[0] in {RuleKind.CURVE.value, RuleKind.FULL.value}
+    unit = "" if not has_unit else "%" if value.endswith("%") and "".join(numbers).isdecimal() else " points"
+    amounts = " ".join(each if each.endswith("%") else _number(each) + unit for each in numbers)
+    value = await _work_in_rule(slot, slot.take("source")) or amounts or value
+    limit = as_grade(slot.one("otherwise")) or limit
+    rule = head + (value and f": {value}") + (limit and f" else {limit}")
+    return ["\n".join([*(each for each in rules if each not in same), rule])]
+
+
+async def read_columns(slot: Slot) -> list[str]:
+    """A part says what a column has. With an assignment, `name` is the heading of its column."""
+    columns = dict(slot.arg.parse(slot.earlier)) if slot.earlier else {}
+    paired = slot.take("name", "assignment") if slot.has("assignment") else []
+    for record in records(paired):
+        ids = await assignments_in(slot, record["assignment"][0]) if len(record) == 2 else []
+        if len(ids) != 1:
+            return slot.give_up()
+        columns[ids[0]] = slot.typed(record["name"][0])
+    spans = slot.take("student", "username", "name", "section")
+    columns |= {span.part: slot.typed(span) for span in spans if span not in paired}
+    return [", ".join(f"{content}: {heading}" for content, heading in columns.items())]

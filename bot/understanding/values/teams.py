@@ -1,0 +1,66 @@
+"""The teams of an assignment."""
+
+from __future__ import annotations
+
+from bot.arguments.number_words import in_figures
+from bot.commands.teams.team_rows import stored_teams
+from bot.understanding.tags import EXCEPT, OLD
+from bot.understanding.values.items import assignments_in
+from bot.understanding.values.people import full_names, people_in
+from bot.understanding.values.slot import Slot
+
+
+async def read_teams(slot: Slot) -> list[str]:
+    if slot.has("assignment"):
+        span = slot.take("assignment")[-1]
+        found = [each for each in await assignments_in(slot, span) if each != slot.subject]
+        return found if len(found) == 1 else slot.give_up()
+    if slot.has("size") and not slot.has("student"):
+        return [in_figures(slot.one("size"))]
+    known = full_names(slot).keys()
+    teams = [team.split() for team in slot.earlier.split(",") if known & set(team.split())]
+    said = _said_teams(slot)
+    people = [each for team in said for each in team]
+    replaced = [each for span in slot.job.tagged(OLD) for each in people_in(slot, span)]
+    if slot.has("swap", "team"):
+        stored = await stored_teams(slot.chat, slot.subject) if slot.assignment else []
+        if not (said := _rearranged(slot, people, [*teams, *stored])):
+            return slot.give_up()
+    elif teams and len(replaced) == len(people) == 1:
+        said = [[people[0] if each in replaced else each for each in team] for team in teams if replaced[0] in team]
+    elif teams and len(people) == 1 and not slot.has("next"):
+        said = [list(dict.fromkeys([*teams[-1], *people]))]
+    placed = {*replaced, *(each for team in said for each in team)}
+    teams = [*([each for each in team if each not in placed] for team in teams), *said]
+    for span in slot.job.tagged(EXCEPT):
+        if len(alone := people_in(slot, span)) == 1:
+            teams = [[each for each in team if each not in alone] for team in teams] or [alone]
+            slot.job.taken.add(span)
+    return [", ".join(" ".join(team) for team in teams if team) or slot.earlier]
+
+
+def _said_teams(slot: Slot) -> list[list[str]]:
+    teams: list[list[str]] = [[]]
+    end = 0
+    for span in slot.take("", "student", "next"):
+        if span.part == "next" or "\n" in slot.job.source.text[end : span.start]:
+            teams.append([])
+        if span.part != "next":
+            teams[-1] += people_in(slot, span, or_typed=True) or slot.give_up([span])
+        end = span.end
+    return [team for team in teams if team]
+
+
+def _rearranged(slot: Slot, people: list[str], teams: list[list[str]]) -> list[list[str]]:
+    """The teams that change if two people swap, or if they join somebody."""
+
+    def partners(member: str) -> list[str]:
+        team = next((team for team in teams if member in team), [member])
+        return [each for each in team if each not in people]
+
+    if slot.one("swap"):
+        if len(people) != 2 or partners(people[0]) == partners(people[1]):
+            return []
+        return [[*partners(one), other] for one, other in (people, people[::-1])]
+    hosts = [each for span in slot.take("team") for each in people_in(slot, span)]
+    return [[*partners(hosts[0]), *people]] if len(hosts) == 1 and people else []
