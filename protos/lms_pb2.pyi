@@ -6424,6 +6424,7 @@ class Progress(_message.Message):
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     PARTS_FIELD_NUMBER: _builtins.int
     NEEDED_FIELD_NUMBER: _builtins.int
+    SUPPOSED_TOTAL_FIELD_NUMBER: _builtins.int
     PROPOSED_TOTAL_FIELD_NUMBER: _builtins.int
     MISSING_FIELD_NUMBER: _builtins.int
     TOTAL_WITH_MISSING_FIELD_NUMBER: _builtins.int
@@ -6457,6 +6458,10 @@ class Progress(_message.Message):
         """Absent without a goal in Filter.total_question, without a course total, and for a letter that the scale does not have."""
 
     @_builtins.property
+    def supposed_total(self) -> Global___CourseTotal:
+        """The total of the released grades and TotalQuestion.supposed, which replace them. Absent if none of these is among `parts`."""
+
+    @_builtins.property
     def proposed_total(self) -> Global___CourseTotal:
         """What `draft_total` would be with Filter.proposal."""
 
@@ -6486,13 +6491,14 @@ class Progress(_message.Message):
         hundredths_max: _builtins.int = ...,
         parts: _abc.Iterable[Global___TotalPart] | None = ...,
         needed: Global___NeededScores | None = ...,
+        supposed_total: Global___CourseTotal | None = ...,
         proposed_total: Global___CourseTotal | None = ...,
         missing: _abc.Iterable[Global___TotalPart] | None = ...,
         total_with_missing: Global___CourseTotal | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "proposed_total", b"proposed_total", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "proposed_total", b"proposed_total", "supposed_total", b"supposed_total", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "missing", b"missing", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "proposed_total", b"proposed_total", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "missing", b"missing", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "proposed_total", b"proposed_total", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "supposed_total", b"supposed_total", "total", b"total", "total_with_missing", b"total_with_missing"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6507,20 +6513,26 @@ class TotalQuestion(_message.Message):
     LETTER_FIELD_NUMBER: _builtins.int
     PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SUPPOSED_FIELD_NUMBER: _builtins.int
     letter: _builtins.str
     percent_hundredths: _builtins.int
     assignment_id: _builtins.str
     """The assignment with which to reach it. Empty: all open work, except missing work and extra credit."""
+    @_builtins.property
+    def supposed(self) -> _containers.RepeatedCompositeFieldContainer[Global___AssumedScore]:
+        """Scores to try out, for Progress.supposed_total. Their `maximum` is ignored."""
+
     def __init__(
         self,
         *,
         letter: _builtins.str = ...,
         percent_hundredths: _builtins.int = ...,
         assignment_id: _builtins.str = ...,
+        supposed: _abc.Iterable[Global___AssumedScore] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["goal", b"goal", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "goal", b"goal", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "goal", b"goal", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "supposed", b"supposed"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_goal: _TypeAlias = _typing.Literal["letter", "percent_hundredths"]  # noqa: Y015
     _WhichOneofArgType_goal: _TypeAlias = _typing.Literal["goal", b"goal"]  # noqa: Y015

@@ -15,6 +15,7 @@ from bot.core.command import Arg, BadFiles, BadValue, Choice, Choices, NotThisAr
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.inputs import Input, Kind, Parser, Rows
+from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.naming import People
 from bot.core.running_chat import Conversation
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
@@ -164,7 +165,7 @@ def bounded(characters_max: int) -> Callable[[str], str]:
     return parse
 
 
-def whole_number(least: int, most: int) -> Callable[[str], int]:
+def whole_number(least: int, most: int, unit: Unit | None = None) -> Callable[[str], int]:
     def parse(word: str) -> int:
         found = word.strip()
         if not re.fullmatch(r"-?\d+", found, re.ASCII):
@@ -173,7 +174,7 @@ def whole_number(least: int, most: int) -> Callable[[str], int]:
             raise BadValue(phrases.out_of_range(word, least, most))
         return int(found)
 
-    return Parser(parse, Input(Kind.NUMBER))
+    return Parser(parse, Input(Kind.NUMBER, meaning=Meaning(Sort.NUMBER, unit)))
 
 
 def _points(word: str) -> int:
@@ -256,6 +257,7 @@ def text_arg(
     hint: LazyText | None = None,
     none_word: str = "",
     rows: Rows | None = None,
+    meaning: Meaning | None = None,
 ) -> Arg:
     """An argument that takes the rest of the line."""
     kind = Kind.TEXT if characters_max > LINE_CHARACTERS_MAX else Kind.LINE
@@ -267,7 +269,7 @@ def text_arg(
         rest=True,
         label=label,
         hint=hint,
-        input=Input(kind, rows=rows),
+        input=Input(kind, rows=rows, meaning=meaning),
         none_word=none_word,
     )
 

@@ -42,7 +42,7 @@ def day_of(moment: datetime, calendar: Calendar) -> date:
 
 
 def read_days(calendar: Calendar, typed: str) -> Days:
-    """Reads the names above, a date, and "by" with a date. A week ends on Sunday. Raises BadValue."""
+    """Reads the names above, a date, "by fri" and "mon - fri". A week ends on Sunday. Raises BadValue."""
     words = " ".join(typed.lower().split())
     words = _GERMAN.get(words, words)
     today, day = day_of(calendar.now(), calendar), timedelta(days=1)
@@ -58,8 +58,15 @@ def read_days(calendar: Calendar, typed: str) -> Days:
     }
     if words in named:
         return Days(*named[words], words)
-    last = day_of(calendar.parse_any(words), calendar)
+    start, _dash, end = words.rpartition(" - ")
+    last = day_of(calendar.parse_any(end), calendar)
     shown = format_date(last, _("EEE d MMM"), current_language())
+    if start:
+        first = day_of(calendar.parse_any(start), calendar)
+        begins = format_date(first, _("EEE d MMM"), current_language())
+        return Days(
+            first, last, _("between {first} and {last}", first=begins, last=shown), f"{first} - {last}"
+        )
     if words.startswith((BY, "until ", "bis ")):
         return Days(today, last, _("by {day}", day=shown), f"{BY}{last}")
     return Days(last, last, _("on {day}", day=shown), str(last))

@@ -20,7 +20,6 @@ _WEEKDAY = "|".join(WEEKDAY_WORDS)
 _PARTS = "|".join(PARTS_OF_DAY)
 _SPELLINGS = {
     r"\b(?:tmrw?|tomoz)\b": "tomorrow",
-    r"\bweds\b": "wed",
     r"['’]s\b|\bcoming |,? (?:at )?(?:the )?same time": "",
     r"\b(?:eod|end of (?:the )?day)\b": "23:59",
     r"\b(?:last night|overnight)\b": "yesterday night",
@@ -30,15 +29,23 @@ _SPELLINGS = {
     r"(?:(?<=tag)|(?<=woch)|(?<=heute)|(?<=gestern)) ?morgen\b": " früh",
     rf"(?:(?<=tag)|(?<=woch))(?={_PARTS}|mittag)": " ",
 }
-_LEADING = re.compile(r"^(?:(?:on|by|until|till?|to|for|from|since|before|the|am|ab|bis|seit|vom|zum|de[mnr]) )+")
+_LEADING = re.compile(
+    r"^(?:(?:on|by|until|till?|to|for|from|since|before|the|am|ab|bis|seit|vom|zum|de[mnr]) )+"
+)
 _TIME = re.compile(
     r"(?<![^ ])(?:(?:at|um|by|@) )?(\d\d?(?:[:.]\d\d)? ?(?:[ap]\.?m\.?|uhr|o'?clock)|\d\d?:\d\d"
     r"|noon|midday|midnight|mittags?|mitternacht|(?<=at |um )\d\d?(?:\.\d\d)?)(?![^ ])"
 )
 _PART = re.compile(rf"\b(?:in the |at |am )?({_PARTS})\b")
 _DAYS_AGO = {"yesterday": 1, "gestern": 1, "vorgestern": 2, "day before yesterday": 2}
-_THIS, _NEXT, _LAST = r"this|the|all|current|diese\w?|der|des", r"next|n(?:ä|ae)chste\w?|kommende\w?", r"last|past|previous|letzte\w?|vorige\w?"
-_STRETCH = re.compile(rf"(?:(?:{_THIS}) |({_NEXT}) |({_LAST}) )?(?:(weekend|wochenende)|(week|woche)|month|monats?)")
+_THIS, _NEXT, _LAST = (
+    r"this|the|all|current|diese\w?|der|des",
+    r"next|n(?:ä|ae)chste\w?|kommende\w?",
+    r"last|past|previous|letzte\w?|vorige\w?",
+)
+_STRETCH = re.compile(
+    rf"(?:(?:{_THIS}) |({_NEXT}) |({_LAST}) )?(?:(weekend|wochenende)|(week|woche)|month|monats?)"
+)
 
 
 @dataclass(frozen=True, slots=True)

@@ -31,8 +31,17 @@ _NUMBERS = {
     **_counted(0, 1, "zero once twice thrice", "null einmal zweimal dreimal", "nil single couple"),
 }
 _ONE = r"(?:an?|another|ein(?:e[nmrs]?)?)"
-_MORE = re.compile(r"\b(?:more|extra|additional|further|full|whole|of|noch|mehr|weitere\w?|zusaetzliche\w?)\b")
-_FRACTIONS = {"half": "50%", "haelfte": "50%", "third": "33%", "drittel": "33%", "quarter": "25%", "viertel": "25%"}
+_MORE = re.compile(
+    r"\b(?:more|extra|additional|further|full|whole|of|noch|mehr|weitere\w?|zusaetzliche\w?)\b"
+)
+_FRACTIONS = {
+    "half": "50%",
+    "haelfte": "50%",
+    "third": "33%",
+    "drittel": "33%",
+    "quarter": "25%",
+    "viertel": "25%",
+}
 _SECONDS = {
     word: seconds
     for seconds, words in (

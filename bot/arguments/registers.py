@@ -10,6 +10,7 @@ from bot.client import Register
 from bot.core import phrases
 from bot.core.command import BadValue, Choice, Option
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from protos.limits import REGISTER_CHARACTERS_MAX
 from protos.shared.name_search import Fit, called
 
@@ -59,6 +60,7 @@ REGISTER = Option(
     arguments.bounded(REGISTER_CHARACTERS_MAX),
     choices=_choices,
     check=find_register,
+    meaning=Meaning(Sort.OFFERED),
 )
 ASKED_REGISTER = replace(
     REGISTER, required=True, known=_only_register, needs_choice=True, label=N_("Attendance register")

@@ -16,6 +16,7 @@ from bot.core.blocks import Search
 from bot.core.command import BadValue, Card, Option
 from bot.core.context import SECTIONS
 from bot.core.i18n import N_, _, unless_zero
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
@@ -42,6 +43,7 @@ SECTION = Option(
     N_("Which section? Its name, several with commas, or all."),
     parse=arguments.bounded(SECTIONS_MAX * SECTION_CHARACTERS_MAX),
     label=N_("Section"),
+    meaning=Meaning(Sort.SECTION, separator=","),
 )
 
 

@@ -17,6 +17,7 @@ from bot.core.command import Arg, BadValue, Option
 from bot.core.errors import BadArgument, ignoring
 from bot.core.i18n import N_, LazyText, _, ngettext, words_in_all_languages
 from bot.core.inputs import Input, Kind, Parser
+from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.naming import People
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.name_order import name_list
@@ -105,18 +106,40 @@ CONDITIONS: tuple[Arg, ...] = (
         ),
         _choice(STATES),
         label=N_("State"),
+        meaning=Meaning(Sort.WORK_STATE),
     ),
     Option(
         "below",
         N_("Below which score? Points, a percentage, or full. Without an assignment, the total is compared."),
         _limit,
         label=N_("Score below"),
+        meaning=Meaning(Sort.LIMIT),
     ),
-    Option("above", N_("Above which score?"), _limit, label=N_("Score above")),
-    Option("atleast", N_("At least which score?"), _limit, label=N_("Score at least")),
-    Option("atmost", N_("At most which score?"), _limit, label=N_("Score at most")),
-    Option("totalbelow", N_("Below which total? A percentage."), _percentage, label=N_("Total below")),
-    Option("totalabove", N_("Above which total? A percentage."), _percentage, label=N_("Total above")),
+    Option("above", N_("Above which score?"), _limit, label=N_("Score above"), meaning=Meaning(Sort.LIMIT)),
+    Option(
+        "atleast",
+        N_("At least which score?"),
+        _limit,
+        label=N_("Score at least"),
+        meaning=Meaning(Sort.LIMIT),
+    ),
+    Option(
+        "atmost", N_("At most which score?"), _limit, label=N_("Score at most"), meaning=Meaning(Sort.LIMIT)
+    ),
+    Option(
+        "totalbelow",
+        N_("Below which total? A percentage."),
+        _percentage,
+        label=N_("Total below"),
+        meaning=Meaning(Sort.LIMIT),
+    ),
+    Option(
+        "totalabove",
+        N_("Above which total? A percentage."),
+        _percentage,
+        label=N_("Total above"),
+        meaning=Meaning(Sort.LIMIT),
+    ),
     arguments.yes_no_option("extension", N_("With an extension? Type yes or no."), N_("Extension")),
     arguments.number_option(
         "missing",
@@ -132,11 +155,17 @@ CONDITIONS: tuple[Arg, ...] = (
         "attendance", N_("Below which attendance? A percentage."), _percentage, label=N_("Attendance below")
     ),
     replace(REGISTER, label=N_("Attendance register")),
-    arguments.number_option(
-        "inactive", N_("Inactive for at least how many days?"), 1, DAYS_MAX, N_("Days without activity")
+    replace(
+        arguments.number_option(
+            "inactive", N_("Inactive for at least how many days?"), 1, DAYS_MAX, N_("Days without activity")
+        ),
+        meaning=Meaning(Sort.NUMBER, Unit.DAYS),
     ),
-    arguments.number_option(
-        "active", N_("Active within how many days?"), 1, DAYS_MAX, N_("Active within days")
+    replace(
+        arguments.number_option(
+            "active", N_("Active within how many days?"), 1, DAYS_MAX, N_("Active within days")
+        ),
+        meaning=Meaning(Sort.NUMBER, Unit.DAYS),
     ),
     arguments.switch("behind", N_("Only those who are falling behind? Type yes."), N_("Falling behind")),
     Option(
@@ -157,6 +186,7 @@ CONDITIONS: tuple[Arg, ...] = (
         N_("Whom do you look for? A part of the name."),
         arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
         label=N_("Search by name"),
+        meaning=Meaning(Sort.SEARCH),
     ),
     Option(
         "sort",

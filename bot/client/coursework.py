@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -174,6 +174,12 @@ class CourseworkCalls(UploadCalls):
         elif goal is not None:
             question.percent_hundredths = goal
         wanted = lms_pb2.Filter(student=student, total_question=question)
+        return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
+
+    async def progress_supposing(self, student: str, scores: Mapping[str, int]) -> Progress | None:
+        """`scores` are hundredths of a point, by assignment."""
+        supposed = [lms_pb2.AssumedScore(assignment_id=key, score=score) for key, score in scores.items()]
+        wanted = lms_pb2.Filter(student=student, total_question=lms_pb2.TotalQuestion(supposed=supposed))
         return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
 
     async def progress_part(self, part: Part, words: str = "") -> Window[Progress]:

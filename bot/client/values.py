@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -1371,6 +1370,7 @@ class ProgressFields:
     hundredths_max: int = 0
     parts: tuple[TotalPart, ...] = ()
     needed: NeededScores | None = None
+    supposed_total: CourseTotal | None = None
     proposed_total: CourseTotal | None = None
     missing: tuple[TotalPart, ...] = ()
     total_with_missing: CourseTotal | None = None

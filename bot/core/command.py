@@ -10,6 +10,7 @@ from typing import Any, Final, TypeAlias, TypedDict
 from bot.core.chat_state import Dialog
 from bot.core.i18n import N_, AnyText, LazyText, _
 from bot.core.inputs import Input, Kind, Parser, Rows
+from bot.core.meanings import Meaning
 from bot.core.messages import (
     PERMISSIONS,
     Button,
@@ -253,6 +254,8 @@ class Arg:
     """Below the label. Default for typed values: the prompt after its question."""
     input: Input | None = None
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
+    meaning: Meaning | None = None
+    """How a sentence gives its value, if that follows neither from its field nor from `parse`."""
     is_prominent: bool = False
     """The form for a new item shows this option without "More options"."""
     preset: str = ""

@@ -24,7 +24,7 @@ _WEEKDAYS = {
         get_day_names("wide", locale="de"),
     )
     for day, name in names.items()
-} | {"tues": 1, "thur": 3, "thurs": 3, "sonnabend": 5}
+} | {"tues": 1, "weds": 2, "thur": 3, "thurs": 3, "sonnabend": 5}
 _MONTHS = {
     name.lower().rstrip("."): month
     for language in LANGUAGES
@@ -143,6 +143,10 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
     if lacks_time:
         raise BadValue(_("At what time? For example: {example}", example=f"{day_words} 18:00"))
     return datetime.combine(day, at)
+
+
+def weekday_of(word: str) -> int | None:
+    return _WEEKDAYS.get(word)
 
 
 def days_like(typed: str) -> list[str]:

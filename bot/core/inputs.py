@@ -8,6 +8,7 @@ from enum import Enum
 from typing import Generic, TypeVar
 
 from bot.core.i18n import AnyText
+from bot.core.meanings import Meaning
 
 T_co = TypeVar("T_co", covariant=True)
 
@@ -104,6 +105,8 @@ class Input:
     """A form fills in this time, such as "08:00", when the user gives only a day."""
     rows: Rows | None = None
     """They take the place of the field, which remains for the pages of 0.6.0."""
+    meaning: Meaning | None = None
+    """For all arguments with this field."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,8 @@ class Sort(Enum):
     TEXT = auto()
     WORD = auto()
     """A choice, or another short value that the parser checks."""
+    OFFERED = auto()
+    """The label of one of its `choices`."""
     LIST = auto()
     SEARCH = auto()
     """A part of a person's name."""
@@ -23,6 +25,9 @@ class Sort(Enum):
     MARKS = auto()
     """The points for a piece of work."""
     SIGNED_POINTS = auto()
+    LIMIT = auto()
+    """A score or a total to compare with."""
+    WORK_STATE = auto()
     DATE = auto()
     DAYS = auto()
     TIME = auto()
@@ -63,10 +68,12 @@ class Meaning:
     letters: str = ""
     """Those of the ids that it takes besides other words. For a text: of the items whose text it replaces."""
     separator: str = ""
-    """It takes several values, with this between them."""
+    """It takes several values, with this between them. For a text: old words and their replacement."""
     counts_from: str = ""
     """The argument from whose date a period counts, if this one has no value yet."""
-    default: str = ""
-    """The reference that a sentence without this value means, such as "latest"."""
+    counts_from_now: bool = False
+    """A period says how long something lasts, and not how far its date moves."""
+    is_last_question: bool = False
+    """A sentence without this value is about the user's last question."""
     unclear_word: str = ""
     """The value that makes the command ask."""

@@ -18,6 +18,7 @@ from bot.core.command import Arg, BadValue, ButtonOption, Option
 from bot.core.errors import ignoring
 from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import (
     BUTTON_BYTES_MAX,
     Button,
@@ -51,6 +52,7 @@ NAME_SEARCH = Option(
     "search",
     N_("Whom do you look for? A part of the name."),
     parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
+    meaning=Meaning(Sort.SEARCH),
 )
 WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"))
 FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)

@@ -10,6 +10,7 @@ from bot.client import ForumMode, Letter, LetterScale, TutorPolicy
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.core.phrases import not_a_choice
 from bot.settings.kinds import ValueKind, choice
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -36,7 +37,9 @@ def _scale(words: str) -> tuple[Letter, ...]:
 
 
 SCALE = ValueKind(
-    _scale, Input(Kind.TEXT, rows=LETTER_ROWS), lambda letters: scale_text(LetterScale(letters=letters))
+    _scale,
+    Input(Kind.TEXT, rows=LETTER_ROWS, meaning=Meaning(Sort.NAMED_NUMBERS)),
+    lambda letters: scale_text(LetterScale(letters=letters)),
 )
 ON_OR_OFF: ValueKind[bool] = ValueKind(
     arguments.on_or_off,

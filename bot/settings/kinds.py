@@ -15,6 +15,7 @@ from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.inputs import Input, Kind, Parser
+from bot.core.meanings import Meaning, Sort, Unit
 
 T = TypeVar("T")
 
@@ -60,11 +61,13 @@ class DateKind:
     """Something becomes visible at this time, so all past times mean the same."""
     time: str = ""
     """A form fills in this time when the user picks a day."""
+    counts_from: str = ""
+    """The setting from which a period in a sentence counts, while this one has no value."""
 
     def in_chat(self, calendar: Calendar, *, allows_past: bool) -> ValueKind[datetime]:
         return ValueKind(
             calendar.parse_any if allows_past else calendar.parse,
-            Input(Kind.DATE, time=self.time),
+            Input(Kind.DATE, time=self.time, meaning=Meaning(Sort.DATE, counts_from=self.counts_from)),
             calendar.canonical,
             calendar.absolute if self.is_opening else calendar.deadline,
         )
@@ -95,16 +98,22 @@ def text(characters_max: int) -> ValueKind[str]:
     )
 
 
-def number(least: int, most: int) -> ValueKind[int]:
-    return ValueKind(arguments.whole_number(least, most), Input(Kind.NUMBER), to_file=int)
+def number(least: int, most: int, unit: Unit | None = None) -> ValueKind[int]:
+    field = Input(Kind.NUMBER, meaning=Meaning(Sort.NUMBER, unit))
+    return ValueKind(arguments.whole_number(least, most), field, to_file=int)
 
 
 def minutes(most: int) -> ValueKind[int]:
-    return replace(number(0, most), shown=lambda count: ngettext("{count} minute", "{count} minutes", count))
+    return replace(
+        number(0, most, Unit.MINUTES),
+        shown=lambda count: ngettext("{count} minute", "{count} minutes", count),
+    )
 
 
 def days(most: int) -> ValueKind[int]:
-    return replace(number(0, most), shown=lambda count: ngettext("{count} day", "{count} days", count))
+    return replace(
+        number(0, most, Unit.DAYS), shown=lambda count: ngettext("{count} day", "{count} days", count)
+    )
 
 
 def choice(choices: Mapping[str, tuple[Any, LazyText]]) -> ValueKind[Any]:
@@ -141,19 +150,19 @@ YES_OR_NO = replace(SWITCH, input=Input(Kind.CHOICE, (("yes", N_("yes")), ("no",
 """For a setting whose default is yes, or depends on something else."""
 PERCENT = ValueKind(assignment_rules.percent, Input(Kind.LINE), lambda percent: f"{percent}%")
 OPENING = DateKind(_opening, is_opening=True, time=f"{MORNING:%H:%M}")
-DEADLINE = DateKind(_deadline)
-LATER_DEADLINE = DateKind(_later_deadline)
+DEADLINE = DateKind(_deadline, counts_from="opens")
+LATER_DEADLINE = DateKind(_later_deadline, counts_from="due")
 """In course.toml, "+2d" counts from the due date."""
 RUBRIC = ValueKind(
     assignment_rules.rubric,
-    Input(Kind.LINE, rows=assignment_rules.RUBRIC_ROWS),
+    Input(Kind.LINE, rows=assignment_rules.RUBRIC_ROWS, meaning=Meaning(Sort.NAMED_NUMBERS)),
     typed=assignment_rules.rubric_text,
     shown=lambda rubric: ", ".join(f"{part.criterion} {part.points}" for part in rubric),
     to_file=lambda rubric: assignment_rules.rubric_text(rubric, ", "),
 )
 LATE_PENALTY = ValueKind(
     late_penalties.parse,
-    Input(Kind.LINE, rows=late_penalties.ROWS),
+    Input(Kind.LINE, rows=late_penalties.ROWS, meaning=Meaning(Sort.PENALTY)),
     typed=late_penalties.typed,
     shown=late_penalties.describe,
 )

@@ -7,6 +7,8 @@ from datetime import datetime
 
 from bot.client import File, Material, NewMaterial
 from bot.core.i18n import N_
+from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.settings import kinds
 from bot.settings.setting import Setting, no_line
 from bot.settings.table import SettingTable
@@ -33,7 +35,10 @@ MATERIAL_SETTINGS = SettingTable(
     Setting(
         "topic",
         "content.topic",
-        kinds.line(TITLE_CHARACTERS_MAX, may_be_empty=True),
+        replace(
+            kinds.line(TITLE_CHARACTERS_MAX, may_be_empty=True),
+            input=Input(Kind.LINE, meaning=Meaning(Sort.TOPIC)),
+        ),
         N_("Week or topic"),
         N_("What is its topic?"),
         example="Raft",

@@ -128,7 +128,7 @@ def name_assignments(
         for each in titles
         if each.form is Form.TITLE and each.end - each.start > 1
         if (kind := KINDS.get("".join(texts[each.end : each.end + 1]), "")) not in _SPECIAL
-        or any(item.id in each.ids and _is_of_kind(item, kind) for item in items)
+        or any(item.id in each.ids and is_of_kind(item, kind) for item in items)
     ]
     if numbered or phrases:
         phrases_at = _by_place(phrases)
@@ -162,7 +162,7 @@ def _described(
         if typed.get(at + 1) not in _SPECIAL - {"report", "paper"}
     }
     kinds = set(nouns.values()) or {implied}
-    meant = [each for each in items if any(not kind or _is_of_kind(each, kind) for kind in kinds)]
+    meant = [each for each in items if any(not kind or is_of_kind(each, kind) for kind in kinds)]
     if fitting := [each for each in titles if each.ids[0] in _ids(meant)]:
         return _best_titles(fitting, items)
     if not nouns:
@@ -173,7 +173,7 @@ def _described(
         return [Name(Form.TERM, start, start + 1, _ids(found))]
     if kinds <= _SPECIAL:
         meant = meant or [each for each in items if any(_asks_for(each, kind) for kind in kinds)]
-        found = [each for each in meant if all(_is_of_kind(each, kind) for kind in typed.values())] or meant
+        found = [each for each in meant if all(is_of_kind(each, kind) for kind in typed.values())] or meant
         return [Name(Form.KIND, start, start + 1, () if titles else _ids(found))]
     found = [each for each in meant if (kinds - {"homework", "assignment"}) & _title_kinds(each.title)]
     return [Name(Form.KIND, start, start + 1, _ids(found))] if found else []  # "the worksheet"
@@ -217,7 +217,7 @@ def _ids(items: Sequence[Item]) -> tuple[str, ...]:
     return tuple(each.id for each in items)
 
 
-def _is_of_kind(item: Item, kind: str) -> bool:
+def is_of_kind(item: Item, kind: str) -> bool:
     own = _title_kinds(item.title)
     is_quiz, is_exam = item.is_quiz or "quiz" in own, item.on_paper or bool(own & {"exam", "midterm"})
     fits = {"quiz": is_quiz, "exam": is_exam, "test": is_quiz or is_exam}
@@ -279,7 +279,7 @@ def _with_number(
 ) -> tuple[str, ...]:
     """The items with this number in their titles. If titles have no numbers: the item at this place, for each
     way in which people may count."""
-    meant = [each for each in items if _is_of_kind(each, kind)]
+    meant = [each for each in items if is_of_kind(each, kind)]
     labels = {each: _title_numbers(each.title) for each in meant}
     if is_ordinal and kind not in READINGS:  # "Week 3 quiz" may be the first one
         labels = {each: {noun: own[noun] for noun in own.keys() - READINGS} for each, own in labels.items()}
@@ -334,7 +334,7 @@ def _nearest(kind: str, before: Sequence[str], items: Sequence[Item]) -> tuple[s
     is_next = before[-1] in _NEXT
     if kind in READINGS:
         return () if is_next else _ids(items[-1:])
-    meant = [each for each in items if _is_of_kind(each, kind)]
+    meant = [each for each in items if is_of_kind(each, kind)]
     side = [each.due_in for each in meant if (each.due_in >= 0) == is_next]
     dates = {min(side, key=abs, default=None)}
     asks_ahead = any(

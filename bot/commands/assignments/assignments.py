@@ -25,6 +25,7 @@ from bot.core.command import GROUP, MAY_EXTEND, SIGNED_IN, Arg, BadValue, Choice
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, lines, link, quote
 from bot.replies import (
@@ -69,6 +70,7 @@ def _when(calendar: Calendar) -> Arg:
         N_("Due when? For example today, “this week”, “next week” or “by fri”."),
         parse=partial(read_days, calendar),
         canonical=lambda days: days.words,
+        meaning=Meaning(Sort.DAYS),
     )
 
 

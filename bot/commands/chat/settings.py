@@ -28,6 +28,7 @@ from bot.core.i18n import (
     words_in_all_languages,
 )
 from bot.core.inputs import Column, Input, Kind, Rows
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Reply
 from bot.core.phrases import shorten
 from bot.replies import button, card
@@ -225,6 +226,7 @@ class SettingsArgs(TypedDict):
         input=Input(Kind.LINE, rows=_MUTED_ROW),
         hint=N_("Topics separated by commas, such as materials, reminders. Or all."),
         none_word="none",
+        meaning=Meaning(Sort.LIST, separator=","),
     ),
     Arg(
         "quiet",
@@ -235,6 +237,7 @@ class SettingsArgs(TypedDict):
         label=N_("Quiet hours"),
         input=Input(Kind.LINE, rows=_QUIET_ROW),
         none_word="off",
+        meaning=Meaning(Sort.HOURS),
     ),
     Arg(
         "zone",
@@ -244,6 +247,7 @@ class SettingsArgs(TypedDict):
         label=N_("Time zone"),
         hint=N_("For example Europe/Berlin. Leave it empty for that of this browser."),
         none_word="auto",
+        meaning=Meaning(Sort.ZONE),
     ),
     Arg(
         "language",
@@ -261,6 +265,7 @@ class SettingsArgs(TypedDict):
         label=N_("Daily digest"),
         input=Input(Kind.LINE, rows=_DIGEST_ROW),
         none_word="off",
+        meaning=Meaning(Sort.TIME),
     ),
     replace(
         arguments.switch(

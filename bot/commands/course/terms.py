@@ -34,6 +34,7 @@ from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, bold
 from bot.replies import button, card, saved_card
@@ -220,7 +221,11 @@ class TermArgs(TypedDict):
     "/term 1",
     SIGNED_IN,
     arguments.text_arg(
-        "term", N_("Which term? Its number or name, or current."), TITLE_CHARACTERS_MAX, required=False
+        "term",
+        N_("Which term? Its number or name, or current."),
+        TITLE_CHARACTERS_MAX,
+        required=False,
+        meaning=Meaning(Sort.TERM),
     ),
     aside=True,
     label=N_("Terms"),

@@ -33,6 +33,7 @@ from bot.core.command import CHANGE, MAY_ASSIGN, PREPARED, BadValue, Card, Optio
 from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
@@ -251,6 +252,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         hint=N_('A line for each, with its weight and its titles: Homework 40 drop 1: "Clocks" "Logs"'),
         none_word="none",
         rows=group_rows(),
+        meaning=Meaning(Sort.GROUPS),
     ),
     Option(
         "rules",
@@ -259,6 +261,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         label=N_("Rules"),
         input=Input(Kind.TEXT, rows=rule_rows(Names())),
         none_word="none",
+        meaning=Meaning(Sort.RULES),
     ),
     CHANGE,
     present=_present,

@@ -17,6 +17,7 @@ from bot.core.command import INSTRUCTORS, Arg, BadValue, Present
 from bot.core.dates import Calendar
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply
 from bot.core.naming import People
 from bot.core.richtext import lines
@@ -108,6 +109,7 @@ async def _present(chat: Chat, values: _Student) -> Present:
         label=N_("Final grade"),
         hint=N_("A letter, or a total such as 85%. If it is empty, the calculated grade counts."),
         none_word="none",
+        meaning=Meaning(Sort.GRADE),
     ),
     arguments.text_arg(
         "reason",

@@ -52,6 +52,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import MAY_ASSIGN, PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, with_formulas
 from bot.replies import button, card, saved_card
@@ -194,6 +195,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         after_files=True,
         parts=_ask_for_columns,
         choices=_column_choices,
+        meaning=Meaning(Sort.COLUMNS),
     ),
     deduct_option(_ask_about_penalty),
     confirm=preview_import,

@@ -29,6 +29,7 @@ from bot.commands.gradebook.grader_statistics import (
     graders_button,
     graders_card,
 )
+from bot.commands.gradebook.supposed_score import Score
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -150,6 +151,7 @@ class ProgressArgs(TypedDict):
     about: str | None
     goal: str | None
     on: str | None
+    score: Score | None
 
 
 @router.command(
@@ -169,7 +171,7 @@ class ProgressArgs(TypedDict):
 )
 @by_section("progress", unless=("student",))
 async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
-    asks_about_total = any(values[name] is not None for name in ("about", "goal", "on"))
+    asks_about_total = any(values[name] is not None for name in ("about", "goal", "on", "score"))
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
         progress = await progress_of(chat, values["student"])

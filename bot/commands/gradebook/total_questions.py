@@ -14,12 +14,14 @@ from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices,
 from bot.commands.gradebook.course_total import from_groups_to_total, group_heading, missing_work, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.gradebook.open_work import not_counted
+from bot.commands.gradebook.supposed_score import SCORE_QUESTION, Score, parse_score, supposed_lines
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, Tone
 from bot.core.command import BadValue, Option, Part
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content
 from bot.replies import button, card
@@ -41,10 +43,11 @@ class TotalArgs(TypedDict):
     about: str | None
     goal: str | None
     on: str | None
+    score: Score | None
 
 
 def _is_about_goal(values: TotalArgs) -> bool:
-    return bool(values["about"] == _NEEDED or values["goal"] or values["on"])
+    return bool(values["about"] == _NEEDED or values["goal"] or (values["on"] and not values["score"]))
 
 
 async def _ask_for_goal(chat: Chat, values: TotalArgs) -> Part | None:
@@ -67,8 +70,16 @@ TOTAL_ARGS = (
         parse=arguments.bounded(LETTER_CHARACTERS_MAX),
         parts=_ask_for_goal,
         after_files=True,
+        meaning=Meaning(Sort.GRADE),
     ),
-    Option("on", N_("On which assignment? “all” is all open work."), parse=_work, choices=assignment_choices),
+    Option(
+        "on",
+        N_("On which assignment? “all” is all open work."),
+        parse=_work,
+        choices=assignment_choices,
+        meaning=Meaning(Sort.ITEM, letters="A", unclear_word=UNCLEAR),
+    ),
+    Option("score", SCORE_QUESTION, parse=parse_score),
 )
 
 
@@ -78,7 +89,7 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
         raise BadValue(_("Name a student. Example: {example}", example="/progress ada goal=B"))
     weights = await chat.lms.grade_weights()
     has_goal = _is_about_goal(values)
-    if weights is None and has_goal:
+    if weights is None and (has_goal or values["score"]):
         return card(
             _("The instructors have not defined a course total, so I cannot calculate this."),
             buttons=[button(_("Progress"), "progress", *([student] if student else []))],
@@ -88,6 +99,17 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
     if weights is None:
         answer = next(iter(await chat.lms.progress(student)), None)
         lines = _sum_of_points(answer) if answer else []
+    elif score := values["score"]:
+        assignment_id = await _assignment_id(chat, values["on"])
+        with arguments.blaming("goal"):
+            aim = read_goal(values["goal"], scale) if values["goal"] else None
+        answer = await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
+        lines = await supposed_lines(chat, student, answer, score, assignment_id) if answer else []
+        if answer and aim:
+            lines = [
+                *lines,
+                *(line for line in _needed_lines(answer, aim, assignment_id) if line not in lines),
+            ]
     elif has_goal:
         with arguments.blaming("goal"):
             goal = read_goal(values["goal"] or "", scale)

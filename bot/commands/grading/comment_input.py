@@ -15,6 +15,7 @@ from bot.core import phrases
 from bot.core.command import PREPARED, Arg, BadValue, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, LazyText, _
 from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.core.questions import CHOICES_MAX
 from bot.replies.mark_lines import amounts, comment_label
 from protos.limits import COMMENT_CHARACTERS_MAX
@@ -104,7 +105,15 @@ def _comment_arg(name: _Naming, prompt: LazyText) -> Arg:
         return Part(f"{why} {prompt}", str, whole=True)
 
     parse = arguments.bounded(COMMENT_CHARACTERS_MAX)
-    return Option(name, prompt, parse, choices=choices, parts=question, after_files=True)
+    return Option(
+        name,
+        prompt,
+        parse,
+        choices=choices,
+        parts=question,
+        after_files=True,
+        meaning=Meaning(Sort.ITEM, letters="C"),
+    )
 
 
 def _has_had_card(values: DeductionsArgs) -> bool:
@@ -229,6 +238,7 @@ POINTS = Option(
     parts=_points_question,
     after_files=True,
     label=N_("Points"),
+    meaning=Meaning(Sort.SIGNED_POINTS),
 )
 TEXT = Option(
     "text",

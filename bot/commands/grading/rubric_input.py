@@ -18,6 +18,7 @@ from bot.core.command import Arg, BadValue, Part
 from bot.core.errors import BadArgument
 from bot.core.grader_words import DEDUCTION, NUMBER_IN_WORDS, leaves_points_alone
 from bot.core.i18n import N_, _, decimal
+from bot.core.meanings import Meaning, Sort
 
 LINES_MAX = 50
 
@@ -376,6 +377,7 @@ def points_arg(*, required: bool) -> Arg:
         takes_all=lambda words: _is_deduction(words) or NUMBER_IN_WORDS.match(words) is not None,
         goes_on=marks_continue,
         parts=_next_question,
+        meaning=Meaning(Sort.MARKS),
     )
 
 

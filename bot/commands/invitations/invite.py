@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict
 
@@ -16,6 +17,7 @@ from bot.core.blocks import facts
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present
 from bot.core.dates import date_arg
 from bot.core.i18n import N_, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
 from bot.replies import as_saved, button, card
@@ -67,12 +69,15 @@ async def _present(chat: Chat, values: InviteArgs) -> Present | None:
         parse=_action,
         required=False,
     ),
-    lambda calendar: date_arg(
-        calendar,
-        "until",
-        N_("Until when does it work? By default for 14 days."),
-        named=True,
-        label=N_("It works until"),
+    lambda calendar: replace(
+        date_arg(
+            calendar,
+            "until",
+            N_("Until when does it work? By default for 14 days."),
+            named=True,
+            label=N_("It works until"),
+        ),
+        meaning=Meaning(Sort.DATE, counts_from_now=True),
     ),
     arguments.yes_no_option(
         "approval",

@@ -45,6 +45,7 @@ from bot.core.command import (
 from bot.core.effects import report, several_writes
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.rehearsal import rehearse
 from bot.core.richtext import Content, italic
@@ -109,7 +110,11 @@ class MaterialsArgs(Prepared):
     ButtonOption("beside", arguments.item_id("M")),
     ButtonOption("file", arguments.yes_or_no),
     arguments.text_arg(
-        "which", N_("Which material? Words to search for."), TITLE_CHARACTERS_MAX, required=False
+        "which",
+        N_("Which material? Words to search for."),
+        TITLE_CHARACTERS_MAX,
+        required=False,
+        meaning=Meaning(Sort.ITEM, letters="M"),
     ),
     aside=True,
     lists=("materials",),

@@ -37,6 +37,7 @@ from bot.core.command import (
 from bot.core.dates import Calendar, date_arg
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.inputs import Input, Kind
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import lines
 from bot.replies import PAGE, button, card, paginate, saved_card
@@ -49,7 +50,7 @@ _WORDS = {
     **dict.fromkeys(words_in_all_languages(N_("now")), NOW),
     **dict.fromkeys(words_in_all_languages(N_("no")), NOT_YET),
 }
-_WEEK = Arg("week", N_("Which week? Its number."), parse=week_word)
+_WEEK = Arg("week", N_("Which week? Its number."), parse=week_word, meaning=Meaning(Sort.WEEK))
 _SEND = N_("Please send the files of the week, such as PDFs, slides or videos.")
 
 

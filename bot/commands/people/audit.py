@@ -16,6 +16,7 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
 from bot.core.command import ADMINISTRATORS, Arg, BadValue
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply
 from bot.core.naming import People
 from bot.core.richtext import Content
@@ -49,6 +50,7 @@ _OF = Arg(
     parse=_person_or_id,
     people=People("everybody", all_terms=True, harmless=True, unless=_needs_no_person),
     required=False,
+    meaning=Meaning(Sort.PEOPLE, letters="A"),
 )
 
 

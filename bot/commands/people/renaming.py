@@ -12,6 +12,7 @@ from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import ADMINISTRATORS, Arg, BadValue
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
@@ -65,6 +66,7 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
         N_("What is the new user name or full name? You can also type both."),
         parse=_new_name,
         rest=True,
+        meaning=Meaning(Sort.NEW_NAME),
     ),
     confirm=preview_renaming,
     title=N_("Rename a user"),

@@ -41,6 +41,7 @@ from bot.core.command import (
     Prepared,
 )
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import FileRef, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import card, saved_card
@@ -160,6 +161,7 @@ def _parse_columns(words: str) -> Mapping[str, str]:
         after_files=True,
         parts=_next_column,
         choices=_column_choices,
+        meaning=Meaning(Sort.COLUMNS),
     ),
     confirm=preview_roster,
     label=N_("Import a roster"),

@@ -12,6 +12,7 @@ from bot.commands.polls.sentences import parse_choices, split_sentence, typed_ch
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.inputs import Cells, Column, Input, Kind, Rows
+from bot.core.meanings import Meaning, Sort
 from protos.limits import (
     QUIZ_CHOICE_CHARACTERS_MAX,
     QUIZ_CHOICES_MAX,
@@ -60,4 +61,5 @@ CHOICES = Arg(
     known=_choices_in_sentence,
     label=N_("Choices"),
     input=Input(Kind.TEXT, rows=_ROWS),
+    meaning=Meaning(Sort.LIST, separator="\n"),
 )

@@ -21,6 +21,7 @@ from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role, Unfinished
 from bot.core.references import reference
 from bot.core.richtext import Marks, Text, bold, code, italic, join, lines, plain, quote
@@ -66,7 +67,13 @@ class SourceArgs(TypedDict):
     N_("open a source that an answer cites"),
     "/source Q1",
     SIGNED_IN | GROUP,
-    Arg("question", _WHICH_ANSWER, parse=arguments.item_id("Q"), required=False),
+    Arg(
+        "question",
+        _WHICH_ANSWER,
+        parse=arguments.item_id("Q"),
+        required=False,
+        meaning=Meaning(Sort.ITEM, letters="Q", is_last_question=True),
+    ),
     Arg(
         "number",
         N_("Which source? Its number."),

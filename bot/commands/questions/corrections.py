@@ -31,6 +31,7 @@ from bot.core.command import (
 )
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
@@ -134,6 +135,7 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_text,
+        meaning=Meaning(Sort.TEXT, letters="N", separator=" -> "),
     ),
     confirm=preview_edit,
     lists=("announcements", "questions"),
@@ -238,6 +240,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
         parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_question,
+        meaning=Meaning(Sort.TEXT, separator=" -> "),
     ),
     confirm=preview_rephrasing,
     lists=("questions",),

@@ -39,6 +39,7 @@ from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
 from bot.replies import button, card, saved_card
@@ -143,7 +144,13 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     N_("reply in a thread, or pass a question to the instructors"),
     "/followup Q1 And if two of them campaign at once?",
     STUDENTS,
-    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_own_choices),
+    Arg(
+        "question",
+        WHICH_QUESTION,
+        parse=QUESTION_ID,
+        choices=_own_choices,
+        meaning=Meaning(Sort.ITEM, letters="Q", is_last_question=True),
+    ),
     Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True, choices=without_text),
     FILES,
     confirm=preview_follow_up,

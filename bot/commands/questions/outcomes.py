@@ -32,6 +32,7 @@ from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
 from bot.replies import button, saved_card
@@ -74,7 +75,13 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
     N_("rate an answer of the tutor"),
     "/rate Q1 helpful",
     STUDENTS,
-    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_rateable_choices),
+    Arg(
+        "question",
+        WHICH_QUESTION,
+        parse=QUESTION_ID,
+        choices=_rateable_choices,
+        meaning=Meaning(Sort.ITEM, letters="Q", is_last_question=True),
+    ),
     Arg(
         "rating",
         N_("Was the tutor's answer helpful or wrong?"),

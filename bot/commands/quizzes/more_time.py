@@ -19,6 +19,7 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.command import MAY_EXTEND, Arg, BadValue, ButtonOption, Choice
 from bot.core.i18n import N_, _, ngettext
+from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.messages import Reply
 from bot.core.naming import People
 from bot.replies import button, card, saved_card
@@ -68,7 +69,7 @@ class AddTimeArgs(TypedDict):
     Arg(
         "minutes",
         N_("How many more minutes?"),
-        parse=arguments.whole_number(1, QUIZ_MINUTES_MAX),
+        parse=arguments.whole_number(1, QUIZ_MINUTES_MAX, Unit.MINUTES),
         choices=_usual_minutes,
         replaced_by=("lost",),
     ),
@@ -123,7 +124,13 @@ class ExtraTimeArgs(TypedDict):
     "/extratime ada 1.5",
     MAY_EXTEND,
     _STUDENT,
-    Arg("factor", N_("How many times the limit? For example 1.5."), parse=_percent, required=False),
+    Arg(
+        "factor",
+        N_("How many times the limit? For example 1.5."),
+        parse=_percent,
+        required=False,
+        meaning=Meaning(Sort.FACTOR),
+    ),
     aside=True,
     title=N_("Extra time in quizzes"),
 )

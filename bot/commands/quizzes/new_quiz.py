@@ -69,6 +69,7 @@ from bot.core.dates import Calendar
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.inputs import Column, Input, Kind, Rows
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
@@ -166,6 +167,7 @@ _ONLY = Option(
     parse=_places,
     label=N_("Only these questions"),
     input=Input(Kind.LINE, rows=_PLACES_ROW),
+    meaning=Meaning(Sort.RANGE),
 )
 
 

@@ -63,6 +63,7 @@ from bot.core.command import (
 from bot.core.dates import elapsed
 from bot.core.i18n import N_, AnyText, _, words_in_all_languages
 from bot.core.known_passwords import MASK
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, units
 from bot.core.understanding import Reading
@@ -203,6 +204,7 @@ class QuizArgs(Prepared):
         required=False,
         rest=True,
         hides_passwords=True,
+        meaning=Meaning(Sort.ITEM, letters="M"),
     ),
     takes_any_text=True,
     subject=Subject(("question", "round", "ask", "replaces"), _name_of_question),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -17,6 +18,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option
 from bot.core.i18n import N_, LazyText, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
 from bot.replies import PAGE, as_saved, button, card, read_page
@@ -65,10 +67,16 @@ class AssistantsArgs(TypedDict):
     INSTRUCTORS | ADMINISTRATORS,
     PAGE,
     Arg("username", N_("Which assistant?"), arguments.username, required=False, people=People("everybody")),
-    arguments.list_arg(
-        "allow", N_("What may they do from now on? Permissions with commas, or all."), _permissions
+    replace(
+        arguments.list_arg(
+            "allow", N_("What may they do from now on? Permissions with commas, or all."), _permissions
+        ),
+        meaning=Meaning(Sort.LIST, separator=","),
     ),
-    arguments.list_arg("forbid", N_("What may they no longer do?"), _permissions),
+    replace(
+        arguments.list_arg("forbid", N_("What may they no longer do?"), _permissions),
+        meaning=Meaning(Sort.LIST, separator=","),
+    ),
     Option("role", N_("For administrators: assistant or instructor?"), arguments.role),
     aside=True,
     label=N_("Assistants"),

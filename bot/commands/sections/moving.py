@@ -12,6 +12,7 @@ from bot.chat import Chat
 from bot.commands.sections import router
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, PREPARED, Card, Choice, Prepared
 from bot.core.i18n import N_, _
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
 from bot.replies.student_actions import name_lines, name_or_count
@@ -50,7 +51,9 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
     INSTRUCTORS | ADMINISTRATORS,
     STUDENT_LIST,
     replace(
-        arguments.text_arg("section", N_("Which section?"), SECTION_CHARACTERS_MAX),
+        arguments.text_arg(
+            "section", N_("Which section?"), SECTION_CHARACTERS_MAX, meaning=Meaning(Sort.SECTION)
+        ),
         label=N_("Section"),
         hint=N_("A new name creates a section."),
         choices=_sections_as_choices,

@@ -29,6 +29,7 @@ from bot.core.effects import several_writes
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.inputs import Input, Kind, Rows
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, previewed, read_page, saved_card, searched
@@ -79,7 +80,13 @@ class SectionsArgs(TypedDict):
     STAFF | ADMINISTRATORS,
     PAGE,
     replace(
-        arguments.text_arg("section", N_("Which section?"), SECTION_CHARACTERS_MAX, required=False),
+        arguments.text_arg(
+            "section",
+            N_("Which section?"),
+            SECTION_CHARACTERS_MAX,
+            required=False,
+            meaning=Meaning(Sort.SECTION),
+        ),
         label=N_("Section"),
         hint=N_("A new name creates a section."),
         names_item=True,

@@ -139,9 +139,14 @@ async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
         raise BadValue(too_many_words(wanted or student, EXAMPLE))
     if values["about"] == runs.TESTS:
         return await _test_report(chat, values["submission"] or await _latest_tested(chat, wanted, student))
+    chosen = values["submission"]
+    names_work = wanted and (student or chat.role is Role.STUDENT)
+    if not chosen and names_work and (values["comments"] or values["file"]):
+        newest = await chat.lms.submissions_part(Part(0, 1, newest_first=True), wanted, student)
+        chosen = next((work.id for work in newest.items), None)
     if values["comments"]:
-        return await _with_comments(chat, values["submission"])
-    if chosen := values["submission"]:
+        return await _with_comments(chat, chosen)
+    if chosen:
         return await (_one_file(chat, chosen, values["file"]) if values["file"] else _open(chat, chosen))
     if values["about"] and chat.role is Role.STUDENT and not student:
         return await arrival.own_arrival(chat, values["about"], wanted, values["latest"])

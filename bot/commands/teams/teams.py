@@ -52,6 +52,7 @@ from bot.core.command import (
 from bot.core.effects import with_digest
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.naming import People
 from bot.core.richtext import Content
@@ -187,6 +188,7 @@ async def _nothing_to_edit(chat: Chat, values: TeamArgs) -> Present | None:
         rest=True,
         is_name=True,
         label=N_("Partners"),
+        meaning=Meaning(Sort.PEOPLE, separator=", "),
     ),
     present=_nothing_to_edit,
     submit_label=N_("Send"),
@@ -284,6 +286,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
+        meaning=Meaning(Sort.TEAMS),
     ),
     ALL_TEAMS,
     ButtonOption(

@@ -23,6 +23,7 @@ from bot.core.blocks import facts
 from bot.core.command import BadValue, Parse
 from bot.core.i18n import N_, AnyText, LazyText, _, decimal, words_in_all_languages
 from bot.core.inputs import Column, Input, Kind, Parser, Rows
+from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.richtext import Content, label
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
@@ -87,7 +88,7 @@ class Option:
     def input(self) -> Input | None:
         """A command can be long, but has only one line."""
         if self.field == "hand_in":
-            return Input(Kind.LINE, rows=_FILE_ROWS)
+            return Input(Kind.LINE, rows=_FILE_ROWS, meaning=Meaning(Sort.LIST, separator=", "))
         return (
             self.read.input
             if isinstance(self.read, Parser) and self.field not in {"command", "folder"}
@@ -132,9 +133,13 @@ def _score(word: str) -> int:
     return score
 
 
-def _limit(field: str, label: LazyText, prompt: LazyText) -> Option:
+def _limit(field: str, label: LazyText, prompt: LazyText, unit: Unit | None = None) -> Option:
     return Option(
-        field, label, prompt, arguments.whole_number(1, RUN_LIMITS_MAX[field]), RUN_LIMITS_DEFAULT[field]
+        field,
+        label,
+        prompt,
+        arguments.whole_number(1, RUN_LIMITS_MAX[field], unit),
+        RUN_LIMITS_DEFAULT[field],
     )
 
 
@@ -206,12 +211,19 @@ OPTIONS = {
         lambda score: score / SCORE_UNIT,
         hint=N_("For JUnit XML, it is the number of tests. New tests reset it unless you change it too."),
     ),
-    "seconds": _limit("seconds", N_("Time limit in seconds"), N_("How many seconds may a run take?")),
+    "seconds": _limit(
+        "seconds", N_("Time limit in seconds"), N_("How many seconds may a run take?"), Unit.SECONDS
+    ),
     "memory": _limit(
-        "memory_megabytes", N_("Memory in MB"), N_("How many megabytes of memory may a run use?")
+        "memory_megabytes",
+        N_("Memory in MB"),
+        N_("How many megabytes of memory may a run use?"),
+        Unit.MEGABYTES,
     ),
     "processes": _limit("processes", N_("Processes"), N_("How many processes may a run have?")),
-    "disk": _limit("disk_megabytes", N_("Disk space in MB"), N_("How many megabytes may a run write?")),
+    "disk": _limit(
+        "disk_megabytes", N_("Disk space in MB"), N_("How many megabytes may a run write?"), Unit.MEGABYTES
+    ),
 }
 
 

@@ -7,10 +7,12 @@ from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
 
+from bot.arguments.registers import register_name
 from bot.arguments.weeks import week_of
 from bot.client import Part, Submission, Thread
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
+from bot.understanding.values.people import people_in
 from bot.understanding.values.slot import Slot
 from protos import lms_pb2 as lms
 
@@ -29,6 +31,7 @@ class Entry:
     assignment: str = ""
     kind: str = ""
     week: int | None = None
+    section: str = ""
 
 
 async def entries(slot: Slot, letters: str) -> list[Entry]:
@@ -41,7 +44,10 @@ async def entries(slot: Slot, letters: str) -> list[Entry]:
 
 
 async def _assignments(slot: Slot) -> list[Entry]:
-    return [Entry(each.id, each.title, each.due, assignment=each.id, week=week_of(each)) for each in slot.course.assignments]
+    return [
+        Entry(each.id, each.title, each.due, assignment=each.id, week=week_of(each))
+        for each in slot.course.assignments
+    ]
 
 
 async def _materials(slot: Slot) -> list[Entry]:
@@ -70,7 +76,9 @@ def _thread(thread: Thread) -> Entry:
 async def _threads(slot: Slot) -> list[Entry]:
     client = slot.chat.lms
     if slot.chat.role is Role.GROUP:
-        return [Entry(each.id, each.text, each.asked_at) for each in (await client.tutor_turns_part(NEWEST)).items]
+        return [
+            Entry(each.id, each.text, each.asked_at) for each in (await client.tutor_turns_part(NEWEST)).items
+        ]
     threads = [
         *await client.threads(ITEMS_READ),
         *await client.threads(ITEMS_READ, lms.THREAD_SELECTION_TUTOR),
@@ -81,7 +89,14 @@ async def _threads(slot: Slot) -> list[Entry]:
 
 async def _regrades(slot: Slot) -> list[Entry]:
     return [
-        Entry(each.id, " ".join(message.text for message in each.messages), each.requested_at, each.student_name, each.assignment_id, "regrade")
+        Entry(
+            each.id,
+            " ".join(message.text for message in each.messages),
+            each.requested_at,
+            each.student_name,
+            each.assignment_id,
+            "regrade",
+        )
         for each in (await slot.chat.lms.regrades_part(NEWEST)).items
     ]
 
@@ -97,13 +112,17 @@ async def _scheduled(slot: Slot) -> list[Entry]:
         if item.announcement:
             found.append(Entry(item.id, item.announcement.text, item.at, kind="announcement"))
         elif item.material:
-            found.append(Entry(item.id, item.material.title, item.at, kind="material", week=item.placement.week))
+            found.append(
+                Entry(item.id, item.material.title, item.at, kind="material", week=item.placement.week)
+            )
     return found
 
 
 async def _join_requests(slot: Slot) -> list[Entry]:
     found = await slot.chat.lms.join_requests()
-    return [Entry(each.id, each.introduction, each.asked_at, each.name or each.introduction) for each in found]
+    return [
+        Entry(each.id, each.introduction, each.asked_at, each.name or each.introduction) for each in found
+    ]
 
 
 async def _polls(slot: Slot) -> list[Entry]:
@@ -114,6 +133,17 @@ async def _polls(slot: Slot) -> list[Entry]:
 async def _prepared_polls(slot: Slot) -> list[Entry]:
     found = (await slot.chat.lms.prepared_polls_part(NEWEST)).items
     return [Entry(each.id, each.question.text, kind="prepared") for each in found]
+
+
+async def _lectures(slot: Slot) -> list[Entry]:
+    """If the sentence names a student, only theirs."""
+    takes_people = {arg.name for arg in slot.job.command.args if arg.people}
+    named = [each for span in slot.job.spans if span.arg in takes_people for each in people_in(slot, span)]
+    registers = {each.id: register_name(each) for each in await slot.chat.lms.registers()}
+    return [
+        Entry(each.id, registers.get(each.register_id, ""), each.started_at, section=each.section)
+        for each in await slot.chat.lms.lectures(named[0] if len(named) == 1 else "")
+    ]
 
 
 async def _comments(slot: Slot) -> list[Entry]:
@@ -132,6 +162,7 @@ _LISTS: Mapping[str, Callable[[Slot], Awaitable[list[Entry]]]] = {
     "J": _join_requests,
     "L": _polls,
     "F": _prepared_polls,
+    "D": _lectures,
     "C": _comments,
 }
 LETTERS = "".join(_LISTS)

@@ -26,7 +26,9 @@ def clauses(spans: Sequence[Span], meanings: Mapping[str, Meaning]) -> list[list
 
     # A command without a target makes something new, which a title or a username names.
     has_target = any(meanings[span.arg].sort in TARGETS for span in spans)
-    new_items = [] if has_target else [name for name, each in meanings.items() if each.sort in {Sort.TEXT, Sort.WORD}]
+    new_items = (
+        [] if has_target else [name for name, each in meanings.items() if each.sort in {Sort.TEXT, Sort.WORD}]
+    )
     counts = Counter(map(key, spans))
     runs = [list(run) for _key, run in groupby((span for span in spans if counts[key(span)] > 1), key)]
     groups: list[list[Span]] = []
@@ -36,7 +38,9 @@ def clauses(spans: Sequence[Span], meanings: Mapping[str, Meaning]) -> list[list
         groups[-1] += run
     if len(runs) == 2 and len(runs[0]) == len(runs[1]):  # "Ada and Ben get 17 and 20"
         sorts = {meanings[span.arg].sort for span in groups[0] if not span.part}
-        if sorts & {Sort.NUMBER, Sort.MARKS, Sort.WORD, Sort.GRADE} and not any(span.part for span in groups[0] if not is_target(span)):
+        if sorts & {Sort.NUMBER, Sort.MARKS, Sort.WORD, Sort.GRADE} and not any(
+            span.part for span in groups[0] if not is_target(span)
+        ):
             groups = [list(pair) for pair in zip(*runs, strict=True)]
     if len(groups) < 2 or not all(any(map(is_target, group)) for group in groups):
         return [list(spans)]

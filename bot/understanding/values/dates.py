@@ -13,6 +13,7 @@ from bot import arguments
 from bot.arguments.days import BY, day_of
 from bot.arguments.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.arguments.number_words import read_period
+from bot.client import Assignment
 from bot.core.command import BadValue
 from bot.core.inputs import Kind
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
@@ -42,13 +43,15 @@ async def _stored(slot: Slot) -> datetime | None:
     if arguments.is_item_id(subject, "Q"):
         request = (await client.thread(subject)).time_request
         return request.current_due if request else None
-    if (assignment := slot.assignment) is None:
-        return None
+    return await _of_assignment(slot, slot.assignment) if slot.assignment else None
+
+
+async def _of_assignment(slot: Slot, assignment: Assignment) -> datetime | None:
     if slot.arg.named and slot.arg.name in ASSIGNMENT_SETTINGS.names:
         return _moment(slot, ASSIGNMENT_SETTINGS[slot.arg.name].typed(assignment.content, slot.chat.calendar))
     whose = next((slot.row.get(arg.name, "") for arg in slot.job.command.args if arg.people), "")
     if any(user.username == whose for user in slot.course.users):
-        return (await client.assignment_for(assignment.id, whose)).due
+        return (await slot.chat.lms.assignment_for(assignment.id, whose)).due
     return next((each.due for each in assignment.section_dues if each.section == whose), assignment.due)
 
 
@@ -100,6 +103,9 @@ async def _implied(slot: Slot, *, is_past: bool) -> list[str]:
             return _moved(slot, due and min(due, slot.chat.calendar.now()), timedelta())
         case "now":
             return _moved(slot, slot.chat.calendar.now(), timedelta()) if is_past else []
+    if slot.one() == "latest":
+        days = [day_of(each.started_at, slot.chat.calendar) for each in await slot.chat.lms.lectures()]
+        return [str(max(days))] if days else slot.give_up()
     return [slot.one()] if slot.has("") else slot.give_up()
 
 
@@ -170,6 +176,12 @@ def days_meant(slot: Slot, typed: str) -> set[date]:
     return days
 
 
+def days_since(slot: Slot, typed: str) -> list[str]:
+    """Counts today too. A month begins with its first day."""
+    past = [day for day in days_meant(slot, typed) or days_meant(slot, f"1 {typed}") if day <= _today(slot)]
+    return [str((_today(slot) - min(past)).days + 1)] if past else slot.give_up()
+
+
 async def read_days(slot: Slot) -> list[str]:
     found, today = [], _today(slot)
     for typed in slot.words(""):
@@ -205,12 +217,18 @@ async def read_hours(slot: Slot) -> list[str]:
 
 @cache
 def _cities() -> dict[str, str]:
-    return {name.rpartition("/")[2]: name for name in sorted(available_timezones(), reverse=True) if "/" in name}
+    return {
+        name.rpartition("/")[2]: name for name in sorted(available_timezones(), reverse=True) if "/" in name
+    }
 
 
 async def read_zone(slot: Slot) -> list[str]:
     typed = slot.one()
     if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
         return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
-    found = [] if slot.arg.takes(typed) or len(typed) < 4 else names_like(typed, {name: city for city, name in _cities().items()})
+    found = (
+        []
+        if slot.arg.takes(typed) or len(typed) < 4
+        else names_like(typed, {name: city for city, name in _cities().items()})
+    )
     return found if len(found) == 1 else [typed]

@@ -7,13 +7,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import LmsError
-from bot.core.command import Arg, BadValue
+from bot.core.command import Arg, BadValue, Command
+from bot.core.errors import unless_failed
 from bot.core.inputs import Kind
 from bot.core.meanings import Meaning, Sort
 from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
-from bot.understanding.values.readers import READERS, TARGETS, meaning_of
+from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.texts import edited_text, message_of
 from protos.limits import CHOSEN_STUDENTS_MAX
@@ -37,7 +38,14 @@ class Filled:
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
     """Saves nothing. The command asks for what is missing or unclear."""
     command = source.chat.registry.commands[template.command]
-    job = Job(source, command, sorted(spans, key=lambda span: span.start), _read_rows)
+    originals = {
+        replace(span, tag=tag): span
+        for span in sorted(spans, key=lambda span: span.start)
+        for tag in _tags_of(span, spans, command, source)
+    }
+    if any(span.fixed == "that" for span in spans):
+        source = await _with_author(source)
+    job = Job(source, command, list(originals), _read_rows)
     job.taken.update(job.tagged(ORDER))
     start = {name: word for name, word in template.words.items() if not word.startswith("{")}
     if not source.words and (message := message_of(job)):
@@ -48,9 +56,36 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         await _drop_implied(job, row)
     return Filled(
         tuple(_together(job, rows)),
-        tuple(span for span in job.unused if span.arg != EXCEPT),
+        tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),
         tuple(span for span in job.unused if span.arg == EXCEPT),
     )
+
+
+def _tags_of(span: Span, spans: Sequence[Span], command: Command, source: Source) -> list[str]:
+    """A span can be for another argument than its tag says."""
+    own, other = command.arg(span.arg), command.arg(span.part)
+    if own and span.part == SAME:
+        alike = (
+            arg.name
+            for arg in command.args
+            if arg.name in source.words and meaning_of(arg) == meaning_of(own)
+        )
+        return [next(alike, own.name)]
+    # In "excuse those who missed the lab", the lab is also what they are excused from.
+    if own and own.people and other and other.required and meaning_of(other).sort is Sort.ITEM:
+        is_said = other.name in source.words or any(each.arg == other.name for each in spans)
+        return [span.tag] if is_said else [span.tag, span.tag.partition(".")[2]]
+    return [span.tag]
+
+
+async def _with_author(source: Source) -> Source:
+    """Below a single submission, "her" is its student, and "it" can be its assignment."""
+    recent = source.recent
+    works = [each for each in recent.items if each.startswith("S")]
+    if len(works) != 1 or (work := await unless_failed(source.chat.lms.submission(works[0]))) is None:
+        return source
+    items = tuple(dict.fromkeys((*recent.items, work.assignment_id)))
+    return replace(source, recent=replace(recent, people=recent.people or (work.student,), items=items))
 
 
 def _sayable(job: Job) -> list[Arg]:
@@ -62,7 +97,11 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
 
     def order(arg: Arg) -> int:
         meaning = meanings[arg.name]
-        return TARGETS.index(meaning.sort) if meaning.sort in TARGETS else len(TARGETS) + bool(meaning.counts_from)
+        return (
+            TARGETS.index(meaning.sort)
+            if meaning.sort in TARGETS
+            else len(TARGETS) + bool(meaning.counts_from)
+        )
 
     found = []
     for clause in clauses([span for span in job.spans if span.arg in meanings], meanings):
@@ -83,7 +122,9 @@ async def _rows_with(slot: Slot) -> list[Row]:
     job, name = slot.job, slot.arg.name
     if slot.arg.is_date and slot.arg.is_date(slot.row):
         slot = replace(slot, meaning=Meaning(Sort.DATE))
-    may_shrink = READERS[slot.meaning.sort].subtracts and (job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD)))
+    may_shrink = READERS[slot.meaning.sort].subtracts and (
+        job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD))
+    )
     if not (slot.spans or may_shrink or slot.meaning.is_last_question):
         return [dict(slot.row)]
     try:
@@ -99,6 +140,8 @@ async def _rows_with(slot: Slot) -> list[Row]:
 async def _words(slot: Slot) -> list[str]:
     reader, sort = READERS[slot.meaning.sort], slot.meaning.sort
     resolved = reader.references.split()
+    if REMOVE not in reader.parts and slot.take(REMOVE):
+        return []
     if sort in TARGETS and not all(map(reader.reads, slot.spans)):
         return slot.unclear()
     unknown = REFERENCES.difference(resolved, ("all",))
@@ -122,7 +165,11 @@ async def _edit_text(job: Job, row: Row) -> None:
     if not news and (has_value or not olds):
         job.taken.update(olds)
         return
-    texts = [arg for arg in _sayable(job) if meaning_of(arg).sort is Sort.TEXT and arg.name not in said]
+    texts = [
+        arg
+        for arg in _sayable(job)
+        if meaning_of(arg).sort in {Sort.TEXT, Sort.LIST} and arg.name not in said
+    ]
     chosen = [arg for arg in texts if arg.name in row.values()]
     for arg in chosen or sorted(texts, key=lambda arg: arg.kind is not Kind.TEXT):
         if text := await edited_text(Slot(job, arg, meaning_of(arg), (), row)):

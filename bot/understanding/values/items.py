@@ -24,7 +24,7 @@ from protos.shared.names import Item, is_of_kind
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS
 from protos.shared.words import split
 
-DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind")
+DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
 
 
 async def read_items(slot: Slot) -> list[str]:
@@ -68,7 +68,9 @@ async def _described(slot: Slot) -> list[str]:
         return [each for each in ids if each in offered] or slot.give_up()
     if len(ids := await _narrowed(slot, ids)) == 1:
         return ids
-    said = [span for span in slot.spans if not span.fixed and span.part in {"", "material", "assignment", "topic"}]
+    said = [
+        span for span in slot.spans if not span.fixed and span.part in {"", "material", "assignment", "topic"}
+    ]
     if takes_words:
         return await _search_words(slot, said)
     if said and said[0].part != "topic" and set(letters) & set("AM") and not slot.meaning.unclear_word:
@@ -91,7 +93,9 @@ async def _plain_word(slot: Slot, span: Span) -> str | None:
         return arguments.plain_id(typed)
     if slot.arg.takes("any words"):
         if span.part == "week" or week_named(typed) is not None:
-            return (await _search_words(replace(slot, spans=[replace(span, tag=f"{span.arg}.week")]), [span]))[0]
+            return (
+                await _search_words(replace(slot, spans=[replace(span, tag=f"{span.arg}.week")]), [span])
+            )[0]
         if span.part == "topic" and "M" in slot.meaning.letters:
             found = await slot.chat.lms.materials(typed, limit=2)
             return found[0].id if len(found) == 1 else None
@@ -121,32 +125,51 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     texts = {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found}
     match span.part:
         case "student":
-            return _of_person(slot, span, found)
+            ids = _of_person(slot, span, found)
         case "assignment":
             wanted = await assignments_in(slot, span)
-            unbound = {entry.id: texts[entry.id] for entry in found if not entry.assignment and entry.id[0] != "M"}
-            return [entry.id for entry in found if entry.assignment in wanted] or names.names_like(typed, unbound)
-        case "topic":
-            return names.texts_about(typed, texts)
+            unbound = {
+                entry.id: texts[entry.id] for entry in found if not entry.assignment and entry.id[0] != "M"
+            }
+            ids = [entry.id for entry in found if entry.assignment in wanted] or names.names_like(
+                typed, unbound
+            )
+        case "topic" | "register":
+            ids = names.texts_about(typed, texts)
+        case "section":
+            sections = names.sections_like(typed, slot.course.sections)
+            ids = [entry.id for entry in found if entry.section in sections]
         case "date":
-            days = days_meant(slot, typed)
-            return [entry.id for entry in found if entry.date and day_of(entry.date, slot.chat.calendar) in days]
+            ids = _on_day(slot, typed, found)
         case "week":
             week = await week_number(slot, typed)
-            return [entry.id for entry in found if week is not None and entry.week == week]
+            ids = [entry.id for entry in found if week is not None and entry.week == week]
         case "kind":
-            return [entry.id for entry in found if entry.kind == span.fixed]
+            ids = [entry.id for entry in found if entry.kind == span.fixed]
         case "position":
             listed = [each for each in slot.recent.items if each in texts]
             listed = listed or [each for each in await slot.choices() if each in texts]
             at = read_position(typed, len(listed))
-            return [] if at is None else [listed[at]]
-    if span.fixed:
-        return await _referred(slot, span, found)
+            ids = [] if at is None else [listed[at]]
+        case _:
+            ids = await _referred(slot, span, found) if span.fixed else _called(slot, span, found)
+    return ids
+
+
+def _called(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
+    typed, texts = slot.typed(span), {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found}
     letters = "M" if span.part == "material" else slot.meaning.letters
-    if set(letters) & set("AM"):
-        return [each for each in titled(slot, typed, letters) if each in texts]
-    return [each for each in texts if each == arguments.plain_id(typed)] or names.names_like(typed, texts)
+    ids = [each for each in titled(slot, typed, letters) if each in texts]
+    if ids or set(letters) & set("AM"):
+        return ids
+    if numbered := re.fullmatch(r"\D*[ #](\d+)", typed):  # "question 3"
+        ids = [each for each in texts if each[1:] == numbered[1] and not slot.arg.takes(typed)]
+    return _on_day(slot, typed, found) if days_meant(slot, typed) else ids or names.names_like(typed, texts)
+
+
+def _on_day(slot: Slot, typed: str, found: Sequence[Entry]) -> list[str]:
+    days = days_meant(slot, typed)
+    return [entry.id for entry in found if entry.date and day_of(entry.date, slot.chat.calendar) in days]
 
 
 def _of_person(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
@@ -161,7 +184,14 @@ def _of_person(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
 def _items(slot: Slot) -> list[Item]:
     now = slot.chat.calendar.now()
     return [
-        Item(each.id, each.title, bool(each.questions), elapsed(now, each.due).total_seconds(), each.rules.on_paper, each.instructions)
+        Item(
+            each.id,
+            each.title,
+            bool(each.questions),
+            elapsed(now, each.due).total_seconds(),
+            each.rules.on_paper,
+            each.instructions,
+        )
         for each in slot.course.assignments
     ]
 
@@ -192,6 +222,8 @@ async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]
     earlier = [each for each in slot.earlier.split() if each in ids]
     shown = [each for each in slot.recent.items if each in ids]
     if span.fixed == "that":
+        works = [each for each in shown if each.startswith("S")]
+        shown = works if len(works) == 1 else [each for each in shown if each not in works] or works
         return earlier or shown or (ids if kinds else await _default(slot))
     if span.fixed == "other":
         rest = [each for each in ids if each not in (earlier or shown[:1])]
@@ -201,7 +233,13 @@ async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]
     if span.fixed == "latest" and len(slot.spans) == 1 and (own := await _default(slot)):
         return own
     offered, now = set(await slot.choices()).intersection(ids) or set(ids), slot.chat.calendar.now()
-    ordered = sorted((entry for entry in found if entry.id in offered), key=lambda entry: (entry.date or now, arguments.number_of(entry.id)))
+    if span.fixed == "latest" and slot.chat.role is Role.STUDENT and not (kinds or slot.arg.required):
+        handed_in = [entry.assignment for entry in await entries(slot, "S") if entry.assignment in offered]
+        offered = set(handed_in[:1]) or offered  # "my last upload"
+    ordered = sorted(
+        (entry for entry in found if entry.id in offered),
+        key=lambda entry: (entry.date or now, arguments.number_of(entry.id)),
+    )
     past = [entry.id for entry in ordered if (entry.date or now) <= now]
     coming = [entry.id for entry in ordered if entry.id not in past]
     if span.fixed == "next":
@@ -230,7 +268,9 @@ async def _without_excluded(slot: Slot, ids: list[str]) -> list[str]:
     for span in slot.job.tagged(EXCEPT):
         found = [entry for entry in await entries(slot, slot.meaning.letters) if entry.id in ids]
         named = titled(slot, slot.typed(span), f"A{slot.meaning.letters}")
-        left_out = _of_person(slot, span, found) or [entry.id for entry in found if entry.id in named or entry.assignment in named]
+        left_out = _of_person(slot, span, found) or [
+            entry.id for entry in found if entry.id in named or entry.assignment in named
+        ]
         if left_out and len(left_out) < len(ids):
             ids = [each for each in ids if each not in left_out]
             slot.job.taken.add(span)

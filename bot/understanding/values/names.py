@@ -17,7 +17,9 @@ from protos.shared.words import is_typo, number, ordinal, split, stem, words_of
 
 Key = TypeVar("Key")
 
-_LINKS = words_of("the my our of on for and about der die das dem den des mein meine meinen zu zum zur und von")
+_LINKS = words_of(
+    "the my our of on for and about der die das dem den des mein meine meinen zu zum zur und von"
+)
 _SECTION_NOUNS = words_of("section sec group gruppe uebungsgruppe sektion")
 _COMMON_BEGINNING_MIN = 6
 
@@ -62,7 +64,11 @@ def _having(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
     known = {key: _words(name) for key, name in names.items()} if words else {}
     tests: tuple[Callable[[str, str], bool], ...] = (_is_same, _resembles)
     for fits in tests:
-        found = [key for key, own in known.items() if all(any(fits(typed, word) for word in own) for typed in words)]
+        found = [
+            key
+            for key, own in known.items()
+            if all(any(fits(typed, word) for word in own) for typed in words)
+        ]
         if found:
             return found
     return []
@@ -100,18 +106,25 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
     terms = [word for word in words if _noun(word) not in KINDS and word != "one"]
     if QUIZZES.intersection(map(_noun, words)):
         named_so = _having([word for word in words if word not in terms], titles)
-        titles = {item.id: item.title for item in items if item.is_quiz or item.on_paper or item.id in named_so}
+        titles = {
+            item.id: item.title for item in items if item.is_quiz or item.on_paper or item.id in named_so
+        }
         if not terms:
             return list(titles)
     if found := _having(words, titles) or _having(terms, titles) or called(typed, titles, Fit.PHRASE):
         return found
     # The last word can be the writer's own noun for the item: "the mutation slides".
-    if terms and terms[-1] == words[-1] and len(terms[-1]) > 3 and terms[-1].isalpha():
-        if not _having(terms[-1:], titles) and (found := _having(terms[:-1], titles)):
-            return found
+    noun = [word for word in words[-1:] if word in terms and word.isalpha() and len(word) > 3]
+    if noun and not _having(noun, titles) and (found := _having(terms[:-1], titles)):
+        return found
+    return _by_kind(typed, terms, items)
+
+
+def _by_kind(typed: str, terms: Sequence[str], items: Sequence[Item]) -> list[str]:
+    """Reads "the essay", and "the Lamport homework" by a word of its instructions."""
     if len(terms) > 1:
         return []
-    names = name_assignments(typed, tokens, items, _SPELLING)
+    names = name_assignments(typed, split(typed), items, _SPELLING)
     if not (names or terms):  # "the homework"
         return [item.id for item in items if not item.is_quiz]
     return list(dict.fromkeys(each for name in names for each in name.ids))
@@ -127,7 +140,9 @@ def people_like(typed: str, names: Mapping[str, str]) -> list[str]:
     words = [word for word in _words(name) if word not in TITLES]
 
     def has(full_name: str, word: str) -> bool:
-        return any(word == own or _is_slip(word, own) or is_typo(word, f"{own}s") for own in spellings(full_name))
+        return any(
+            word == own or _is_slip(word, own) or is_typo(word, f"{own}s") for own in spellings(full_name)
+        )
 
     return [username for username, each in names.items() if words and all(has(each, word) for word in words)]
 

@@ -7,11 +7,19 @@ from decimal import Decimal
 
 from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
-from bot.arguments.number_words import in_figures, read_megabytes, read_number, read_percent, read_period, written
+from bot.arguments.number_words import (
+    in_figures,
+    read_megabytes,
+    read_number,
+    read_percent,
+    read_period,
+    written,
+)
 from bot.client import Assignment, Grade
 from bot.core.errors import unless_failed
 from bot.core.meanings import Unit
 from bot.core.phrases import plain_points
+from bot.understanding.values.dates import days_since
 from bot.understanding.values.items import work_parts
 from bot.understanding.values.names import names_like, people_like
 from bot.understanding.values.slot import Slot, records
@@ -40,6 +48,11 @@ async def read_count(slot: Slot) -> list[str]:
         return await _post(slot)
     if slot.has("more", "less") and not slot.has(""):
         return _changed(slot, read_number(await slot.current() or slot.arg.none_word))
+    if slot.has("since"):
+        return days_since(slot, slot.one("since"))
+    if slot.has("over"):
+        amount = _amount(slot, slot.one("over"))
+        return slot.give_up() if amount is None else [str(int(amount) + 1)]
     amount = _amount(slot, slot.one())
     return [slot.one() if amount is None else written(amount)]
 
@@ -119,7 +132,9 @@ async def _by_criterion(slot: Slot, assignment: Assignment | None) -> list[str]:
     """The criteria that are not named keep their points."""
     criteria = [typed_criterion(line.criterion) for line in assignment.rules.rubric] if assignment else []
     grade = await _grade(slot)
-    scores = {typed_criterion(each.criterion): plain_points(each.earned) for each in grade.rubric} if grade else {}
+    scores = (
+        {typed_criterion(each.criterion): plain_points(each.earned) for each in grade.rubric} if grade else {}
+    )
     scores |= dict(re.findall(r"\s*([^:,]+):([^,]+)", slot.earlier))
     for record in records(slot.take("name", "number", "more", "less")):
         said = {part: slot.word(span) for part, (span,) in record.items()}

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from bot.arguments.kept_lists import KEPT_LISTS
-from bot.arguments.number_words import read_position
+from bot.arguments.number_words import read_number, read_position
 from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
 from bot.arguments.selection import CONDITIONS, parsed_conditions, selection_of
 from bot.core.command import BadValue
@@ -15,8 +15,10 @@ from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.slot import Job, Slot
+from protos.shared.person_names import people_fitting
 
 SELECTING = (*CONDITIONS, SECTION)
+TOP = "sort.count"
 _ABOUT_WORK = frozenset({"state", "below", "above", "atleast", "atmost", "extension"})
 """Without an assignment of their own, these conditions are about that of the command."""
 
@@ -52,7 +54,9 @@ def people_in(slot: Slot, span: Span, *, or_typed: bool = False) -> list[str]:
         return _other(slot, shown)
     if span.fixed:
         earlier = [each for each in _listed(slot) if each in known]
-        return {"me": [slot.chat.username], "all": _class(slot), "that": earlier or shown}.get(span.fixed, [])
+        assistants = [user.username for user in slot.course.users if user.assistant]
+        everybody = [each for each in _class(slot) if each in known] or assistants
+        return {"me": [slot.chat.username], "all": everybody, "that": earlier or shown}.get(span.fixed, [])
     found = names.people_like(typed, known)
     return [names.without_possessive(typed)] if or_typed and len(found) != 1 else found
 
@@ -71,6 +75,9 @@ def _named(slot: Slot, span: Span) -> list[str]:
     if span.fixed and span.fixed not in REFERENCES:
         return [span.fixed]
     sections = [] if span.fixed or span.part else names.sections_like(slot.typed(span), slot.course.sections)
+    if slot.meaning.letters and not (span.fixed or people_in(slot, span)):
+        titled = names.names_like(slot.typed(span), {each.id: each.title for each in slot.course.assignments})
+        return titled if len(titled) == 1 else [slot.typed(span)]
     if not sections:
         return people_in(slot, span, or_typed=True)
     if len(sections) > 1 or (people_in(slot, span) and slot.typed(span) not in sections):
@@ -88,6 +95,7 @@ async def read_people(slot: Slot) -> list[str]:
     fixed = {span.fixed for span in spans}
     is_own = fixed == {"me"} and slot.chat.role is Role.STUDENT
     is_everybody = fixed == {"all"} and not (slot.job.tagged(EXCEPT) or slot.meaning.separator)
+    is_everybody = is_everybody and not (slot.arg.people and slot.arg.people.among == "staff")
     if (is_own or is_everybody) and not (slot.arg.required or conditions):
         return []
     named = [_named(slot, span) for span in spans]
@@ -95,7 +103,9 @@ async def read_people(slot: Slot) -> list[str]:
     if conditions:
         selected = await _selected(slot, conditions)
         # "Those of them who are late" are fewer, but "Ada and all who are late" are more.
-        is_among = bool(found) and all(span.fixed or len(each) > 1 for span, each in zip(spans, named, strict=True))
+        is_among = bool(found) and all(
+            span.fixed or len(each) > 1 for span, each in zip(spans, named, strict=True)
+        )
         found = [each for each in selected if each in found] if is_among else [*found, *selected]
         if not (selected and found):
             return slot.give_up() or slot.unclear()
@@ -123,7 +133,11 @@ def without_excluded(slot: Slot, people: list[str]) -> list[str]:
     """Subtracts only if it knows everybody on both sides, and somebody remains."""
     known = full_names(slot).keys()
     for span in slot.job.tagged(EXCEPT):
-        members = [each for name in people for each in (_class(slot, name) if name in slot.course.sections else [name])]
+        members = [
+            each
+            for name in people
+            for each in (_class(slot, name) if name in slot.course.sections else [name])
+        ]
         among = [each for each in people_in(slot, span) if each in members]
         left_out = among if len(among) == 1 else _named(slot, span)
         rest = [each for each in members if each not in left_out]
@@ -136,11 +150,13 @@ def without_excluded(slot: Slot, people: list[str]) -> list[str]:
 async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
     """The students who meet the conditions; nobody if one of them is not understood."""
     spans = [replace(span, tag=span.tag.partition(".")[2]) for span in conditions]
+    counts = [read_number(slot.typed(span)) for span in spans if span.tag == TOP]
+    spans = [span for span in spans if span.tag != TOP]
     command = replace(slot.job.command, args=SELECTING, present=None, aside=False)
     job = Job(replace(slot.job.source, words={}), command, spans, slot.job.read_rows)
     is_about_work = slot.assignment and any(span.arg in _ABOUT_WORK for span in spans)
     rows = await job.read_rows(job, {"assignment": slot.subject} if is_about_work else {})
-    if job.unused:
+    if job.unused or not spans or None in counts:
         return []
     slot.job.taken.update(conditions)
     found: list[str] = []
@@ -148,15 +164,21 @@ async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
         try:
             chosen = await selection_of(slot.chat, parsed_conditions(row))
             with only_sections(await chosen_sections(slot.chat, row.get(SECTION.name))):
-                found += (each.student for each in (await slot.chat.lms.select_students(chosen.selection)).students)
+                found += (
+                    each.username for each in (await slot.chat.lms.select_students(chosen.selection)).rows
+                )
         except (BadValue, BadArgument):
             return []
-    return found
+    return found[: int(counts[0] or 0)] if counts else found
 
 
 async def read_search(slot: Slot) -> list[str]:
     known, words = full_names(slot), []
     for span in slot.take("", "position"):
+        typed = names.without_possessive(slot.typed(span))
+        if not (span.fixed or span.part) and people_fitting(typed, known):
+            words.append(typed)
+            continue
         found = people_in(slot, span, or_typed=True)
         words += [known.get(found[0], found[0])] if len(found) == 1 else slot.give_up([span])
     return words
@@ -166,10 +188,14 @@ def _sections_in(slot: Slot, span: Span) -> list[str]:
     sections, typed = slot.course.sections, slot.typed(span)
     if span.fixed and span.fixed not in REFERENCES - {ALL}:
         return [span.fixed]
-    own = [each for user in slot.course.users if user.username == slot.chat.username for each in user.sections]
+    own = [
+        each for user in slot.course.users if user.username == slot.chat.username for each in user.sections
+    ]
     if span.fixed == "me":
         return own or [typed]
-    shown = {each for user in slot.course.users if user.username in slot.recent.people for each in user.sections}
+    shown = {
+        each for user in slot.course.users if user.username in slot.recent.people for each in user.sections
+    }
     current = [each for name in _listed(slot) for each in names.sections_like(name, sections)] or list(shown)
     if span.fixed == "other":
         found = [each for each in sections if each not in (current or own)]
@@ -183,10 +209,14 @@ async def read_sections(slot: Slot) -> list[str]:
     if not slot.meaning.separator:
         return found or [slot.earlier]
     if found != [ALL]:
-        found = _corrected(slot, [each for each in found if each != ALL], lambda span: _sections_in(slot, span))
+        found = _corrected(
+            slot, [each for each in found if each != ALL], lambda span: _sections_in(slot, span)
+        )
     for span in slot.job.tagged(EXCEPT):
         left_out = _sections_in(slot, span)
-        rest = [each for each in (slot.course.sections if found in ([], [ALL]) else found) if each not in left_out]
+        rest = [
+            each for each in (slot.course.sections if found in ([], [ALL]) else found) if each not in left_out
+        ]
         if rest and set(slot.course.sections) >= {*left_out, *rest}:
             found = rest
             slot.job.taken.add(span)
@@ -201,7 +231,9 @@ async def read_new_name(slot: Slot) -> list[str]:
         stored = (user.display_name for user in slot.course.users if user.username == slot.subject)
         if not (words := (name or next(stored, "")).split()):
             return []
-        name = " ".join([slot.one("first") or words[0], *words[1:-1], *(slot.words("last") or words[1:][-1:])])
+        name = " ".join(
+            [slot.one("first") or words[0], *words[1:-1], *(slot.words("last") or words[1:][-1:])]
+        )
     username = slot.one("username").lower() or username
     if " " in name and name[0].islower():  # the parser would take the first word for a username
         username = username or slot.subject

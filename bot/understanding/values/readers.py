@@ -10,9 +10,12 @@ from bot.core.dates import continues_date
 from bot.core.inputs import Kind
 from bot.core.meanings import Meaning, Sort
 from bot.understanding.tags import Span
-from bot.understanding.values import dates, items, numbers, people, tables, teams, texts, weeks
+from bot.understanding.values import conditions, dates, items, numbers, people, tables, teams, texts, weeks
 from bot.understanding.values.catalog import LETTERS
 from bot.understanding.values.slot import Slot
+
+SAME, REMOVE = "same", "remove"
+"""Parts of any argument, in a correction: the value is for the like one that was given, or it is dropped."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,30 +30,40 @@ class Reader:
     """It reads `except`, even if the argument has no span."""
 
     def reads(self, span: Span) -> bool:
-        return not span.part or span.part.partition(".")[0] in self.parts.split()
+        return span.part.partition(".")[0] in {"", SAME, REMOVE, *self.parts.split()}
 
 
 _CONDITIONS = " ".join(arg.name for arg in people.SELECTING)
 READERS: Mapping[Sort, Reader] = {
-    Sort.ITEM: Reader(items.read_item_or_default, " ".join(("position", *items.DESCRIPTIONS)), "that other latest next all", subtracts=True),
+    Sort.ITEM: Reader(
+        items.read_item_or_default,
+        " ".join(("position", *items.DESCRIPTIONS)),
+        "that other latest next all",
+        subtracts=True,
+    ),
     Sort.WEEK: Reader(weeks.read_weeks, "", "that latest next all"),
-    Sort.PEOPLE: Reader(people.read_people, f"position more {_CONDITIONS}", "that other all me", subtracts=True),
+    Sort.PEOPLE: Reader(
+        people.read_people, f"position more {_CONDITIONS}", "that other all me", subtracts=True
+    ),
     Sort.SECTION: Reader(people.read_sections, "more", "that other all me", subtracts=True),
     Sort.SEARCH: Reader(people.read_search, "position", "that other me"),
     Sort.NEW_NAME: Reader(people.read_new_name, "username first last"),
     Sort.TEAMS: Reader(teams.read_teams, "student next size assignment team swap", subtracts=True),
     Sort.TOPIC: Reader(weeks.read_topic),
     Sort.TERM: Reader(weeks.read_term, "position", "latest"),
-    Sort.TEXT: Reader(texts.read_text, "more number topic student date"),
+    Sort.TEXT: Reader(texts.read_text, " ".join(("more", "number", "position", *items.DESCRIPTIONS))),
     Sort.WORD: Reader(texts.read_word, "word"),
-    Sort.LIST: Reader(texts.read_list, "more remove"),
-    Sort.NUMBER: Reader(numbers.read_count, "more less student", "latest"),
+    Sort.LIST: Reader(texts.read_list, "more remove word range"),
+    Sort.NUMBER: Reader(numbers.read_count, "more less over since student", "latest"),
+    Sort.OFFERED: Reader(texts.read_offered, "", "that"),
+    Sort.LIMIT: Reader(conditions.read_limit, "word letter"),
+    Sort.WORK_STATE: Reader(conditions.read_state, "", "missing"),
     Sort.RANGE: Reader(numbers.read_range),
     Sort.FACTOR: Reader(numbers.read_factor, "extra"),
     Sort.GRADE: Reader(numbers.read_grade),
     Sort.MARKS: Reader(numbers.read_marks, "more less bonus word name number"),
     Sort.SIGNED_POINTS: Reader(numbers.read_signed_points, "more less sign"),
-    Sort.DATE: Reader(dates.read_date, "direction more after word"),
+    Sort.DATE: Reader(dates.read_date, "direction more after word", "latest"),
     Sort.DAYS: Reader(dates.read_days),
     Sort.TIME: Reader(dates.read_time_of_day),
     Sort.HOURS: Reader(dates.read_hours, "from until"),

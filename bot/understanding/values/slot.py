@@ -151,7 +151,8 @@ class Slot:
             return [self.meaning.unclear_word]
         if self.arg.required:
             return []
-        if self.job.command.aside or not self.spans:
+        is_filter = self.job.command.aside and self.arg in self.job.command.args_for_people
+        if is_filter or not self.spans:
             return self.give_up()
         return [" ".join(map(self.typed, self.spans))]
 
@@ -176,7 +177,7 @@ class Slot:
 
 
 def records(spans: Iterable[Span], lists: Sequence[str] = ()) -> list[dict[str, list[Span]]]:
-    """Groups spans by part. A part that comes again begins a new record, unless it continues one of `lists`."""
+    """Groups spans by part. A repeated part begins a new record, unless it continues one of `lists`."""
     found: list[dict[str, list[Span]]] = []
     last = None
     for span in spans:

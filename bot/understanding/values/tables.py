@@ -117,7 +117,9 @@ async def _work_in_rule(slot: Slot, spans: Iterable[Span]) -> str:
     found = []
     for span in spans:
         name, ids = _known(slot.typed(span), slot.course.groups), await assignments_in(slot, span)
-        is_group = name in slot.course.groups and (len(ids) != 1 or name.casefold() == slot.typed(span).casefold())
+        is_group = name in slot.course.groups and (
+            len(ids) != 1 or name.casefold() == slot.typed(span).casefold()
+        )
         found.append(ids[0] if len(ids) == 1 and not is_group else quote(name))
     return ", ".join(found)
 
@@ -131,7 +133,9 @@ async def read_rules(slot: Slot) -> list[str]:
         kind = f"{RuleKind.REPLACE.value} {kind}"
     work = names.written(names.read(await _work_in_rule(slot, slot.take("name"))))
     heads = {rule: rule.partition(":")[0] for rule in rules}
-    same = [rule for rule, head in heads.items() if head.startswith(kind) and head.endswith(f" {work}".rstrip())]
+    same = [
+        rule for rule, head in heads.items() if head.startswith(kind) and head.endswith(f" {work}".rstrip())
+    ]
     if slot.one("remove"):
         kept = [rule for rule in rules if rule not in same]
         return ["\n".join(kept) or slot.arg.none_word] if len(same) == 1 else slot.give_up()

@@ -27,7 +27,11 @@ async def read_teams(slot: Slot) -> list[str]:
         if not (said := _rearranged(slot, people, [*teams, *stored])):
             return slot.give_up()
     elif teams and len(replaced) == len(people) == 1:
-        said = [[people[0] if each in replaced else each for each in team] for team in teams if replaced[0] in team]
+        said = [
+            [people[0] if each in replaced else each for each in team]
+            for team in teams
+            if replaced[0] in team
+        ]
     elif teams and len(people) == 1 and not slot.has("next"):
         said = [list(dict.fromkeys([*teams[-1], *people]))]
     placed = {*replaced, *(each for team in said for each in team)}

@@ -11,8 +11,8 @@ from bot.core.inputs import Kind
 from bot.core.meanings import Meaning, Sort
 from bot.understanding.tags import NEW, OLD, ORDER
 from bot.understanding.values.catalog import entries
-from bot.understanding.values.items import read_items
-from bot.understanding.values.names import names_like
+from bot.understanding.values.items import DESCRIPTIONS, read_items
+from bot.understanding.values.names import names_like, texts_about
 from bot.understanding.values.numbers import SHARES
 from bot.understanding.values.slot import Job, Slot
 
@@ -52,7 +52,7 @@ def message_of(job: Job) -> str:
 
 
 async def read_text(slot: Slot) -> list[str]:
-    if slot.has("topic", "student", "date") and slot.subject:
+    if slot.has("position", *DESCRIPTIONS) and slot.subject:
         # It describes a second item, such as the thread to merge with.
         return await read_items(replace(slot, meaning=Meaning(Sort.ITEM, letters=slot.subject[0])))
     spans = slot.take("")
@@ -60,7 +60,9 @@ async def read_text(slot: Slot) -> list[str]:
     if slot.arg.kind is not Kind.TEXT and len(set(pieces)) > 1:
         return pieces
     text = " ".join(dict.fromkeys(pieces))
-    if len(spans) > 1 and not any(spans[0].end <= other.start < spans[-1].start for other in slot.job.spans if other not in spans):
+    if len(spans) > 1 and not any(
+        spans[0].end <= other.start < spans[-1].start for other in slot.job.spans if other not in spans
+    ):
         text = slot.job.source.text[spans[0].start : spans[-1].end]
     if more := slot.words("more", "number"):
         text = text or slot.row.get(slot.arg.name) or await _present_text(slot)
@@ -80,7 +82,7 @@ async def edited_text(slot: Slot) -> str:
     """The text with the `new` words in the place of the `old` ones. Empty if that place is not certain."""
     olds, news = ([_unquoted(slot.typed(span)) for span in slot.job.tagged(tag)] for tag in (OLD, NEW))
     text = await _present_text(slot)
-    if not text and slot.meaning.separator and len(olds) == 1 >= len(news):
+    if not text and slot.meaning.sort is Sort.TEXT and slot.meaning.separator and len(olds) == 1 >= len(news):
         return slot.meaning.separator.join((olds[0], "".join(news))).strip()
     patterns = [*map(re.escape, olds)] or [*map(_shape_of, news)]
     if news and len(news) != len(patterns):
@@ -109,15 +111,31 @@ def _accepted(slot: Slot, typed: str) -> str:
 
 async def read_word(slot: Slot) -> list[str]:
     words = list(dict.fromkeys(_accepted(slot, word) for word in slot.words("", "word")))
-    is_contradiction = len(words) > 1 and slot.arg.kind in {Kind.CHOICE, Kind.SWITCH} and not slot.job.command.aside
+    is_contradiction = (
+        len(words) > 1 and slot.arg.kind in {Kind.CHOICE, Kind.SWITCH} and not slot.job.command.aside
+    )
     return slot.give_up() if is_contradiction else words
+
+
+async def read_offered(slot: Slot) -> list[str]:
+    choices = await slot.arg.choices(slot.chat, slot.job.values(slot.row)) if slot.arg.choices else []
+    labels, typed = {each.label: each.label for each in choices}, slot.one()
+    if typed == "that":
+        shown = [each.label for each in choices if each.value in slot.recent.items]
+        return shown if len(shown) == 1 else [slot.earlier]
+    found = names_like(typed, labels) or texts_about(typed, labels)
+    return found if len(found) == 1 else [typed]
 
 
 async def read_list(slot: Slot) -> list[str]:
     """Choices join the present ones. Other words replace them, unless they are marked as a change."""
-    separator, added = slot.meaning.separator, slot.words("", "more")
+    separator, added = slot.meaning.separator, slot.words("", "more", "word")
+    if len(ends := re.findall(r"\b\d\d?\b", in_figures(slot.one("range")))) == 2:
+        added += map(str, range(int(ends[0]), int(ends[1]) + 1))
+    else:
+        slot.give_up(slot.take("range"))
     removed = slot.words("remove")
-    if slot.earlier:
+    if not any(span.fixed for span in slot.spans):
         removed += map(slot.typed, slot.job.tagged(OLD))
     keeps = removed or slot.has("more") or all(span.fixed for span in slot.spans)
     start = await slot.current() if keeps else ""
@@ -126,7 +144,9 @@ async def read_list(slot: Slot) -> list[str]:
         if not (added or removed):
             return [whole]
     parsed = slot.arg.parse(start) if start and slot.arg.takes(start) else start
-    members = [each.strip() for each in (parsed.split(separator.strip(" ")) if isinstance(parsed, str) else parsed)]
+    members = [
+        each.strip() for each in (parsed.split(separator.strip(" ")) if isinstance(parsed, str) else parsed)
+    ]
     gone = {each for word in removed for each in names_like(word, {name: name for name in members})}
     kept = [each for each in members if each and each not in gone]
     return [separator.join(dict.fromkeys([*kept, *added])) or slot.arg.none_word]

@@ -49,7 +49,9 @@ async def _weeks_in(slot: Slot, span: Span) -> list[str]:
     if span.fixed == "all":
         return [each.removeprefix("W") for each in await slot.choices()]
     if span.fixed == "that":
-        shown = [slot.earlier] if slot.earlier else [each for each in slot.recent.items if each.startswith("W")]
+        shown = (
+            [slot.earlier] if slot.earlier else [each for each in slot.recent.items if each.startswith("W")]
+        )
         return shown if len(shown) == 1 else []
     if span.fixed:
         number = _from_current(slot, int(span.fixed == "next"))

@@ -37,7 +37,28 @@ def explain_total(
         total_with_missing=totals.of(student, {**released, **zeros}) if zeros else None,
         parts=parts if has_question else (),
         needed=_needed(totals, parts, released, search.filter.total_question) if has_question else None,
+        supposed_total=_supposed(totals, parts, released, search.filter.total_question)
+        if has_question
+        else None,
     )
+
+
+def _supposed(
+    totals: Totals,
+    parts: Sequence[lms.TotalPart],
+    released: Mapping[int, Result],
+    question: lms.TotalQuestion,
+) -> lms.CourseTotal | None:
+    """A score counts up to the maximum."""
+    scores = {each.assignment_id: each.score for each in question.supposed}
+    supposed = {
+        _number(part.assignment_id): Result(
+            min(scores[part.assignment_id], part.maximum), 0, part.maximum, excused=False
+        )
+        for part in parts
+        if part.assignment_id in scores
+    }
+    return totals.calculated({**released, **supposed}) if supposed else None
 
 
 def _parts(

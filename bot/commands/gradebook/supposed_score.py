@@ -1,0 +1,96 @@
+"""/progress score=: what a supposed score would make of a student's course total."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import Progress, TotalPart
+from bot.core import phrases
+from bot.core.command import BadValue
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _
+from bot.core.richtext import Content
+from bot.replies.grade_lines import out_of, total_and_letter
+from bot.replies.rule_lines import minimums, set_by_hand
+
+SCORE_QUESTION = N_("Which score do you want to try out? For example 17, 17/20 or 85%.")
+
+
+@dataclass(frozen=True, slots=True)
+class Score:
+    hundredths: int
+    whole: int = 0
+    """If it is a share, the hundredths of the whole."""
+
+    def on(self, part: TotalPart) -> int:
+        return round(self.hundredths * part.maximum / self.whole) if self.whole else self.hundredths
+
+
+def parse_score(word: str) -> Score:
+    points, slash, whole = word.strip().partition("/")
+    with suppress(BadValue):
+        if not slash:
+            return (
+                Score(arguments.percent(points), 100 * 100)
+                if "%" in points
+                else Score(arguments.points(points))
+            )
+        if arguments.points(whole):
+            return Score(arguments.points(points), arguments.points(whole))
+    raise BadValue(_("“{word}” is not a score, such as 17, 17/20 or 85%.", word=phrases.shorten(word)))
+
+
+async def supposed_lines(
+    chat: Chat, student: str, now: Progress, score: Score, assignment_id: str
+) -> list[Content]:
+    """The answer comes first. Without an assignment, all open work gets the score. Raises BadArgument."""
+    if now.total is None:
+        return []
+    if now.total.final_grade:
+        return [*set_by_hand(now.total.final_grade), _("Further points do not change it.")]
+    ungraded = [part for part in now.parts if part.earned is None and not part.excused]
+    parts = [part for part in ungraded if not (part.missing or part.extra_credit)]
+    if assignment_id and not (parts := [part for part in now.parts if part.assignment_id == assignment_id]):
+        return [
+            _(
+                "{assignment} does not count in the course total.",
+                assignment=phrases.item_label(assignment_id),
+            )
+        ]
+    if not parts or (len(parts) > 1 and score.hundredths and not score.whole):
+        raise BadArgument("on", _("I am not sure which assignment you mean."))
+    scores = [_described(score, part) for part in parts]
+    answer = await chat.lms.progress_supposing(
+        student, {part.assignment_id: score.on(part) for part in parts}
+    )
+    if answer is None or (total := answer.supposed_total) is None:
+        return []
+    lines: list[Content] = [
+        _(
+            "With {scores}, your total would be {total}.",
+            scores=phrases.names_together(scores),
+            total=total_and_letter(total),
+        ),
+        *minimums(total),
+    ]
+    if others := [part.assignment_id for part in ungraded if part not in parts]:
+        lines.append(
+            _("This leaves out work without a grade: {assignments}", assignments=phrases.item_labels(others))
+        )
+    if now.total.percent_hundredths is not None:
+        lines.append(_("Your total so far: {total}", total=total_and_letter(now.total)))
+    return lines
+
+
+def _described(score: Score, part: TotalPart) -> str:
+    """Raises BadArgument for a score above the maximum."""
+    title = phrases.item_label(part.assignment_id)
+    if score.on(part) > part.maximum:
+        most = phrases.format_points(part.maximum)
+        raise BadArgument(
+            "score", _("The highest score on {assignment} is {points}.", assignment=title, points=most)
+        )
+    return _("{score} on {assignment}", score=out_of(score.on(part), part.maximum), assignment=title)

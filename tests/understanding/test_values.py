@@ -1,0 +1,332 @@
+"""The words that marked sentences give to commands. No model is involved.
+
+Today is Tuesday, 3 November. A1 to A6 are due at 18:00 on the 2nd, 10th, 17th, 6th, 13th and 24th.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import accumulate
+from random import Random
+
+import pytest
+
+from bot.chat import Chat
+from bot.core.meanings import Sort
+from bot.core.messages import Reply, Role
+from bot.core.understanding import Recent
+from bot.replies import card
+from bot.understanding.course import read_course
+from bot.understanding.examples.courses import MadeUpCourse
+from bot.understanding.examples.expansion import Expansion, Piece
+from bot.understanding.examples.slots import commands, slots_of_placeholders
+from bot.understanding.intents import Intent, Template, intents
+from bot.understanding.tags import GENERAL_TAGS, REFERENCES, Span
+from bot.understanding.values import Source, fill
+from bot.understanding.values.readers import READERS, meaning_of
+from tests.understanding.course import Course
+
+pytestmark = pytest.mark.asyncio
+
+CANNOT_BE_TYPED = {"sort.count", "inactive.word=never"}
+"""/students has no option for these, so they are reported as unused."""
+SETUP = (
+    '/sections "Tuesday Lab" add=amara,bilal',
+    '/sections "Thursday Lab" add=carmen,dmitri',
+    '/extend A2 dmitri "12 nov 18:00"',
+    "/weights Homework 60: A1 A2 A3; Essay 40: A6",
+    "/letters A 90, B 80, C 70, F",
+    "/setteams A3 amara bilal, carmen dmitri",
+)
+
+
+@dataclass(frozen=True)
+class Case:
+    command: str
+    marked: str
+    rows: str
+    """With " | " between them. Of a correction, they have only what has changed."""
+    earlier: str = ""
+    shown: str = ""
+    unused: str = ""
+    not_excluded: str = ""
+
+
+def due(said: str, expected: str) -> Case:
+    return Case("changeassignment", f"[assignment: A2] [due: {said}]", f"assignment=A2 due='{expected}'")
+
+
+EXTENDED = "assignment=A2 student=amara,bilal due='2026-11-13 16:00'"
+NAMES = [
+    *(
+        Case("stats", f"[assignment: {said}]", f"assignment={meant!r}")
+        for said, meant in {
+            "a2": "A2",
+            "hw1": "A1",
+            "Aufsatz": "A6",
+            "consistncy essay": "A6",
+            "consist": "A6",
+            "second quiz": "A5",
+            "Raft-Quiz": "A5",
+            "Replicationquiz": "A4",
+            "quiz 9": "quiz 9",
+            "Paxos essay": "Paxos essay",
+        }.items()
+    ),
+    *(
+        Case("extratime", f"[student: {said}]", "student=carmen")
+        for said in ("Carmen's", "Carmens", "carmn", "Carm")
+    ),
+    Case("addtime", "[student: Zed]", "student=Zed"),
+    Case("addtime", "[student=that: her]", "student=her"),
+    Case("addtime", "[student: tues lab]", "student=amara | student=bilal"),
+    Case("announce", "[section: Donnerstag]", "section='Thursday Lab'"),
+    Case("announce", "[section: Friday Lab]", "section='Friday Lab'"),
+    Case("announce", "[section=me: my group]", "section='my group'"),
+    Case("announce", "[outstanding=that: it]", "outstanding=it"),
+    Case("stats", "[assignment=other: the other quiz]", "assignment=A5", earlier="assignment=A4"),
+    Case("stats", "[assignment.position: second one]", "assignment=A1", shown="A3 A1 A2"),
+    Case("assignments", "[assignment=next: next quiz]", "assignment=A4"),
+    Case("answer", "[question.topic: diagrams]", "question=Q1"),
+    Case("answer", "[question.topic: parking]", "", unused="parking"),
+    Case("resolve", "[item.student: Carmen's] [item.kind=regrade: dispute]", "item=R1"),
+    Case("release", "[item.student: Bilal] [item.assignment: hw1]", "item=S2"),
+    Case("release", "[item=all: everything]", "item=*"),
+    Case("materials", "[which.week: week three]", "which='week 3'"),
+    Case("grade", "[submission.student: Dmitri]", "submission=S4"),
+    Case("grade", "[submission.student: Dmitri] [submission.assignment: essay]", "submission='A6 dmitri'"),
+    Case("grade", "[submission.student: Carmen]", "submission=S3", earlier="submission=S2 points=3"),
+]
+DATES = [
+    due("two more days", "2026-11-12 18:00"),
+    due("eine weitere Woche", "2026-11-17 18:00"),
+    due("half a day", "2026-11-11 06:00"),
+    due("Firday", "2026-11-13 23:59"),
+    due("Tuesday", "2026-11-17 23:59"),
+    due("Tuesday 8pm", "2026-11-10 20:00"),
+    due("5pm on the 20th", "2026-11-20 17:00"),
+    due("noon", "2026-11-10 12:00"),
+    due("Sunday night", "2026-11-15 23:59"),
+    due("in 3 days", "2026-11-06 23:59"),
+    due("this Friday", "2026-11-06 23:59"),
+    due("the end of next week", "2026-11-15 23:59"),
+    due("23.11. 16 Uhr", "2026-11-23 16:00"),
+    due("Friday at 5", "friday at 5"),
+    due("Friday 5pm EST", "friday at 5pm EST"),
+    due("thuesday", "thuesday"),
+    Case(
+        "changeassignment",
+        "[assignment: A3] [due.direction=earlier: forward] to [due: Friday]",
+        "assignment=A3 due='2026-11-13 23:59'",
+    ),
+    Case(
+        "changeassignment", "[assignment: A2] [cutoff.after: 48h]", "assignment=A2 cutoff='2026-11-12 18:00'"
+    ),
+    Case("extend", "[due: two days]", "", unused="two days"),
+    Case("extend", "[due: 9am]", "due='2026-11-13 09:00'", earlier=EXTENDED),
+    Case("extend", "[due: 16th], not [old: 13th]", "due='2026-11-16 16:00'", earlier=EXTENDED),
+    Case(
+        "newquiz",
+        "[opens: Friday 10am] for [closes: two hours]",
+        "opens='2026-11-06 10:00' closes='2026-11-06 12:00'",
+    ),
+    Case("announce", "[at: 9am]", "at='2026-11-04 09:00'"),
+    Case("news", "[since: 2 weeks]", "since='2026-10-20 12:00'"),
+    Case("news", "[since: last Tuesday]", "since=2026-10-27"),
+    Case("assignments", "[when: next 3 days]", "when='2026-11-03 - 2026-11-06'"),
+    Case("settings", "[quiet.from: 10] to [quiet.until: 7:30am]", "quiet=22:00-07:30"),
+    Case("settings", "[zone: new york]", "zone=America/New_York"),
+]
+NUMBERS = [
+    Case(
+        "newquiz",
+        "[minutes: an hour and a half] [attempts: twice] [only: first ten]",
+        "minutes=90 attempts=2 only=1-10",
+    ),
+    Case("newquiz", "[minutes: forty-five]", "minutes=45"),
+    Case("regradewindow", "[days: zwei Wochen]", "days=14"),
+    Case("changeassignment", "[assignment: essay] [points.less: five]", "assignment=A6 points=35"),
+    Case("tests action=set", "[assignment: A2] [memory: 1 GB]", "assignment=A2 memory=1024"),
+    Case("extratime", "[factor.extra: a quarter]", "factor=1.25"),
+    Case("grade", "[submission: S2] [points.more: two]", "submission=S2 points=16"),
+    Case("grade", "[submission: S4] [points.less: 2]", "submission=S4", unused="2"),
+    Case("grade", "[submission: S4] [points: 7 and a half out of 20]", "submission=S4 points=7.5/20"),
+    Case("grade", "[submission: S4] [points: 7] or [points: 8]", "submission=S4", unused="7 8"),
+    Case("progress", "[score: 80 percent] [goal: b plus] [on: viva]", "score=80% goal=B+ on=which"),
+    Case("students", "[absences.over: once] [below.word=pass: failing]", "absences=2 below=70%"),
+    Case("students", "[below.same: 60]", "above=60%", earlier="above=50%"),
+]
+TARGETS = [
+    Case(
+        "extend",
+        "[student: Amara], [student: Dmitri], [student: Bilal] [due: a day] [assignment: A2]",
+        "assignment=A2 student=amara,bilal due='2026-11-11 18:00' | assignment=A2 student=dmitri due='2026-11-13 18:00'",
+    ),
+    Case(
+        "grade",
+        "[submission.assignment: A1]: [submission.student: Amara] [points: 7] [feedback: Good], [submission.student: Bilal] [points: 9]",
+        "submission=S1 points=7 feedback=Good | submission=S2 points=9",
+    ),
+    Case(
+        "grade",
+        "[submission: S1] and [submission: S2] get [points: 7] and [points: 9]",
+        "submission=S1 points=7 | submission=S2 points=9",
+    ),
+    Case(
+        "message",
+        "[students=that: them] but [except: Bilal]",
+        "students=amara,emeka",
+        shown="amara bilal emeka",
+    ),
+    Case("message", "[students: Tuesday Lab] but [except: Zed]", "students=amara,bilal", not_excluded="Zed"),
+    Case("extend", "[student: Tuesday Lab] but [except: Bilal]", "student=amara"),
+    Case("release", "[item: A1] but [except: Bilal]", "item=A1", not_excluded="Bilal"),
+    Case("announce", "not [except: Tuesday Lab]", "section='Thursday Lab'"),
+    Case("changequiz", "[assignment=all: all quizzes] but [except: Raft basics]", "assignment=A4"),
+    Case("extend", "[student: Emeka], not [old: Amara]", "student=bilal,emeka", earlier=EXTENDED),
+    Case("extend", "and [student: Emeka]", "student=amara,bilal,emeka", earlier=EXTENDED),
+    Case("extend", "not [except: Amara]", "student=bilal", earlier=EXTENDED),
+    Case("excuse", "[students.below: 13] on [students.assignment: A1]", "assignment=A1 students=carmen"),
+    Case("message", "[students.section: Lab Z]", "", unused="Lab Z"),
+]
+TEXTS_AND_ROWS = [
+    Case(
+        "post text={message}",
+        "[order: post on] [about.assignment: A2] [order: that] x_1 is *odd*!",
+        "about=A2 text='x_1 is *odd*!'",
+    ),
+    Case("post text={message}", "Who is in? [order: ask the class]", "text='Who is in?'"),
+    Case("announce", "[text: No  Lab] [unused: by post]", "text='No  Lab'", unused="by post"),
+    Case("announce", "[new: room 12]", "text='At 5 in room 12.'", earlier="text='At 5 in room 9.'"),
+    Case("announce", "[new: 3pm]", "", earlier="text='1pm or 2pm'", unused="3pm"),
+    Case(
+        "edit",
+        "[item=latest: last] [old: Thursday] [new: Friday]",
+        "item=N1 text='Office hours move to Friday.'",
+    ),
+    Case(
+        "changeassignment",
+        "[assignment: A6] [instructions.more: As PDF.]",
+        "assignment=A6 instructions='Four pages.\nAs PDF.'",
+    ),
+    Case("latedays", "[late.percent: ten percent] [late.per=day: daily]", "late=10%/day"),
+    Case("latedays", "[late.percent: 5%]", "late=5%/hour", earlier="late=10%/hour"),
+    Case(
+        "newassignment",
+        "[rubric.number: 5] for [rubric.name: proof]",
+        "rubric=style:2,proof:5",
+        earlier="rubric=style:2,proof:3",
+    ),
+    Case("letters", "[scale.name: b] [scale.number: 82%]", "scale='A 90; B 82; C 70; F 0'"),
+    Case(
+        "weights",
+        "[groups.drop=1: worst] [groups.name: hw]",
+        "groups='Homework 60 drop 1: A1 A2 A3\nEssay 40: A6'",
+    ),
+    Case(
+        "weights",
+        "[rules.kind=curve: curve] [rules.name: hw1] [rules.number: 2 marks]",
+        "rules='curve A1: 2 points'",
+    ),
+    Case(
+        "setteams",
+        "[assignment: A3] [teams.swap=yes: swap] [teams.student: Amara] [teams.student: Carmen]",
+        "assignment=A3 teams='bilal carmen, dmitri amara'",
+    ),
+    Case("settings mute=all", "[mute=grades: marks] [mute=polls: polls]", "mute=grades,polls"),
+    Case("poll", "[choices.range: 1 to 3]", "choices='1\n2\n3'"),
+]
+
+
+def _words(line: str) -> dict[str, str]:
+    return dict(word.split("=", 1) for word in shlex.split(line))
+
+
+def _expansion(*, is_german: bool = False) -> Expansion:
+    random = Random(0)
+    return Expansion(MadeUpCourse(random), random, is_german)
+
+
+def _tagged(pieces: Sequence[Piece]) -> tuple[str, list[Span]]:
+    ends = accumulate(len(piece.text) for piece in pieces)
+    spans = [Span(piece.tag, end - len(piece.text), end) for piece, end in zip(pieces, ends, strict=True)]
+    return "".join(piece.text for piece in pieces), [span for span in spans if span.tag]
+
+
+async def _source(course: Course, username: str, setup: Sequence[str] = ()) -> Source:
+    """With the chat as a command gets it."""
+    person, chats = await course.sign_in(username), []
+    for line in setup:
+        await person.say(line)
+        if person.state.dialog:
+            await person.say("yes")
+
+    async def keep(chat: Chat, values: object) -> Reply:
+        chats.append(chat)
+        return card("Kept")
+
+    course.registry.commands["status"] = replace(course.registry.commands["status"], run=keep)
+    await person.say("/status")
+    return Source(chats[0], await read_course(chats[0]), "")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "cases",
+    [NAMES, DATES, NUMBERS, TARGETS, TEXTS_AND_ROWS],
+    ids=["names", "dates", "numbers", "targets", "texts"],
+)
+async def test_marked_sentences_give_their_words(course: Course, cases: list[Case]) -> None:
+    source, expansion, wrong = await _source(course, "okonkwo", SETUP), _expansion(), []
+    for case in cases:
+        text, spans = _tagged(expansion.pieces(case.marked, {}))
+        command, _space, fixed = case.command.partition(" ")
+        shown, earlier = case.shown.split(), _words(case.earlier)
+        recent = Recent(tuple(filter(str.islower, shown)), tuple(filter(str.isupper, shown)))
+        filled = await fill(
+            replace(source, text=text, recent=recent, words=earlier), Template(command, _words(fixed)), spans
+        )
+        left = [
+            " ".join(text[span.start : span.end] for span in each)
+            for each in (filled.unused, filled.not_excluded)
+        ]
+        rows = tuple(earlier | _words(row) for row in case.rows.split(" | "))
+        if (filled.rows, left) != (rows, [case.unused, case.not_excluded]):
+            wrong.append(f"{case.marked}: {filled.rows} {left}")
+    assert not wrong, "\n".join(wrong)
+
+
+def _messages() -> Iterator[tuple[Intent, str, list[Span]]]:
+    expansion = _expansion()
+    for intent in (intent for intent in intents().values() if intent.templates):
+        slots = slots_of_placeholders(intent)
+        for example in intent.examples * 2:
+            yield intent, *_tagged(expansion.pieces(example, slots))
+
+
+def _has_reader(command: str, span: Span) -> bool:
+    if (arg := commands()[command].arg(span.arg)) is None:
+        return span.arg in GENERAL_TAGS
+    sort = meaning_of(arg).sort
+    if span.fixed in REFERENCES and not span.part:
+        is_word = (sort is Sort.WORD or span.fixed == "all") and arg.takes(span.fixed)
+        return is_word or span.fixed in READERS[sort].references.split()
+    return READERS[sort].reads(span) or span.tag in CANNOT_BE_TYPED
+
+
+@pytest.mark.slow
+async def test_every_tag_of_the_examples_has_a_reader_that_saves_nothing(course: Course) -> None:
+    staff, student = await _source(course, "okonkwo", SETUP), await _source(course, "amara")
+    course.saved.clear()
+    seen: set[tuple[str, str]] = set()
+    for intent, text, spans in _messages():
+        template = intent.templates[0]
+        if new := {(template.command, span.tag) for span in spans} - seen:
+            seen |= new
+            source = student if intent.roles == {Role.STUDENT} else staff
+            assert (await fill(replace(source, text=text), template, spans)).rows
+    assert sorted((name, tag) for name, tag in seen if not _has_reader(name, Span(tag, 0, 0))) == []
+    assert READERS.keys() == set(Sort)
+    assert not course.saved
