@@ -10,6 +10,8 @@ from dataclasses import dataclass, replace
 from itertools import islice
 
 from bot import arguments
+from bot.arguments import USERNAME
+from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.name_lookup import NAME_WORDS_MAX, NameLookup, item_letter
 from bot.arguments.titles import QUOTED, items_called, with_titles
 from bot.chat import Chat
@@ -52,6 +54,10 @@ class CourseTitles:
 
     async def choices(self, chat: Chat, command: Command, arg: Arg, given: str) -> list[Choice] | None:
         return await NameLookup(chat, command).choices(arg, given)
+
+    def usernames(self, chat: Chat, words: str) -> list[str]:
+        listed = KEPT_LISTS.expanded(chat.username, words) if chat.signed_in else ""
+        return [word for word in listed.replace(",", " ").split() if USERNAME.fullmatch(word)]
 
     def person_fit(self, typed: str, person: Choice) -> Fit:
         return person_fit(typed, person.value, person.label)

@@ -143,6 +143,34 @@ class Timing:
 
 
 @dataclass(frozen=True, slots=True)
+class Batch:
+    """Several rows of one command, which share a card (bot.core.batches)."""
+
+    open_rows: tuple[dict[str, str], ...]
+    """The words of the dialog's own row and of the later ones, unchecked. Empty at the card."""
+    differing: tuple[str, ...]
+    """The arguments in which the rows differ. The first is their target."""
+    checked: tuple[Dialog, ...] = ()
+    left_out: tuple[str, ...] = ()
+    """The targets of the rows that were refused."""
+
+    def target(self, words: dict[str, str]) -> str:
+        return words.get(self.differing[0], "")
+
+
+@dataclass(frozen=True, slots=True)
+class LaterRequest:
+    """A further request of a message. The fields are those of its Reading."""
+
+    username: str
+    command: str
+    intent: str
+    rows: tuple[dict[str, str], ...]
+    unused: tuple[str, ...]
+    part: str
+
+
+@dataclass(frozen=True, slots=True)
 class Dialog:
     """A command that still needs input. It never contains a secret."""
 
@@ -192,6 +220,16 @@ class Dialog:
     """A "yes" gives this value to `asking`. It is stored because the choices can change meanwhile."""
     shown: Shown = field(default_factory=Shown)
     timing: Timing = field(default_factory=Timing)
+    batch: Batch | None = None
+    remark: str = ""
+    """Of a row: what it overwrites. The common card says that instead of a question."""
+
+    @property
+    def all_words(self) -> list[str]:
+        """Also those of its other rows."""
+        batch = self.batch or Batch((), ())
+        rows = (self.words, *batch.open_rows, *(row.words for row in batch.checked))
+        return [*(word for row in rows for word in row.values()), *batch.left_out]
 
     def out_of_sight(self) -> Dialog:
         """Its card is no longer the subject of the chat."""
@@ -290,6 +328,8 @@ class ChatState:
     repeatable: tuple[Dialog, ...] = ()
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
     with other prepared input. Also the other meanings of plain messages."""
+    later: tuple[LaterRequest, ...] = ()
+    """They begin in turn when the open dialog ends."""
     wrong_passwords: int = 0
     locked_until: float = 0.0
     """Nobody can sign in before this time, in seconds since the epoch."""

@@ -59,6 +59,7 @@ from bot.core.messages import (
 )
 from bot.core.naming import NameQuestion
 from bot.core.parser import Arguments, parse_arguments
+from bot.core.recent import Memory, Sight, after_reply, recent_of
 from bot.core.references import resolved
 from bot.core.registry import Registry
 from bot.core.richtext import Text, lines, plain
@@ -123,6 +124,7 @@ class Outcome:
     """The id of the last reply's first message; 0 if that reply was an edit."""
     has_saved: bool = False
     has_refused: bool = False
+    is_last_refused: bool = False
     holds_line: bool = False
     """The user was asked which prompt the message is for."""
     calls: list[tuple[str, Mapping[str, str]]] = field(default_factory=list)
@@ -135,6 +137,7 @@ class Outcome:
             self.calls.append((running.command, running.words))
             self.saved_by |= {running.command} if reply.saved else set()
         self.last_shown = next((int(each) for each in new_messages if each.isdecimal()), 0)
+        self.is_last_refused = reply.refused
         self.has_saved |= reply.saved
         self.has_refused |= reply.refused and not reply.notice
 
@@ -153,6 +156,9 @@ class ChatConversation:
     """The Reply.on_reply of the message above this one, if that invites or allows a reply."""
     is_reply_likely: bool = False
     """That message invites one."""
+    memory: Memory = field(default_factory=Memory)
+    sight: Sight | None = None
+    """What the replies to this message have shown."""
 
     def __post_init__(self) -> None:
         self.sender: Session | None = None
@@ -169,7 +175,6 @@ class ChatConversation:
         """What is remembered of the chat's previous message."""
         self.to_remember: LastMessage | None = None
         """What to remember of this message."""
-        self.recent = Recent()
         self.opened_id = ""
         self.time_left_ms = 0
         self.has_countdown = False
@@ -211,6 +216,10 @@ class ChatConversation:
         """Takes what the message above has stored as INVITED_REPLY."""
         self.invited = stored.removeprefix(ONLY_ALLOWED)
         self.is_reply_likely = bool(stored) and stored == self.invited
+
+    @property
+    def recent(self) -> Recent:
+        return recent_of(self)
 
     @property
     def previous_message_at(self) -> float:
@@ -654,6 +663,8 @@ class ChatConversation:
         if self.line_below and not (reply.notice or reply.poll):
             line, self.line_below = self.line_below, ""
             reply = reply.with_line(line)
+        if self.running is not None and self.incoming.private and not reply.notice:
+            self.sight = after_reply(self, self.running, reply)
         return self.adapt(await self.with_titles(reply))
 
     async def with_titles(self, reply: Reply) -> Reply:

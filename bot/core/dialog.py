@@ -11,8 +11,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from bot.core.chat_state import Dialog, TextPart
-from bot.core.command import AMENDMENTS, CHANGE, PREPARED, SENT_AT, Arg, BadValue, Command
+from bot.core.chat_state import Batch, Dialog, TextPart
+from bot.core.command import AMENDMENTS, CHANGE, PREPARED, SENT_AT, Arg, BadValue, ButtonOption, Command
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming
 from bot.core.naming import NameQuestion
@@ -23,6 +23,10 @@ INVALID_ANSWERS_MAX = 3
 UNUSED_MAX = 50
 INSTEAD = "instead"
 """The kind of a button that replaces a dialog, and the intent of the new one."""
+FOLLOW_UP = "follow_up"
+"""The intent of a plain message that repeats a typed command with other values."""
+MAY_BE_SAVED = frozenset({"UNAVAILABLE", "UNKNOWN", "UNAUTHENTICATED"})
+"""After these errors the same request can be sent again."""
 
 _MARKERS = "*_|~`"
 _UNFORMATTED = " unformatted"
@@ -142,6 +146,43 @@ def with_name_question(dialog: Dialog, arg: Arg, question: NameQuestion | None) 
 
 def name_question(dialog: Dialog, arg: Arg) -> NameQuestion | None:
     return next((each for each in dialog.unclear if each.arg == arg.name), None)
+
+
+def repeatable_words(command: Command, dialog: Dialog) -> dict[str, str]:
+    """Leaves out what holds only for this target: prepared input, a page, the version of a grade."""
+    once = [
+        arg for arg in command.args if isinstance(arg, ButtonOption) and (arg.decides or arg.replaces_message)
+    ]
+    names = {arg.name for arg in command.args} - {arg.name for arg in once}
+    return {name: word for name, word in dialog.words.items() if name in names}
+
+
+def rows_of(command: Command, dialog: Dialog) -> list[dict[str, str]]:
+    own, batch = repeatable_words(command, dialog), dialog.batch
+    if batch is None:
+        return [own]
+    checked = [repeatable_words(command, row) for row in batch.checked]
+    return [*checked, own, *batch.open_rows[1:]] if batch.open_rows else checked
+
+
+def differing(command: Command, rows: Sequence[Mapping[str, str]]) -> tuple[str, ...]:
+    return tuple(arg.name for arg in command.args if len({row.get(arg.name) for row in rows}) > 1)
+
+
+def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]]) -> Dialog:
+    """Makes the dialog the first of the rows. A draft and a secret are for one row only."""
+    if not (names := differing(command, rows)):
+        return dialog
+    if command.collects or any(arg.secret for arg in command.args):
+        return with_unused(dialog, filter(None, (row.get(names[0]) for row in rows[1:])))
+    distinct = {frozenset(row.items()): dict(row) for row in rows}
+    return replace(dialog, batch=Batch(tuple(distinct.values()), names))
+
+
+def next_row(before: Dialog, batch: Batch | None) -> Dialog:
+    """A new request of the same command, with the same files and no words."""
+    row = instead_of(before, before.command, {})
+    return replace(row, intent=before.intent or INSTEAD, unused=before.unused, effects=None, batch=batch)
 
 
 def with_unused(dialog: Dialog, unused: Iterable[str]) -> Dialog:

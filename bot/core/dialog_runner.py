@@ -11,6 +11,7 @@ from dataclasses import replace
 from bot.core import dialog as steps
 from bot.core import draft_questions, unknown_options
 from bot.core.access import asks_secret, sign_in_first, signs_in, wrong_role
+from bot.core.batches import ROWS_MAX, Batches, row_line
 from bot.core.cards import Cards, Drawn, Refusal
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import AMEND, PREPARED, STAFF, Arg, BadFiles, BadValue, ButtonOption, Command
@@ -56,8 +57,6 @@ _FORMATTED_PASSWORD = N_(
     "around italics, || around a spoiler, ~~ around strikethrough and ` around code."
 )
 
-# After these errors the same request can be sent again.
-_MAY_BE_SAVED = frozenset({"UNAVAILABLE", "UNKNOWN", "UNAUTHENTICATED"})
 # The codes whose message is meant for the user. Any other code is a bug.
 _FOR_USERS = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "ALREADY_EXISTS", "PERMISSION_DENIED"}
@@ -73,6 +72,7 @@ class DialogRunner:
         self._waiting_since = time.monotonic() - conversation.incoming.upload_delay
         self._questions = Questions(conversation, secrets)
         self._drafts = Drafts(conversation)
+        self._batches = Batches(conversation, self)
         self.forms = Forms(conversation)
         self.suspended = SuspendedDialog(conversation, secrets)
         self.reports_bad_values = True
@@ -149,6 +149,19 @@ class DialogRunner:
 
         `error` is shown first, and `arg` is asked for again. `given` are the arguments that were just filled.
         """
+        command, batch = self._registry.commands[dialog.command], dialog.batch
+        if batch and len(batch.open_rows) > ROWS_MAX:
+            await self.refuse(
+                _("I can do at most {count} of these at once. Please name fewer.", count=ROWS_MAX)
+            )
+        elif batch and batch.open_rows and not self._batches.is_checking:
+            await self._batches.check(command, batch, self._advance(dialog, error, arg, given, refusal))
+        else:
+            await self._advance(dialog, error, arg, given, refusal)
+
+    async def _advance(
+        self, dialog: Dialog, error: AnyText, arg: Arg | None, given: Sequence[Arg], refusal: Refusal | None
+    ) -> None:
         command = self._registry.commands[dialog.command]
         dialog = steps.with_time(in_chat_zone(self._registry, dialog), self._conversation.incoming)
         self._conversation.running = dialog
@@ -172,16 +185,7 @@ class DialogRunner:
                 question = draft_questions.whether_to_join(command, dialog, other)
                 await self._ask_first(replace(dialog, confirmed=False), question, error)
                 return
-            arg = await self._next_question(command, dialog, arg)
-            arg, error = (arg, error) if arg or error else self.forms.next_rejected(command, dialog)
-            if arg is not None:
-                await self._ask(command, dialog, arg, error, given)
-            elif refusal or (_has_card(command, dialog) and not dialog.confirmed):
-                await self._confirm(command, dialog, error, refusal)
-            elif error:
-                await self._ask_for_files(command, dialog, error)
-            else:
-                await self._run(command, dialog)
+            await self._next_step(dialog, error, arg, given, refusal)
         except BadFiles as bad:
             await self._ask_for_files(command, steps.without_files(dialog), str(bad))
         except FileUnavailable as lost:
@@ -193,11 +197,29 @@ class DialogRunner:
                 raise
             await self._refuse_input(command, dialog, f"{error}\n{bad}" if error else str(bad))
         except LmsError as failure:
-            await self._report(command, dialog, failure)
+            await self.report(command, dialog, failure)
         except Exception:
             # A bug in a command must not end the bot.
             log.exception("/%s failed (ref %s)", command.name, _reference(dialog))
             await self._report_bug(dialog)
+
+    async def _next_step(
+        self, dialog: Dialog, error: AnyText, arg: Arg | None, given: Sequence[Arg], refusal: Refusal | None
+    ) -> None:
+        command = self._registry.commands[dialog.command]
+        if dialog.batch and not dialog.batch.open_rows:
+            await self._batches.finish(command, dialog, dialog.batch, error)
+            return
+        arg = await self._next_question(command, dialog, arg)
+        arg, error = (arg, error) if arg or error else self.forms.next_rejected(command, dialog)
+        if arg is not None:
+            await self._ask(command, dialog, arg, error, given)
+        elif refusal or (_has_card(command, dialog) and not dialog.confirmed):
+            await self._confirm(command, dialog, error, refusal)
+        elif error:
+            await self._ask_for_files(command, dialog, error)
+        else:
+            await self._run(command, dialog)
 
     async def _next_question(self, command: Command, dialog: Dialog, again: Arg | None = None) -> Arg | None:
         missing = steps.next_missing(command, dialog, self._secrets)
@@ -247,9 +269,7 @@ class DialogRunner:
     def _with_press(self, dialog: Dialog) -> Dialog:
         is_first = dialog.origin and not dialog.timing.pressed_at
         return (
-            dialog.with_timing(pressed_at=self._with_send_times(dialog).timing.made_at)
-            if is_first
-            else dialog
+            dialog.with_timing(pressed_at=self.with_send_times(dialog).timing.made_at) if is_first else dialog
         )
 
     async def show_other_version(self, draft: Dialog) -> None:
@@ -289,7 +309,7 @@ class DialogRunner:
             await self.advance(dialog, str(bad), arg)
         except LmsError as failure:
             self._store(None)
-            await self._report(command, dialog, failure)
+            await self.report(command, dialog, failure)
         else:
             if meant is not arg and not command.collects:
                 await self.send(_got_text(word))
@@ -411,7 +431,7 @@ class DialogRunner:
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
         how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
-        question = lines(*_item_line(self._unasked, prompt), prompt, *how, *others)
+        question = lines(*row_line(dialog, arg) or _item_line(self._unasked, prompt), prompt, *how, *others)
         if error:
             question = lines(error, question) if repeats_question else plain(str(error))
         if command.subject and command.grades and dialog.unused and not error:
@@ -450,7 +470,7 @@ class DialogRunner:
         """Makes the last question the card too. A form would hide the card, and has its own button."""
         answered = steps.fill(dialog, arg, choice, {})
         is_field = arg.label and command.has_form and self._conversation.adapter.capabilities.draws_forms
-        if is_field or await self._next_question(command, answered):
+        if is_field or dialog.batch or await self._next_question(command, answered):
             return dialog, question
         shown = await Cards(self._conversation, self._secrets).around(
             question, command, answered, arg, reason
@@ -507,33 +527,43 @@ class DialogRunner:
                 kept = await cards.keep_time(command, drawn, is_pressed=True)
                 drawn = replace(drawn, dialog=drawn.dialog.with_timing(refused=kept.dialog.timing.refused))
         if drawn.rejected and (arg := self._question_before(command, drawn)):
-            why = f"{error}\n{drawn.rejected.message}".strip()
-            self.forms.reject(arg, dialog.words.get(arg.name), why)
-            is_error = bool(error) or not arg.decides
-            await self._ask(
-                command, steps.ask_again(dialog.with_shown(refusals=0), arg), arg, why, refused=is_error
-            )
+            await self._ask_before_card(command, dialog, arg, error, drawn.rejected.message)
+        elif dialog.batch and drawn.card is not None:
+            self._batches.at_card = drawn.dialog
         elif drawn.only_repeats_form and not (error or refusal):
             await self.advance(replace(drawn.dialog, confirmed=True))
         elif drawn.card is not None:
-            await self._show_card(command, drawn.card, drawn, error)
+            await self.show_card(command, drawn.card, drawn, error)
         elif dialog.files and self._conversation.incoming.is_declined_next:
             # The script relies on a question that an earlier release asked about its files.
             card = Reply(plain(_("Continue with {command}?", command=f"/{command.name}")))
-            await self._show_card(command, card, drawn, error)
+            await self.show_card(command, card, drawn, error)
         elif self._conversation.incoming.absence:
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)
         else:
             dialog = replace(drawn.dialog, confirmed=True)
             if PREPARED in dialog.words:
-                self._conversation.save_repeatable(self._with_send_times(dialog))
+                self._conversation.save_repeatable(self.with_send_times(dialog))
             self._without_card = dialog.request_id
             if dialog.files:  # earlier releases had more doubts about files
                 self._dropped_questions = _former_cards(dialog)
             await self.advance(dialog, error or (refusal.why if refusal else ""))
 
-    async def _show_card(self, command: Command, card: Reply, drawn: Drawn, error: AnyText) -> None:
+    async def _ask_before_card(
+        self, command: Command, dialog: Dialog, arg: Arg, error: AnyText, rejection: AnyText
+    ) -> None:
+        why = f"{error}\n{rejection}".strip()
+        if decided := await self._batches.with_only_choice(command, dialog, arg, why):
+            await self.advance(decided)
+            return
+        self.forms.reject(arg, dialog.words.get(arg.name), why)
+        is_error = bool(error) or not arg.decides
+        await self._ask(
+            command, steps.ask_again(dialog.with_shown(refusals=0), arg), arg, why, refused=is_error
+        )
+
+    async def show_card(self, command: Command, card: Reply, drawn: Drawn, error: AnyText) -> None:
         dialog = drawn.dialog
         confirm = Button(str(drawn.label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
         confirm = confirm.dangerous if command.is_dangerous or card.is_dangerous else confirm.primary
@@ -563,6 +593,8 @@ class DialogRunner:
 
     async def _open(self, dialog: Dialog, reply: Reply) -> None:
         """Shows a question or a card. That acknowledges the parts of a draft, so they are stored first."""
+        for later in self._conversation.state.later:
+            reply = reply.with_line(_("After this comes: “{words}”", words=shorten(later.part)))
         if dialog.origin and (sources := steps.source_messages(dialog)):
             incoming = self._conversation.incoming
             if incoming.message and incoming.message in sources:
@@ -620,7 +652,7 @@ class DialogRunner:
     async def _run(self, command: Command, dialog: Dialog) -> None:
         values = steps.values(command, dialog, self._secrets)
         was_signed_in = self._conversation.state.session is not None
-        self._drafts.keep(self._with_send_times(dialog))
+        self._drafts.keep(self.with_send_times(dialog))
         SHARED_READS.set(None)
         is_staff = bool(self._conversation.roles & STAFF)
         consent = Consent(
@@ -629,7 +661,7 @@ class DialogRunner:
         try:
             with (
                 using(FIRST_SENT, dialog.timing.first_sent),
-                using(MADE_AT, self._with_send_times(dialog).timing.made_at),
+                using(MADE_AT, self.with_send_times(dialog).timing.made_at),
                 using(CONSENT, consent),
                 collecting_scores() as changes,
             ):
@@ -641,7 +673,7 @@ class DialogRunner:
             )
             return
         except LmsError as failure:
-            await self._report(command, self._with_noted_time(dialog, consent), failure)
+            await self.report(command, self._with_noted_time(dialog, consent), failure)
             return
         # Without the user's name: the log must not reveal who asked a question.
         log.info("/%s done (ref %s)", command.name, _reference(dialog))
@@ -674,13 +706,13 @@ class DialogRunner:
         if not dialog.origin or consent.refused_request in {steps.refused_request(dialog), dialog.request_id}:
             return dialog
         dialog = steps.with_refusal(self._with_press(dialog), consent.refused_request)
-        self._drafts.keep(self._with_send_times(dialog))
+        self._drafts.keep(self.with_send_times(dialog))
         return dialog
 
     def _repeat_button(self, text: AnyText, dialog: Dialog) -> Button:
-        return self._conversation.repeat_button(text, self._with_send_times(dialog))
+        return self._conversation.repeat_button(text, self.with_send_times(dialog))
 
-    def _with_send_times(self, dialog: Dialog) -> Dialog:
+    def with_send_times(self, dialog: Dialog) -> Dialog:
         if dialog.timing.first_sent:
             return dialog
         pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
@@ -715,10 +747,10 @@ class DialogRunner:
 
     # --- errors ---
 
-    async def _report(self, command: Command, dialog: Dialog, error: LmsError) -> None:
+    async def report(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         """Explain the error, and offer the next step as a button."""
         log.info("/%s (ref %s): %s %s", command.name, _reference(dialog), error.code, error.reason)
-        if error.code not in _MAY_BE_SAVED:
+        if error.code not in steps.MAY_BE_SAVED:
             self._drafts.update(steps.new_request(dialog))
         match error.code:
             case "UNAUTHENTICATED":
@@ -804,7 +836,7 @@ class DialogRunner:
         else:
             conversation.sign_out()
             expires_at = self._now + steps.LIFETIME_SECONDS
-            waiting = replace(self._with_send_times(dialog), expires_at=expires_at).out_of_sight()
+            waiting = replace(self.with_send_times(dialog), expires_at=expires_at).out_of_sight()
             conversation.state = replace(conversation.state, waiting=waiting)
             await self.refuse(SESSION_ENDED)
 

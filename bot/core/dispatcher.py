@@ -15,6 +15,7 @@ from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
 from bot.core.drafts import Drafts, draft_with, with_edited_files, with_edited_text
+from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
@@ -106,6 +107,21 @@ class Dispatcher:
             # The dialog did not get the message, so its card is no longer the subject of the chat.
             left = opened.out_of_sight()
             self._conversation.state = replace(self._conversation.state, dialog=left)
+        await self._start_later()
+
+    async def _start_later(self) -> None:
+        """This message has ended the request before. Its press, form and files are not for the next one."""
+        chat, incoming = self._conversation, self._incoming
+        if self._dialog is not None or not chat.state.later:
+            return
+        empty = replace(incoming, text="", files=(), press="", pressed_on="", message="")
+        chat.incoming = replace(empty, from_form=False, form_zone="", form_present={})
+        try:
+            runner = DialogRunner(chat, self._secrets, self._now)
+            starter = CommandStarter(chat, runner, AnswerHandler(chat, runner, self._secrets), self._now)
+            await Guesses(chat, runner, starter).start_later()
+        finally:
+            chat.incoming = incoming
 
     async def _refuse_forwarded(self, call: Call) -> None:
         if may_hold_secret(call, self._incoming.text.strip(), self._registry):
@@ -404,7 +420,8 @@ class Dispatcher:
         )
         if dialog is not None and self._sent_at >= dialog.expires_at:
             dialog = None
-        self._conversation.state = replace(state, dialog=dialog, waiting=waiting)
+        later = state.later if dialog or waiting else ()
+        self._conversation.state = replace(state, dialog=dialog, waiting=waiting, later=later)
         self._conversation.forget_offers(lambda offer: self._now > offer.expires_at + OFFER_SECONDS)
         is_lost = state.dialog is not None and state.dialog not in Drafts(self._conversation)
         return state.dialog if dialog is None and is_lost else None

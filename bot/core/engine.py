@@ -42,10 +42,12 @@ from bot.core.held_lines import HeldLines
 from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
+from bot.core.listed_people import LISTED
 from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
 from bot.core.moves import of_visitor
 from bot.core.progress import show_progress, works_once
+from bot.core.recent import Memories, sight_of
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 
@@ -98,6 +100,7 @@ class Engine:
         self._secrets: dict[str, dict[str, str]] = {}
         self._last_messages = RecentValues[LastMessage](clock)
         self._opened_ids = RecentValues[str](clock)
+        self.memories = Memories(clock)
         self.held_lines = HeldLines(clock)
         self.passwords = KnownPasswords()
 
@@ -163,9 +166,12 @@ class Engine:
         Does not wait for the chat's turn."""
         self._invite(chat, reply.on_reply if reply.invites_reply else "")
         messages = await self._adapter.send(chat, reply)
+        state = self._chats.load(chat)
+        if state.session and reply.reader in {None, state.username}:
+            self.memories.note_unasked(chat, state.token, sight_of(reply))
         if conversation := self._answering.get(chat):
             conversation.notified_at = conversation.notified_at or self._clock()
-        elif (pushed := with_notification(state := self._chats.load(chat), self._clock())) is not state:
+        elif (pushed := with_notification(state, self._clock())) is not state:
             self._chats.save(chat, pushed)
         return messages
 
@@ -213,7 +219,7 @@ class Engine:
         conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
         await conversation.read_file_limit()
-        await self._dispatch(conversation, on_reply)
+        await self._dispatch_with_memory(conversation, on_reply)
         self.on_handled(conversation, before)
         self._note_prompt(conversation, before, next_message, request_ids[0])
         after = conversation.state = self._dated(before, conversation.state)
@@ -307,6 +313,16 @@ class Engine:
         changed_ms = max(int(1000 * self._clock()), before.settings.changed_ms + 1)
         return replace(after, settings=replace(after.settings, changed_ms=changed_ms))
 
+    async def _dispatch_with_memory(self, conversation: ChatConversation, on_reply: str) -> None:
+        chat, token = conversation.incoming.chat, conversation.state.token
+        conversation.memory = self.memories.of(chat, token)
+        with using(LISTED, []):
+            await self._dispatch(conversation, on_reply)
+        if conversation.state.token != token:
+            self.memories.forget(chat)
+        elif conversation.sight and token:
+            self.memories.note_reply(chat, token, conversation.sight)
+
     async def _dispatch(self, conversation: ChatConversation, on_reply: str) -> None:
         incoming, before = conversation.incoming, conversation.state
         chat = incoming.chat
@@ -385,6 +401,7 @@ class Engine:
         async with self.turn(chat):
             if self._chats.load(chat).token == token:
                 self._last_messages.pop(chat, None)
+                self.memories.forget(chat)
                 if self._adapter.capabilities.has_history:
                     self.passwords.forget(chat)
                 self.on_reader(chat, None)

@@ -237,6 +237,8 @@ class Forms:
     async def _form(self, command: Command, dialog: Dialog, stage: Stage, error: AnyText = "") -> Form | None:
         if not (command.has_form and self._conversation.adapter.capabilities.draws_forms):
             return None
+        if dialog.batch:  # a form sends only one row
+            return None
         args = sorted(command.fields, key=lambda arg: (not arg.required, arg.files != arg.required))
         required = [arg for arg in args if arg.required]
         present = None

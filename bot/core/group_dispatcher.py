@@ -24,6 +24,7 @@ from bot.core.last_message import GO_ON
 from bot.core.messages import Button, Opens, Reply, Role
 from bot.core.naming import UnclearName
 from bot.core.parser import BadLine, Call
+from bot.core.references import reference
 from bot.core.richtext import plain
 from bot.core.understanding import Reading, Sense
 
@@ -80,8 +81,14 @@ class GroupDispatcher:
             await self._remove_secret(line)
         elif reading.command:
             self._runner.offers = [self._offer(each) for each in (*reading.others, *reading.later_parts)]
+            # A group gets one reply, which names the further targets.
+            others = [
+                reference(word)
+                for row in reading.more_rows
+                for _name, word in row.items() - reading.words.items()
+            ]
             await self._start(
-                parser.call_with(self._commands[reading.command], reading.words), reading.unused
+                parser.call_with(self._commands[reading.command], reading.words), (*reading.unused, *others)
             )
 
     def _offer(self, reading: Reading) -> Button:

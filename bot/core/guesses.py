@@ -7,14 +7,13 @@ from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core.answers import with_sent_files
-from bot.core.chat_state import Dialog
+from bot.core.chat_state import Dialog, LaterRequest
 from bot.core.command import BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.drafts import item_of
 from bot.core.i18n import N_, _, ngettext
 from bot.core.known_passwords import MASK
-from bot.core.last_message import AwaitedFiles
 from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import plain
@@ -57,9 +56,38 @@ class Guesses:
             # No dialog is opened, because it would take the next message for the question.
             await self._runner.refuse(error)
         else:
-            has_dialog = await self._start(reading, expired)
-            for number, rest in enumerate(reading.later_parts, 1):
-                has_dialog = await self._continue_with(rest, "/rest" * number, has_dialog)
+            await self._start_in_turn(reading, expired)
+
+    async def _start_in_turn(self, reading: Reading, expired: Dialog | None) -> None:
+        """A part that is not surely a request is only offered."""
+        chat, earlier = self._conversation, self._conversation.state.later
+        requests = [self._later(part) for part in reading.later_parts if part.sense is Sense.COMMAND]
+        chat.state = replace(chat.state, later=tuple(requests) or earlier)
+        waits = await self._start(reading, expired)
+        if requests and not (waits or await self.start_later()):
+            chat.state = replace(chat.state, later=earlier)
+        for number, part in enumerate(reading.later_parts, 1):
+            if part.sense is not Sense.COMMAND:
+                chat.running = None
+                await self._offer_rest(part, "/rest" * number)
+
+    def _later(self, part: Reading) -> LaterRequest:
+        username, rows = self._conversation.state.username, tuple(map(dict, part.rows))
+        return LaterRequest(username, part.command, part.intent, rows, part.unused, part.part or part.label)
+
+    async def start_later(self) -> bool:
+        """Starts the later requests until one waits for the user. Returns whether one does."""
+        chat = self._conversation
+        while chat.state.later and chat.state.waiting is None:
+            first, *others = chat.state.later
+            chat.state, chat.running = replace(chat.state, later=tuple(others)), None
+            if first.username != chat.state.username or first.command not in self._registry.commands:
+                continue
+            reading = Reading(Sense.COMMAND, 1.0, first.intent, command=first.command, unused=first.unused)
+            reading = replace(reading, words=first.rows[0], more_rows=first.rows[1:])
+            if await self._start(reading, None, f"/later{len(others)}"):
+                return True
+        return bool(chat.state.later)
 
     def as_reply(self, text: str) -> list[Reading]:
         """The message as a reply to the answer above it; nothing if there is no such answer."""
@@ -100,19 +128,10 @@ class Guesses:
         ]
         await self._starter.start_reading(reading, expired, suffix)
         self._runner.offers = []
-        after = conversation.state.dialog
-        is_done = after is None and not isinstance(conversation.to_remember, AwaitedFiles)
-        if is_done and reading.sense is Sense.COMMAND and reading.intent:
-            conversation.to_remember = replace(reading, rest=None)
+        after, sight = conversation.state.dialog, conversation.sight
+        if sight and sight.request and reading.question:  # for "no, I want help with it"
+            conversation.sight = replace(sight, request=replace(sight.request, others=[reading.question]))
         return after is not None and (before is None or after.request_id != before.request_id)
-
-    async def _continue_with(self, rest: Reading, suffix: str, has_dialog: bool) -> bool:
-        """Handles a later part of a message. Returns whether a command waits for the user now."""
-        self._conversation.running = None
-        if rest.sense is Sense.COMMAND and not has_dialog:
-            return await self._start(rest, None, suffix)
-        await self._offer_rest(rest, suffix)
-        return has_dialog
 
     async def _offer_rest(self, rest: Reading, suffix: str) -> None:
         text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
@@ -238,6 +257,7 @@ class Guesses:
         command = self._registry.commands[reading.command]
         dialog = self._starter.new_dialog(command, reading.intent, f"{suffix}/{reading.intent}")
         dialog = steps.with_reading(command, dialog, reading, self._conversation.incoming.message)
+        dialog = steps.with_rows(command, dialog, reading.rows)
         if steps.message_arg(command):
             dialog, _left_out = with_sent_files(self._conversation, command, dialog)
         return dialog

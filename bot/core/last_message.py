@@ -11,7 +11,6 @@ from typing import TypeVar
 from cachetools import TTLCache
 
 from bot.core.messages import Incoming
-from bot.core.understanding import Reading
 
 T = TypeVar("T")
 
@@ -52,8 +51,7 @@ class AwaitedFiles:
     call: str
 
 
-LastMessage = Distress | Held | AwaitedFiles | Reading
-"""A reading is that of a plain message whose command has shown something."""
+LastMessage = Distress | Held | AwaitedFiles
 
 
 def message_to_go_on_with(last: LastMessage | None, press: Incoming) -> Incoming | None:

@@ -13,6 +13,7 @@ from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
 from bot.core.command import STUDENTS, Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
+from bot.core.corrections import CHANGES, Rows, corrected_rows, only_changes
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts
 from bot.core.errors import LmsError
@@ -21,6 +22,7 @@ from bot.core.i18n import N_, _
 from bot.core.last_message import AwaitedFiles
 from bot.core.parser import Call
 from bot.core.prompts import DATE_STEP_SECONDS, words_of_call
+from bot.core.recent import needs_whole_list, with_whole_list
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import cancels, confirms, is_button_word, is_short
@@ -59,8 +61,14 @@ class PlainMessages:
         self.guesses = Guesses(self.conversation, self.runner, self.starter)
 
     async def read(self, line: str, dialog: Dialog | None = None) -> Reading | None:
-        understanding = self._registry.understanding
-        return await understanding.read(self.conversation, line, dialog) if understanding and line else None
+        chat, understanding = self.conversation, self._registry.understanding
+        if not (understanding and line):
+            return None
+        reading = await understanding.read(chat, line, dialog)
+        if reading and needs_whole_list(chat.memory, reading):
+            chat.memory = await with_whole_list(chat.memory, hides_names=chat.hides_names)
+            return await understanding.read(chat, line, dialog)
+        return reading
 
     async def handle(self, line: str, expired: Dialog | None = None) -> None:
         """Handles a message for which no dialog waits."""
@@ -210,19 +218,69 @@ class PlainMessages:
         return may_be_text and not await self._answer_expected(line)
 
     async def _read_after_last(self, line: str) -> Reading | None:
-        """The line may correct the last message, whose command has shown something: "no, hw3"."""
-        last = self.conversation.last
-        if not isinstance(last, Reading):
+        """The line may repeat the last request with other values: "and for hw3?"."""
+        chat = self.conversation
+        recent = chat.recent
+        if (last := recent.request) is None:
             return await self.read(line)
         command = self._registry.commands[last.command]
-        shown = replace(self.starter.new_dialog(command, last.intent), words=dict(last.words))
-        reading = await self.read(line, shown)
+        ended = replace(
+            self.starter.new_dialog(command, last.intent), words=dict(last.rows[-1]), confirmed=True
+        )
+        reading = await self.read(line, ended)
         if reading is None or reading.sense not in {Sense.ANSWER, *_CORRECTIONS}:
             return reading
         if reading.sense is Sense.WRONG_COMMAND:
-            return last.question
-        words = {name: word for name, word in {**last.words, **reading.words}.items() if word}
-        return replace(last, words=words, unused=(*last.unused, *reading.unused))
+            return last.question or await self.read(line)
+        rows = await self._corrected_rows(ended, last.rows, line, reading)
+        if recent.is_saved:
+            rows = [row for row in rows if row not in last.rows]
+        if not rows and last.more_rows:  # a further target gets only what all rows have had
+            differing = steps.differing(command, last.rows)
+            shared = {name: word for name, word in last.words.items() if name not in differing}
+            rows = corrected_rows(command, [shared], [only_changes(reading, ended)])
+        if not rows:
+            return await self.read(line)
+        if recent.is_saved:
+            chat.line_below = chat.line_below or _("Your last request is saved already. This is a new one.")
+        intent = last.intent or (steps.INSTEAD if recent.is_saved else steps.FOLLOW_UP)
+        return replace(
+            last,
+            intent=intent,
+            words=rows[0],
+            more_rows=tuple(rows[1:]),
+            unused=reading.unused,
+            rest=reading.rest,
+        )
+
+    async def _corrected_rows(self, dialog: Dialog, rows: Rows, line: str, reading: Reading) -> Rows:
+        """`reading` is the line as a correction of `dialog`."""
+        readings = [only_changes(reading, dialog)]
+        if len(rows) > 1:
+            readings = [await self.read(line, replace(dialog, words=dict(row))) or reading for row in rows]
+        return corrected_rows(self._registry.commands[dialog.command], rows, readings)
+
+    async def _change(self, dialog: Dialog, correction: Reading, line: str) -> None:
+        """Changes the values that the line names. The new request has a card, even if it was typed."""
+        command = self._registry.commands[dialog.command]
+        dialog = steps.with_unused(dialog, correction.unused)
+        if dialog.batch or (correction.more_rows and not command.collects):
+            if rows := await self._corrected_rows(dialog, steps.rows_of(command, dialog), line, correction):
+                first = steps.with_rows(command, steps.next_row(dialog, None), rows)
+                await self.answers.fill(command, first, dict(rows[0]))
+            else:
+                why = _("Which of these do you mean? Name it with its new value, or cancel and start again.")
+                await self.runner.show_again(dialog, why)
+            return
+        words, kept = correction.words, steps.repeatable_words(command, dialog)
+        is_other_target = any(arg.name in words for arg in command.args[:1])
+        for arg in command.args:
+            if words.get(arg.name) == "" or (is_other_target and arg.decides and arg.name not in kept):
+                dialog = steps.without(dialog, arg)
+        if not (dialog.intent or command.collects):
+            dialog = replace(dialog, intent=steps.FOLLOW_UP if dialog.asking else steps.INSTEAD)
+        given = {name: word for name, word in words.items() if word}
+        await self.answers.fill(command, steps.without_prepared(dialog), given)
 
     async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
         """Asks whether the line is an answer. A second button offers it as a request or a question."""
@@ -262,13 +320,12 @@ class PlainMessages:
             else:
                 await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
         else:
-            await self._follow_during(dialog, line, best)
+            await self._follow_during(dialog, line, only_changes(best, dialog))
 
     async def _is_about_card(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         """Whether the line may correct the card that the question includes, as "no, 14" does."""
-        if not (dialog.asks_on_card and dialog.intent) or confirms(
-            line, self._registry.commands[dialog.command]
-        ):
+        is_literal = self._incoming.may_be_program and not dialog.intent
+        if is_literal or not dialog.asks_on_card or confirms(line, self._registry.commands[dialog.command]):
             return False
         return not (any(map(str.isalpha, line)) and await self.runner.accepts(dialog, asked, line))
 
@@ -312,9 +369,8 @@ class PlainMessages:
             await self._correct(dialog, best, line)
         elif command.collects and (asked is None or asked.files or len(line) >= WORK_CHARACTERS_MIN):
             await self._while_collecting(dialog, line, best)
-        elif best.sense is Sense.ANSWER and asked is None and best.words:
-            changed = steps.with_unused(steps.without_prepared(dialog), best.unused)
-            await self.answers.fill(command, changed, dict(best.words))
+        elif _changes_values(dialog, best) and not is_valid_answer:
+            await self._change(dialog, best, line)
         elif best.sense is Sense.ANSWER and asked and asked.name in best.words and may_interpret:
             await self._answer_as_read(dialog, asked, line, best)
         elif is_valid_answer and asked and asked.rest and self._belongs_elsewhere(dialog, best):
@@ -376,13 +432,7 @@ class PlainMessages:
         if command.collects:
             self.guesses.offer_as_work(_("That was a part of my work"), dialog, line)
         if correction.sense is Sense.WRONG_ITEM:
-            for arg in command.args:
-                if correction.words.get(arg.name) == "":
-                    dialog = steps.without(dialog, arg)
-            right = {name: word for name, word in correction.words.items() if word}
-            await self.answers.fill(
-                command, steps.with_unused(steps.without_prepared(dialog), correction.unused), right
-            )
+            await self._change(dialog, correction, line)
         elif correction.command:
             self.conversation.state = replace(self.conversation.state, dialog=None)
             await self.starter.start_reading(correction, None)
@@ -503,6 +553,15 @@ class PlainMessages:
 def _may_mean(reading: Reading, command: Command) -> bool:
     """Whether an unclear message most likely means the command, whose button would replace the dialog."""
     return reading.sense is Sense.UNCLEAR and [each.command for each in reading.others[:1]] == [command.name]
+
+
+def _changes_values(dialog: Dialog, reading: Reading) -> bool:
+    """Whether it has values for the dialog, and is not simply the answer to its question."""
+    if reading.sense not in CHANGES:
+        return False
+    if reading.more_rows or (dialog.batch and not dialog.asking):
+        return True
+    return bool(reading.words) and dialog.asking not in reading.words
 
 
 def _surely_cancels(reading: Reading) -> bool:

@@ -46,6 +46,10 @@ def has_references(text: str) -> bool:
     return _OPEN in text
 
 
+def referenced_ids(reply: Reply) -> list[str]:
+    return [item_id for text in _texts(reply) for item_id in _START.findall(text)]
+
+
 def untitled(reply: Reply) -> list[str]:
     """The ids whose titles the reply does not contain."""
     texts = _texts(reply)

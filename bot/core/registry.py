@@ -50,6 +50,10 @@ class Titles(Protocol):
         """The people or items that can follow `given` in the value; None if it takes no names."""
         ...
 
+    def usernames(self, chat: Conversation[Any], words: str) -> list[str]:
+        """Those in the value of an argument, which may be the key of a list. Raises BadValue."""
+        ...
+
     def person_fit(self, typed: str, person: Choice) -> int:
         """Returns how well the words fit one of these people, as a `Fit`."""
         ...

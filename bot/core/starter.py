@@ -49,7 +49,7 @@ class CommandStarter:
     async def start_reading(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> None:
         command = self._commands[reading.command]
         await self._start(
-            command, Arguments(dict(reading.words), unused=reading.unused), expired, reading.intent, suffix
+            command, Arguments(dict(reading.words), unused=reading.unused), expired, reading, suffix
         )
 
     async def answer(self, call: str, line: str, expired: Dialog | None = None) -> None:
@@ -78,7 +78,12 @@ class CommandStarter:
         return self._conversation.new_dialog(command, self._now, intent, suffix)
 
     async def _start(
-        self, command: Command, given: Arguments, expired: Dialog | None, intent: str = "", suffix: str = ""
+        self,
+        command: Command,
+        given: Arguments,
+        expired: Dialog | None,
+        reading: Reading | None = None,
+        suffix: str = "",
     ) -> None:
         takes_secret = access.asks_secret(command)
         code = any(arg.inline and arg.name in given.words for arg in command.args)
@@ -100,7 +105,10 @@ class CommandStarter:
         if given.surplus:
             await self._runner.send(_("I ignored the password in that line. I will ask for it."))
         message = "" if code or takes_secret else self._incoming.message
-        dialog = replace(self.new_dialog(command, intent, suffix), message=message, unused=given.unused)
+        dialog = self.new_dialog(command, reading.intent if reading else "", suffix)
+        dialog = replace(dialog, message=message, unused=given.unused)
+        if reading is not None:
+            dialog = steps.with_rows(command, dialog, reading.rows)
         if any(arg.replaces_message and arg.name in given.words for arg in command.args):
             self._conversation.replaces = self._incoming.pressed_on
         await self._answers.fill(command, dialog, given.words)
@@ -194,4 +202,6 @@ def _loses_input(command: Command, dialog: Dialog, words: Mapping[str, str]) -> 
     """Whether `dialog` has input that is not in the `words` of the same command, entered again."""
     if command.aside or any(arg.secret for arg in command.args):
         return False
-    return bool(dialog.files) or any(words.get(name) != word for name, word in dialog.words.items())
+    return bool(dialog.files or dialog.batch) or any(
+        words.get(name) != word for name, word in dialog.words.items()
+    )

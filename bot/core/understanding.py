@@ -61,6 +61,10 @@ class Reading:
     """All the words of each further target, if the command cannot take them together with `words`."""
 
     @property
+    def rows(self) -> tuple[Mapping[str, str], ...]:
+        return self.words, *self.more_rows
+
+    @property
     def later_parts(self) -> tuple[Reading, ...]:
         return (self.rest, *self.rest.later_parts) if self.rest else ()
 

@@ -18,6 +18,7 @@ from bot.core.command import Arg, BadValue, ButtonOption, Option
 from bot.core.errors import ignoring
 from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.listed_people import note_list
 from bot.core.messages import (
     BUTTON_BYTES_MAX,
     Button,
@@ -45,6 +46,7 @@ ONLY_ABOUT_FILE = frozenset({"BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COP
 PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""
 PAGES_MAX = 9_999
+WHOLE_LIST_PART = 100
 
 PAGE = ButtonOption("page", arguments.whole_number(1, PAGES_MAX), replaces_message=True)
 NAME_SEARCH = Option(
@@ -144,6 +146,7 @@ def paginate(
     items: Sequence[T], page: int | None, command: str, *words: str, size: int = PAGE_ITEMS
 ) -> ListPage[T]:
     """One page of the items that `/command word word` lists. Too high a number gives the last page."""
+    note_list(items)
     pages = _count_pages(len(items), size)
     number = min(page or 1, pages)
     return _list_page(items[(number - 1) * size : number * size], len(items), number, pages, command, *words)
@@ -164,12 +167,19 @@ async def read_page(
     def part(number: int) -> Part:
         return Part((number - 1) * size, size, newest_first, one_per_team, by_family_name=by_family_name)
 
+    async def read_all() -> list[T]:
+        items: list[T] = []
+        while more := (await fetch(replace(part(1), skip=len(items), size=WHOLE_LIST_PART))).items:
+            items += more
+        return items
+
     number = page or 1
     window = await fetch(part(number))
     pages = _count_pages(window.total, size)
     if number > pages:
         number = pages
         window = await fetch(part(number))
+    note_list(window.items, read_all if pages > 1 else None)
     return _list_page(window.items, window.total, number, pages, command, *words)
 
 

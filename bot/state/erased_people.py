@@ -195,7 +195,7 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
 
     def kept(dialog: Dialog | None) -> Dialog | None:
         # A draft is somebody's work.
-        is_about_them = dialog is not None and not dialog.origin and names_gone(dialog.words.values())
+        is_about_them = dialog is not None and not dialog.origin and names_gone(dialog.all_words)
         return None if dialog is None or dialog.username in gone or is_about_them else dialog
 
     users = _usernames(store, chat)
@@ -212,6 +212,11 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
         drafts=tuple(filter(kept, state.drafts)),
         stored_drafts=tuple(each for each in state.stored_drafts if each.username not in gone),
         repeatable=tuple(filter(kept, state.repeatable)),
+        later=tuple(
+            each
+            for each in state.later
+            if each.username not in gone and not any(names_gone(row.values()) for row in each.rows)
+        ),
         account_proofs={name: proof for name, proof in state.account_proofs.items() if name not in gone},
     )
     if remaining != state:

@@ -22,8 +22,10 @@ from typing import Any
 
 from bot.core.chat_state import (
     NEXT_MESSAGE,
+    Batch,
     ChatState,
     Dialog,
+    LaterRequest,
     Prompt,
     Session,
     Settings,
@@ -745,6 +747,7 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
         "drafts": tuple(map(_dialog, document.get("drafts", ()))),
         "stored_drafts": tuple(StoredDraft(**each) for each in document.get("stored_drafts", ())),
         "repeatable": tuple(map(_dialog, document["repeatable"])),
+        "later": tuple(LaterRequest(**_with_tuples(each)) for each in document.get("later", ())),
         "settings": Settings(**_with_tuples(document.get("settings", {}))),
         "prompts": tuple(Prompt(**each) for each in document.get("prompts", ())),
     }
@@ -760,6 +763,8 @@ def _dialog(document: dict[str, Any]) -> Dialog:
         "texts": tuple(TextPart(**part) for part in document.get("texts", ())),
         "unclear": tuple(NameQuestion(**each) for each in document.get("unclear", ())),
     }
+    if batch := document.get("batch"):
+        nested["batch"] = Batch(**_with_tuples(batch) | {"checked": tuple(map(_dialog, batch["checked"]))})
     for name, group in (("shown", Shown), ("timing", Timing)):
         # Up to 0.6.0, their fields were those of the dialog.
         former = {each: document.pop(each) for each in group.__dataclass_fields__ if each in document}

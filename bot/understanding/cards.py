@@ -2,65 +2,123 @@
 
 from __future__ import annotations
 
-import re
+from datetime import datetime
+from typing import Any
 
-from bot.arguments import is_item_id
+from bot.arguments import USERNAME, is_item_id
 from bot.chat import Chat
-from bot.client import LmsError
 from bot.core import phrases
+from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
-from bot.core.dialog import values
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, ButtonOption, Command
+from bot.core.dialog import FOLLOW_UP, values
 from bot.core.i18n import N_, _
+from bot.core.inputs import Kind
 from bot.core.messages import Reply
-from bot.core.richtext import Text, quote
+from bot.core.rehearsal import ReadOnlyChat, rehearse
+from bot.core.richtext import Content, quote
 from bot.replies import card
-from bot.understanding.intents import Intent
+from bot.understanding.intents import Intent, intents
 
 TEXT_CHARACTERS_MAX = 2_000
-_NAMED = {
-    "part": N_("Part"),
-    "names": N_("Names"),
-    "points": N_("Points"),
-    "mute": N_("Notifications"),
-    "notify": N_("Notifications"),
-}
-"""The arguments whose values do not speak for themselves."""
+_LABELS = {"part": N_("Part"), "names": N_("Names"), "points": N_("Points"), "mute": N_("Notifications")}
+"""For arguments without a field. Others are labelled by their question."""
+
+
+async def card_for(chat: Chat, dialog: Dialog) -> Reply | None:
+    """None if the command only reads. That depends on its values too, whatever the intent is."""
+    intent = intents().get(dialog.intent)
+    if intent is None and dialog.intent != FOLLOW_UP:
+        return await plain_card(chat, dialog, None)
+    # A question for the tutor goes to the instructors if the tutor is off.
+    fixed = intent.templates[0].fixed_words if intent else {}
+    is_as_implied = all(dialog.words.get(arg, word) == word for arg, word in fixed.items())
+    if intent and intent.saves:
+        return await plain_card(chat, dialog, intent if is_as_implied else None)
+    if chat.registry.commands[dialog.command].begun_by_question:
+        may_save = not is_as_implied
+    else:
+        may_save = not (intent and dialog.words == fixed) and await _may_save(chat, dialog)
+    return await plain_card(chat, dialog, None) if may_save else None
+
+
+async def _may_save(chat: Chat, dialog: Dialog) -> bool:
+    command = chat.registry.commands[dialog.command]
+    uses = [
+        (intent.saves, template.fixed_words)
+        for intent in intents().values()
+        for template in intent.templates
+        if template.command == command.name and (chat.role in intent.roles or chat.roles & intent.roles)
+    ]
+    saving = [fixed for saves, fixed in uses if saves]
+    if dialog.intent == FOLLOW_UP and len(saving) == len(uses):
+        return True
+    if any(fixed and fixed.items() <= dialog.words.items() for fixed in saving):
+        return True
+    given = values(command, dialog, {})
+    if command.only_shows:
+        return not command.only_shows(chat, given)
+    reading: Any = ReadOnlyChat(chat)
+    return bool(saving and await rehearse(lambda: command.run(reading, given)))
 
 
 async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply:
-    """Shows the values that the intent does not imply. `intent` is None if an upgrade has removed it."""
+    """Shows the values that the intent does not imply."""
     command = chat.registry.commands[dialog.command]
     implied = intent.templates[0].words if intent else {}
-    details: list[Text | str] = []
+    subjects: list[Content] = []
+    labelled: list[FactPair] = []
+    texts: list[Content] = []
     for arg in command.args:
         word = dialog.words.get(arg.name)
-        if not word or word == implied.get(arg.name) or (dialog.asks_on_card and arg.name == dialog.asking):
+        is_asked = dialog.asks_on_card and arg.name == dialog.asking
+        is_version = isinstance(arg, ButtonOption) and arg.decides
+        if not word or word == implied.get(arg.name) or is_asked or is_version:
             continue
-        if arg.needs_choice and arg.choices:
-            labels = {
-                choice.value: choice.label for choice in await arg.choices(chat, values(command, dialog, {}))
-            }
-            if [word] != list(labels):
-                details.append(f"{arg.label}: {labels.get(word, word)}")
-        elif arg.rest:
-            details.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
-        elif arg.name in _NAMED:
-            details.append(f"{_NAMED[arg.name]}: {word}")
-        elif not re.fullmatch(r"v\d.*", word):  # the version of a grade
-            details.append(await _described(chat, word))
+        if arg.rest and not arg.people:
+            texts.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
+        elif not arg.named and (arg.people or _is_item(word)):
+            subjects.append(await _shown(chat, command, dialog, arg))
+        else:
+            labelled.append((_label(arg), await _shown(chat, command, dialog, arg)))
     headline = _(intent.label) if intent else phrases.capitalize(command.summary).partition(";")[0]
-    return card(f"{headline}?", *details, *(file.name for file in dialog.files))
+    return card(f"{headline}?", *subjects, facts(*labelled), *texts, *(file.name for file in dialog.files))
 
 
-async def _described(chat: Chat, word: str) -> str:
-    """Replaces an id by the item's title, and the username in "A1 ada" by the student's name."""
-    item, _space, student = word.partition(" ")
-    if not is_item_id(item, *"AMQRS"):
-        return word
-    try:
-        name = (await chat.lms.user(student)).name if student else ""
-    except LmsError as error:
-        if error.code not in {"NOT_FOUND", "INVALID_ARGUMENT"}:
-            raise
-        name = student
-    return ", ".join(filter(None, (phrases.item_label(item), name)))
+def _label(arg: Arg) -> str:
+    if label := arg.label or _LABELS.get(arg.name):
+        return str(label)
+    question, mark, _hint = str(arg.prompt).partition("?")
+    return question.partition(":")[0] if mark else arg.name.capitalize()
+
+
+async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
+    """The value as people read it. Empty if there was no other choice."""
+    word = dialog.words[arg.name]
+    if arg.needs_choice and arg.choices:
+        labels = {each.value: each.label for each in await arg.choices(chat, values(command, dialog, {}))}
+        return "" if [word] == list(labels) else labels.get(word, word)
+    if _is_item(word):
+        return phrases.item_label(word)
+    if arg.people and arg.people.after_item:
+        item, _space, student = word.partition(" ")
+        return f"{phrases.item_label(item)}, {await _names(chat, student)}"
+    if arg.people:
+        return await _names(chat, word)
+    if arg.kind is Kind.DATE and isinstance(moment := arg.parse(word), datetime):
+        return chat.calendar.absolute(moment)
+    return str(dict(arg.declared_input.choices).get(word, word))
+
+
+def _is_item(word: str) -> bool:
+    return is_item_id(word, *"AMQRS")
+
+
+async def _names(chat: Chat, listed: str) -> str:
+    """Replaces the usernames between commas."""
+    words = [word.strip() for word in listed.split(",")]
+    usernames = [word for word in words if USERNAME.fullmatch(word)]
+    if not (usernames and chat.roles & (STAFF | ADMINISTRATORS)):
+        return listed
+    names = {user.username: user.name for user in await chat.lms.users_among(usernames)}
+    return ", ".join(names.get(word, word) for word in words)

@@ -28,6 +28,8 @@ from bot.state.history import Json
 _FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})
 _WITH_WAIT = _FIELDS | {"waitedMs", "wasOffline"}
 _DIGEST = re.compile(r"[0-9a-f]{1,16}")
+_OTHER_PLACES = frozenset({"thread", "student_actions"})
+"""The queries for an open thread and for ticked students. Other places are named like their commands."""
 
 
 class ActionRoutes:
@@ -68,6 +70,9 @@ class ActionRoutes:
                 await self._adapter.engine.report_ended(chat.incoming.chat, chat.token)
             raise
         require_owner(body, chat.incoming.chat, self._adapter.store.load(chat.incoming.chat))
+        is_place = action.name in self._adapter.registry.commands or action.name in _OTHER_PLACES
+        if is_place and not (action.writes or outcome.reply.refused):
+            self._adapter.engine.memories.note_place(chat, action.name, call.request, outcome.reply.result)
         is_foreign = self._adapter.timelines.is_foreign(page_cursor(request))
         return json_response(_shown(outcome) | ({"reset": True} if is_foreign else {}))
 
