@@ -48,7 +48,8 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if dialog.confirmed and (narrowed := await _narrowed(dialog, message, guess, spans)):
         return narrowed
     spans = _for_question(command, asked, spans) if asked else spans
-    reading = await replace(message, known_words=dialog.words).with_values(
+    known = {name: word for name, word in dialog.words.items() if name != dialog.asking}
+    reading = await replace(message, known_words=known).with_values(
         Reading(Sense.ANSWER, 1.0, intent.name, command.page_title, command.name),
         guess,
         Template(command.name, {}),
@@ -57,12 +58,12 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if reading.sense is Sense.UNCLEAR:
         return reading
     if spans:
-        removed = dict.fromkeys(dialog.words.keys() - reading.words.keys(), "")
+        removed = dict.fromkeys(known.keys() - reading.words.keys(), "")
     else:  # "no, the other one"
         removed = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
     words = {**reading.words, **removed}
     # A draft takes any answer for a part of the work.
-    sense = Sense.WRONG_ITEM if corrects and command.collects and words != dialog.words else Sense.ANSWER
+    sense = Sense.WRONG_ITEM if corrects and command.collects and words != known else Sense.ANSWER
     answer = Reading(sense, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
     return answer if spans or (removed and not reading.unused) else None
 

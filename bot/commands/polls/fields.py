@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.commands.polls.choices import parse_choices, split_sentence, typed_choices
+from bot.commands.polls.choices import choices_inside, parse_choices, split_sentence, typed_choices
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.inputs import Cells, Column, Input, Kind, Rows
@@ -29,7 +29,10 @@ class Asked(TypedDict):
 
 
 async def _choices_in_sentence(chat: Chat, values: Asked) -> str | None:
-    return "\n".join(split_sentence(values["question"] or "")[1]) or None
+    question, choices = split_sentence(values["question"] or "")
+    if chat.began_plainly and not choices:
+        choices = choices_inside(question)
+    return "\n".join(choices) or None
 
 
 def _write_rows(rows: Sequence[Cells]) -> str:
