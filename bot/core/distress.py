@@ -19,7 +19,7 @@ from bot.core.i18n import ENGLISH, _, current_language, using_language
 from bot.core.last_message import DISTRESS_INTENT, GO_ON, Distress, LastMessage
 from bot.core.messages import Button, Role
 from bot.core.parser import BadLine, Call
-from bot.core.understanding import Reading, Sense, Signs, Understanding
+from bot.core.understanding import Reading, Sense, Signs, StudyKind, Understanding
 from bot.core.vocabulary import is_short
 
 WRITE = "confide"
@@ -30,6 +30,8 @@ ESSAY_CHARACTERS_MIN = 200
 """A shorter message with distress is not stored as an essay unasked, because graders would read it."""
 JOINED_CHARACTERS_MAX = 1_000
 SENTENCES_MAX = 20
+CONFUSED_MIN = 0.7
+_CONFUSED = frozenset({StudyKind.UNCLEAR, StudyKind.OTHER_WORDS, StudyKind.EXAMPLE})
 _SENTENCE_END = re.compile(r"(?<=[.!?\n])\s*")
 _FIRST_PERSON = re.compile(r"\b(?:i|me|my|myself|ich|mich|mir|mein\w*)\b", re.IGNORECASE)
 
@@ -71,7 +73,7 @@ async def holds(
     is_essay = (on_reply or ("" if dialog else conversation.expected)).endswith(KEEPS_ESSAY)
     if signs is None and is_essay and call is None and len(text) >= ESSAY_CHARACTERS_MIN:
         signs = await _in_one_sentence(registry.understanding, text)
-    if signs is None:
+    if signs is None or (signs.are_faint and await _goes_on_studying(conversation, text)):
         return False
     # English is also the language of chats that have none.
     is_foreign = signs.language != ENGLISH and not conversation.settings.language
@@ -96,6 +98,15 @@ async def holds(
         reply = await registry.distress_texts.reply(conversation, is_held)
         await conversation.send(replace(reply, buttons=_buttons(conversation, noted), transient=True))
     return is_held
+
+
+async def _goes_on_studying(conversation: ChatConversation, text: str) -> bool:
+    """Whether the text surely asks the tutor to explain its last answer. An apology sounds like distress."""
+    understanding = conversation.registry.understanding
+    if understanding is None or not conversation.memory.asked.is_answer:
+        return False
+    study = await understanding.study_in(text)
+    return study.kind in _CONFUSED and study.probability >= CONFUSED_MIN
 
 
 def _keeps_earlier(conversation: ChatConversation, command: Command | None) -> bool:

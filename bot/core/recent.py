@@ -56,6 +56,8 @@ class Sight:
     is_saved: bool = False
     opens: str = ""
     """The place that a page shows instead of this reply."""
+    is_answer: bool = False
+    """It is the reply to a question on the course."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,6 +134,7 @@ def after_reply(chat: ChatConversation, running: Dialog, reply: Reply) -> Sight:
         request,
         reply.saved,
         reply.place.address if reply.place else "",
+        command.begun_by_question,
     )
 
 

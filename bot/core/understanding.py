@@ -95,6 +95,8 @@ class Signs:
     language: str
     are_weak: bool
     """The message is then handled as usual."""
+    are_faint: bool = False
+    """They are weak, also in each clause alone."""
 
 
 class StudyKind(Enum):

@@ -227,7 +227,8 @@ async def test_a_refused_row_is_named_on_the_card(staff: Lecturer) -> None:
 
 
 async def test_rows_that_only_read_are_shown_in_turn(staff: Lecturer) -> None:
-    shown = await staff.mean(request("outstanding", {"assignment": "A1"}, {"assignment": "A2"}))
+    rows = {"assignment": "A1"}, {"assignment": "A2"}
+    shown = await staff.mean(request("outstanding", *rows, intent="students.outstanding"))
     assert shown == f"{await staff.say('/outstanding A1')}\n{await staff.say('/outstanding A2')}"
 
 

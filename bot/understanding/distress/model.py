@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import cache, cached_property
 from itertools import chain
 from pathlib import Path
@@ -72,6 +73,9 @@ class DistressModel:
             if log_odds >= clear:
                 return Signs(language, are_weak=False)
             weak = weak or Signs(language, are_weak=True)
+        if weak and len(text) <= PASSAGE_CHARACTERS:
+            pieces = {*clauses, *(part for part, _bounds in parts)}
+            return replace(weak, are_faint=all(self.read(piece)[0] < CLEAR for piece in pieces))
         return weak
 
     def _is_confusion(self, text: str) -> bool:
