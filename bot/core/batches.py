@@ -181,7 +181,7 @@ class Batches:
         if not failed:
             return
         texts = [
-            lines(bold(_("Not saved: {name}", name=_name(batch.target(row.words)))), why)
+            lines(bold(_("Not saved: {work}", work=_name(batch.target(row.words)))), why)
             for row, why in failed
         ]
         rows = tuple(steps.repeatable_words(command, row) for row, _why in failed)

@@ -102,6 +102,7 @@ async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
         await admin.say(f"/adduser {name.lower()} student {name} Newman")
+        assert (await admin.say(f"purple walrus {name}"), admin.replies[-1].saved)[1], admin.replies
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))
