@@ -54,7 +54,7 @@ NAME_SEARCH = Option(
     parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
     meaning=Meaning(Sort.SEARCH),
 )
-WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"))
+WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"), meaning=None)
 FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 

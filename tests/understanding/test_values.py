@@ -162,11 +162,13 @@ TARGETS = [
     Case(
         "extend",
         "[student: Amara], [student: Dmitri], [student: Bilal] [due: a day] [assignment: A2]",
-        "assignment=A2 student=amara,bilal due='2026-11-11 18:00' | assignment=A2 student=dmitri due='2026-11-13 18:00'",
+        "assignment=A2 student=amara,bilal due='2026-11-11 18:00' | "
+        "assignment=A2 student=dmitri due='2026-11-13 18:00'",
     ),
     Case(
         "grade",
-        "[submission.assignment: A1]: [submission.student: Amara] [points: 7] [feedback: Good], [submission.student: Bilal] [points: 9]",
+        "[submission.assignment: A1]: [submission.student: Amara] [points: 7] [feedback: Good], "
+        "[submission.student: Bilal] [points: 9]",
         "submission=S1 points=7 feedback=Good | submission=S2 points=9",
     ),
     Case(
@@ -244,9 +246,9 @@ def _words(line: str) -> dict[str, str]:
     return dict(word.split("=", 1) for word in shlex.split(line))
 
 
-def _expansion(*, is_german: bool = False) -> Expansion:
+def _expansion() -> Expansion:
     random = Random(0)
-    return Expansion(MadeUpCourse(random), random, is_german)
+    return Expansion(MadeUpCourse(random), random, is_german=False)
 
 
 def _tagged(pieces: Sequence[Piece]) -> tuple[str, list[Span]]:

@@ -97,7 +97,7 @@ async def _regrades(slot: Slot) -> list[Entry]:
             each.assignment_id,
             "regrade",
         )
-        for each in (await slot.chat.lms.regrades_part(NEWEST)).items
+        for each in (await slot.chat.lms.regrades_part(NEWEST, pending=False)).items
     ]
 
 

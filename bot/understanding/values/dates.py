@@ -187,9 +187,10 @@ async def read_days(slot: Slot) -> list[str]:
     for typed in slot.words(""):
         said = LooseDate.of(typed)
         is_limit = typed.lower().startswith((BY, "before ", "until ", "til", "bis ", "vor "))
-        if slot.arg.takes(typed):
+        ends, parsed = read_stretch(said.day, today), slot.arg.takes(typed) and slot.arg.parse(typed)
+        if parsed and ends in {None, (parsed.first, parsed.last)}:
             found.append(typed)
-        elif ends := read_stretch(said.day, today):
+        elif ends:
             found.append(f"{today if is_limit else ends[0]} - {ends[1]}")
         else:
             found.append(BY * is_limit + (said.plain_day(today, back=False) or typed))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -77,7 +78,7 @@ async def _described(slot: Slot) -> list[str]:
         typed = slot.typed(said[0])
         if not ids or len(called(typed, {entry.id: entry.text for entry in found})) > 1:
             return [typed]  # the command says that there is none, or asks which
-    if not ids:
+    if not (ids or slot.meaning.unclear_word):
         slot.give_up(span for span in slot.spans if not span.fixed)
     return slot.unclear()
 
