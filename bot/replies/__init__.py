@@ -19,6 +19,7 @@ from bot.core.errors import ignoring
 from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.listed_people import note_list
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import (
     BUTTON_BYTES_MAX,
     Button,
@@ -53,8 +54,9 @@ NAME_SEARCH = Option(
     "search",
     N_("Whom do you look for? A part of the name."),
     parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
+    meaning=Meaning(Sort.SEARCH),
 )
-WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"))
+WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"), meaning=None)
 FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 
