@@ -30,6 +30,7 @@ from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedRepl
 from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
 from bot.core.questions import Questions, choice_data, choice_values, keep_part
+from bot.core.recent import Sight
 from bot.core.references import plain_titles, reference
 from bot.core.registry import Registry
 from bot.core.richtext import Text, lines, plain
@@ -760,6 +761,7 @@ class DialogRunner:
                 self._conversation.forget_offers(lambda offer: True)
                 await self._conversation.delete_text_of(dialog)
                 await self.refuse(error.message)
+                self._conversation.sight = Sight()  # no follow-up may repeat the text
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
                 await self.refuse(wrong_role(command, self._conversation.roles))
             case "INVALID_ARGUMENT" if error.violations:

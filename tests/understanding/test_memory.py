@@ -101,8 +101,8 @@ async def test_a_list_is_remembered_until_the_sign_out(staff: Lecturer) -> None:
 async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
-        await admin.say(f"/adduser {name.lower()} student {name} Newman")
-        assert (await admin.say(f"purple walrus {name}"), admin.replies[-1].saved)[1], admin.replies
+        lms = staff.course.classroom.client.as_user(admin.state.token)
+        await lms.add_user(f"add-the-student-{name}", name.lower(), f"{name} Newman", "student", "")
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))
