@@ -101,7 +101,8 @@ async def test_a_list_is_remembered_until_the_sign_out(staff: Lecturer) -> None:
 async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
-        await admin.say(f"/adduser {name.lower()} student {name} Newman")
+        lms = staff.course.classroom.client.as_user(admin.state.token)
+        await lms.add_user(f"add-the-student-{name}", name.lower(), f"{name} Newman", "student", "")
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))
@@ -227,7 +228,8 @@ async def test_a_refused_row_is_named_on_the_card(staff: Lecturer) -> None:
 
 
 async def test_rows_that_only_read_are_shown_in_turn(staff: Lecturer) -> None:
-    shown = await staff.mean(request("outstanding", {"assignment": "A1"}, {"assignment": "A2"}))
+    rows = {"assignment": "A1"}, {"assignment": "A2"}
+    shown = await staff.mean(request("outstanding", *rows, intent="students.outstanding"))
     assert shown == f"{await staff.say('/outstanding A1')}\n{await staff.say('/outstanding A2')}"
 
 
