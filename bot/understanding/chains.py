@@ -10,11 +10,11 @@ from bot.core.command import Command
 from bot.core.understanding import Reading, Recent, Sense
 from bot.understanding.corrections import LISTS_OF_STUDENTS
 from bot.understanding.guess import Guess
-from bot.understanding.intents import QUESTION
-from bot.understanding.message import Message
+from bot.understanding.intents import QUESTION, Intent, intents
+from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.tags import EXCEPT, OLD, Span
 
-ASSIGNMENT = "assignment"
+ASSIGNMENT, MESSAGE = "assignment", "message"
 _ID = re.compile(r"[A-Z]\d+")
 
 
@@ -25,12 +25,14 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     spans: list[Span] = []
     for part in parts:
         if part.starts_command:
-            command = message.chat.registry.commands[part.intent.templates[0].command]
-            own = message.tagged.spans(part.request, part.intent.name)
+            follows_list = bool(readings) and readings[-1].command in LISTS_OF_STUDENTS
+            intent = _for_those_listed(message, part) if follows_list else part.intent
+            command = message.chat.registry.commands[intent.templates[0].command]
+            own = message.tagged.spans(part.request, intent.name)
             spans = _spans_after(readings[-1], spans, command, own) if readings else own
             # The other parts of a student's message may be the reason for this one.
-            is_letter = not part.is_staff and part.intent.templates[0].passes_message_on
-            reading = await message.reading(whole if is_letter else part, part.intent.name, spans)
+            is_letter = not part.is_staff and intent.templates[0].passes_message_on
+            reading = await message.reading(whole if is_letter else part, intent.name, spans)
         else:
             reading = await message.reading(part, QUESTION) if part.family == QUESTION else None
         if reading is None:
@@ -46,6 +48,15 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     for reading in reversed(readings):
         chain = replace(reading, rest=chain)
     return chain and replace(chain, unused=(*chain.unused, *unread))
+
+
+def _for_those_listed(message: Message, part: Guess) -> Intent:
+    """After "who is missing?", an announcement would reach the whole class instead of "them"."""
+    if part.family == "announce" and part.probability_of(MESSAGE) >= OFFERED_MIN:
+        spans = message.tagged.spans(part.request, MESSAGE)
+        if any(span.fixed == "that" for span in spans):
+            return intents()[MESSAGE]
+    return part.intent
 
 
 def _recent_after(message: Message, reading: Reading) -> Recent:

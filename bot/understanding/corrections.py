@@ -10,8 +10,8 @@ from bot.core.command import Arg, Command
 from bot.core.meanings import Sort
 from bot.core.messages import Role
 from bot.core.understanding import Reading, Sense
-from bot.understanding.guess import FLOOR, Guess
-from bot.understanding.intents import CORRECTION, QUESTION, Intent, Template, intents
+from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
+from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, intents
 from bot.understanding.message import Message
 from bot.understanding.tags import GENERAL_TAGS, Span
 from bot.understanding.values.readers import meaning_of
@@ -41,7 +41,9 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if intent is None or (asked and not any(map(str.isalpha, message.text))):
         return None  # the command itself reads "8+1" and "17/20"
     may_be_text = command.collects or (dialog.confirmed and not guess.is_staff)
-    corrects = guess.intent.name == CORRECTION and guess.probability >= (FLOOR if may_be_text else LIKELY)
+    corrects = guess.intent.name == CORRECTION and guess.probability >= (
+        FLOOR if may_be_text else STAFF_FLOOR
+    )
     spans = message.tagged.spans(guess.request, f"/{command.name}")
     if not (corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))):
         return None
@@ -96,9 +98,8 @@ def _answers(
         for word in message.tagged.inputs.words
         if word.text.isalnum() and not any(span.start <= word.start < span.end for span in values)
     ]
-    is_other_request = guess.is_sure or guess.probability_of(QUESTION) >= FLOOR
-    if is_other_request:
-        return not rest and asked in args and guess.family != "cancel"
+    if guess.family not in {CORRECTION, NONE} and guess.probability >= LIKELY:
+        return not rest and asked in args and guess.family != CANCEL
     return frequent_words().issuperset(rest)
 
 

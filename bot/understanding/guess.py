@@ -40,11 +40,14 @@ class Guess:
         return self.family not in {QUESTION, NONE} and self.probability >= FLOOR
 
     @property
+    def is_likely_command(self) -> bool:
+        is_harmless = self.family != CANCEL and not self.may_have_password
+        is_command = bool(self.intent.templates) and self.family != QUESTION
+        return is_command and self.probability >= (STAFF_FLOOR if is_harmless else FLOOR)
+
+    @property
     def starts_command(self) -> bool:
-        if not self.intent.templates or self.family == QUESTION:
-            return False
-        is_safe = self.is_staff and self.family != CANCEL and not self.may_have_password
-        return self.probability >= (STAFF_FLOOR if is_safe else FLOOR)
+        return self.is_likely_command and (self.is_staff or self.is_sure)
 
     @property
     def may_have_password(self) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from bot.chat import Chat
@@ -11,6 +10,7 @@ from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
 from bot.core.understanding import Reading, Signs, StudyReading
 from bot.understanding.intents import intents
+from protos.shared.text_caches import text_cache
 
 if TYPE_CHECKING:
     from bot.understanding.reader import Reader
@@ -56,7 +56,7 @@ def _load(encoding: asyncio.Lock) -> Reader:
     return Reader(encoding)
 
 
-@lru_cache(64)  # the reader and the tutor's command ask about the same message
+@text_cache(64)  # the reader and the tutor's command ask about the same message
 def _study_in(text: str) -> StudyReading:
     from bot.understanding.study_kinds.model import load_kind_model  # noqa: PLC0415
 

@@ -137,6 +137,9 @@ def _are_requests(parts: Sequence[Guess], whole: Guess) -> bool:
 def _is_clear(message: Message, whole: Guess) -> bool:
     if whole.intent.reply:
         return whole.probability >= REMARK_MIN
+    if message.chat.line_below and not whole.intent.saves:
+        # Weak signs of distress make a request less sure, and would be stored with a question for the tutor.
+        return whole.is_likely_command
     return whole.starts_command and not _asks_about_missing_work(message, whole)
 
 

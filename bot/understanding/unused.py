@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby, takewhile
+from itertools import groupby
 
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
@@ -59,10 +59,10 @@ class WordCheck:
         start = span.start
         if span.arg == EXCEPT:
             after_value = max((other.end for other in spans if other.end <= start), default=0)
-            before = reversed(self._words(range(after_value, start))[-2:])
-            start = min(
-                (word.start for word in takewhile(lambda word: word.text.isalpha(), before)), default=start
-            )
+            for word in reversed(self._words(range(after_value, start))[-2:]):
+                start = word.start if word.text.isalpha() else start
+                if word.text in _NEGATIONS | _MARKS:
+                    break
         return range(start, span.end)
 
     def names_people(self, place: range) -> bool:
@@ -75,7 +75,7 @@ class WordCheck:
         return [Word(word.text, word.start + place.start, word.end + place.start) for word in words]
 
     def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
-        # The "not" of "not Friday" and the "days" of "3 days" belong to a value.
+        # The "not" of "not Friday" belongs to that value.
         ends_at_exception = any(
             span.arg in {EXCEPT, OLD} and 0 <= span.start - run[-1].end <= 1 for span in spans
         )

@@ -54,6 +54,7 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int) -> None:
                 dialog.intent in intents()
                 and intents()[dialog.intent].saves
                 and "You also wrote" not in shown
+                and "After this comes" not in shown
             ):
                 refusal = shown if dialog is state.dialog and dialog.asking else ""  # quotes a faulty value
                 kept = " ".join([*dialog.words.values(), *dialog.unused, refusal]).lower()

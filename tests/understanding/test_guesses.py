@@ -171,7 +171,7 @@ async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
     assert all(part in reply for part in ("16 / 20", "Office hours move", "Replication check"))
     await amara.say("/cancel")
     reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
-    assert "You also wrote “please regrade clocks on paper”" in reply
+    assert "After this comes: “and please regrade clocks on paper”" in reply
     await amara.say("/cancel")
     await amara.say("tell the prof that I am ill and show my grades")
     assert amara.state.dialog.words["text"] == "I am ill and show my grades"

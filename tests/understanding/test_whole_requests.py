@@ -38,9 +38,6 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
 @pytest.mark.parametrize(
     ("user", "message", "words"),
     [
-        ("okonkwo", "remind those who have not handed in A1", "remind those who have not handed in A1"),
-        ("okonkwo", "erinnere alle, die hw2 noch nicht abgegeben haben", "erinnere alle"),
-        ("okonkwo", "who hasn't handed in hw1? remind them", "remind them"),
         ("okonkwo", "who hasn't handed in hw1 except freya", "except freya"),
         ("okonkwo", "export grades as pdf", "as pdf"),
         ("okonkwo", "export the old grades", "old grades"),
@@ -93,8 +90,27 @@ async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message:
 
 async def test_it_says_so_after_a_question_too(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    await staff.say("remind those who have not handed in")
-    assert f"{NOT_DONE}“remind" in await staff.say("A1")
+    await staff.say("download the submissions from yesterday")
+    assert "yesterday”" in (await staff.say("A1")).partition(NOT_DONE)[2]
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "remind those who have not handed in A1",
+        "erinnere alle, die hw1 noch nicht abgegeben haben",
+        "who hasn't handed in hw1? remind them",
+    ],
+)
+async def test_a_reminder_is_for_those_who_have_not_handed_in(course: Course, message: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(message)
+    assert set(re.findall(r"\w+", staff.state.dialog.words["students"])) == {
+        "emeka",
+        "freya",
+        "mei",
+        "tavita",
+    }
 
 
 @pytest.mark.parametrize("addition", [" except quokkas", " and print quokkas", " for quokkas"])
@@ -174,7 +190,7 @@ async def test_a_difference_is_not_the_points(course: Course, message: str, poin
 
 async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    assert "You also wrote “release it”" in await staff.say("give dmitri 12 for hw1 and release it")
+    assert "After this comes: “and release it”" in await staff.say("give dmitri 12 for hw1 and release it")
     assert "feedback" not in staff.state.dialog.words
     for feedback in "and add tests", "then show your results":
         await staff.say("/cancel")
@@ -252,7 +268,6 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         "release hw1 without Amara and Bilal's grade",
         "release hw1 except for section b",
         "release all grades apart from hw1",
-        "extend hw2 by two days for everyone but Bilal",
         "give everyone except Dmitri 12 points for hw1",
         "gib die noten für hw1 frei außer die von Bilal",
         "gib die noten für hw1 frei, aber die von Bilal nicht",
@@ -261,6 +276,12 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         assert not (staff.state.dialog or staff.state.repeatable), message
     await staff.say("give dmitri 12 for hw1: all good except the clocks")
     assert staff.state.dialog.words["feedback"] == "all good except the clocks"
+
+
+async def test_an_extension_for_all_but_one_leaves_that_one_out(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    shown = await staff.say("extend hw2 by two days for everyone but Bilal")
+    assert "I cannot make an exception" in shown or ("for 7 students" in shown and "Bilal" not in shown)
 
 
 async def test_a_list_is_not_about_the_one_who_is_left_out(course: Course) -> None:
@@ -286,10 +307,9 @@ async def test_an_addition_does_not_hide_the_request(course: Course) -> None:
 
 async def test_each_of_two_students_gets_the_extension(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    await staff.say("extend hw2 for Amara and Bilal by two days")
-    assert [each.words for each in (staff.state.dialog, *staff.state.repeatable)] == [
-        {"assignment": "A2", "student": name, "due": "2026-11-12 18:00"} for name in ("amara", "bilal")
-    ]
+    card = await staff.say("extend hw2 for Amara and Bilal by two days")
+    assert "for 2 students" in card
+    assert all(part in card for part in ("Amara Diallo", "Bilal Hussain", "12 Nov 2026 18:00"))
     await staff.press("Confirm")
     assert "To take an extension back" in await staff.say("take back Amara's extension for hw2")
     await staff.say('/extend A2 amara "10 nov 18:00"')

@@ -1,0 +1,139 @@
+"""What the reader makes of given tags, also of wrong ones, which a trained tagger cannot be made to give."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container
+from dataclasses import dataclass, field
+from types import SimpleNamespace
+from unittest.mock import patch
+
+import pytest
+
+from bot.understanding.intents import NONE
+from bot.understanding.tagger.model import Tagger
+from bot.understanding.tags import Request, Span
+from protos.shared.words import split
+from tests.understanding.course import Course, Person
+
+pytestmark = pytest.mark.slow
+
+UNUSED = "these words: "
+MISSING = ("students.outstanding", "who has not handed in [assignment: hw1]")
+
+
+@dataclass
+class Marked:
+    """Takes the place of `Tagged`."""
+
+    text: str = ""
+    parts: list[Request] = field(default_factory=list)
+    marks: list[Span] = field(default_factory=list)
+
+    def add(self, intent: str, marked: str) -> None:
+        start = len(self.text)
+        for tag, value, plain in re.findall(r"\[(\S+): (.*?)\]|([^\[]+)", marked):
+            if tag:
+                self.marks.append(Span(tag, len(self.text), len(self.text + value)))
+            self.text += value or plain
+        self.parts.append(Request(start, len(self.text), [(intent, 1.0)]))
+
+    @property
+    def inputs(self) -> SimpleNamespace:
+        return SimpleNamespace(words=split(self.text))
+
+    def requests(self, _allowed: Container[str]) -> list[Request]:
+        return self.parts
+
+    def whole(self, allowed: Container[str]) -> Request:
+        ranked = self.parts[0].ranked
+        return Request(0, len(self.text), ranked if ranked[0][0] in allowed else [(NONE, 1.0)])
+
+    def spans(self, request: Request, _intent: str) -> list[Span]:
+        return [span for span in self.marks if request.start <= span.start < request.end]
+
+
+async def say(person: Person, *requests: tuple[str, str]) -> str:
+    marked = Marked()
+    for intent, text in requests:
+        marked.add(intent, text)
+    with patch.object(Tagger, "read", return_value=marked) as read:
+        shown = await person.say(marked.text)
+    assert read.call_count == 1
+    return shown
+
+
+@pytest.fixture
+async def staff(course: Course) -> Person:
+    person = await course.sign_in("okonkwo")
+    await person.say('/sections "Lab B" add=carmen,freya')
+    return person
+
+
+async def test_what_has_no_tag_is_shown_unless_the_intent_implies_it(staff: Person) -> None:
+    expected = {
+        ("release", "release [item.assignment: hw1] on friday"): "friday",
+        ("release", "release [item.assignment: hw1] and hw2"): "hw2",
+        ("release", "release [item.assignment: hw1] and five logs"): "five logs",
+        ("release", "release [item.assignment: hw1] next week"): "next week",
+        ("release", "never release [item.assignment: hw1]"): "never release",
+        ("release", "release [item.assignment: hw1] [unused: in silence]"): "in silence",
+        ("stats", "statistics of [assignment: hw1] for Lab B"): "Lab B",
+        ("stats", "statistics of [assignment: hw1] except [except: Bilal]"): "except Bilal",
+        ("release", "could you release the [item.assignment: hw1] marks, thanks"): "",
+        ("missing", "give 0 points for missing [assignment: hw1]"): "",
+        MISSING: "",
+    }
+    found = {}
+    for request in expected:
+        found[request] = "".join(re.findall(f"{UNUSED}“(.*?)”", await say(staff, request)))
+        await staff.say("/cancel")
+    assert found == expected
+
+
+async def test_a_name_without_a_tag_does_not_widen_a_write(staff: Person) -> None:
+    for request in (
+        ("changeassignment.due", "extend [assignment: hw2] for bilal by [due: two days]"),
+        ("release", "release [item.assignment: hw1] for Lab B"),
+        ("announce", "tell lab b [text: bring a pen]"),
+    ):
+        assert "more people than you mean" in await say(staff, request)
+        assert staff.state.dialog is None
+    assert f"{UNUSED}“lab b”" in await staff.press("Send an announcement")
+
+
+async def test_a_follow_up_narrows_the_list(staff: Person) -> None:
+    await say(staff, MISSING)
+    for follow_up, command in (
+        ("and for [section: Lab B]?", "outstanding"),
+        ("only those [extension=no: without an extension]", "students"),
+    ):
+        shown = await say(staff, ("correction", follow_up))
+        assert [name for name in ("Freya", "Carmen", "Tavita") if name in shown] == ["Freya"]
+        assert staff.course.begun[-1].command == command
+
+
+async def test_a_second_request_refers_to_the_first_and_not_to_the_last_reply(staff: Person) -> None:
+    await staff.say("/progress bilal")
+    await say(staff, MISSING, ("extend", " and give [student=that: them] [due: a week]"))
+    words = staff.state.dialog.words
+    assert words["assignment"] == "A1"
+    assert set(re.findall(r"\w+", words["student"])) == {"emeka", "freya", "mei", "tavita"}
+
+
+async def test_releasing_it_after_a_grade_releases_no_other(staff: Person) -> None:
+    grade = ("grade", "[submission.student: dmitri] gets [points: 12] in [submission.assignment: hw1]")
+    await say(staff, grade, ("release", " and release [item=that: it]"))
+    await staff.say("yes")
+    assert staff.state.dialog.words["item"] in {"S4", "A1 dmitri"}
+
+
+async def test_a_change_without_its_value_asks_for_that(staff: Person) -> None:
+    for request, asked in (
+        (("set_extratime", "[student: Bilal] gets longer in quizzes"), "factor"),
+        (("set_regradewindow", "another regrade window"), "days"),
+        (("change_settings.zone", "another time zone"), "zone"),
+    ):
+        await say(staff, request)
+        assert staff.state.dialog.asking == asked
+        await staff.say("/cancel")
