@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
+from string import ascii_lowercase
 
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
@@ -15,7 +16,7 @@ from bot.understanding.intents import Intent
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.wording import everyday_words, frequent_words, is_known, wording_of
 from protos.shared.languages import is_english
-from protos.shared.words import Word, is_typo, number, split, words_of
+from protos.shared.words import Word, number, one_edit_away, split, words_of
 
 IMPLIED_SHARE = 0.06
 """An intent implies what this share of its examples says: "not" in "who has not handed in"."""
@@ -23,6 +24,7 @@ COMMON_INTENTS = 3
 """A word in the wording of so many intents is seldom meant as a name: "will", "mark", "lab"."""
 WORDS_MAX = 200
 """Further words are shown without a check."""
+LETTERS_MAX = 30
 PEOPLE = frozenset({NameKind.PERSON, NameKind.SECTION, NameKind.TEAM})
 _WORK = frozenset({NameKind.ASSIGNMENT, NameKind.QUIZ})
 _NEGATIONS = words_of("""
@@ -82,27 +84,30 @@ class WordCheck:
         matches = self.course_words.matches(run)
         for at, word in enumerate(run):
             before = run[max(at - 1, 0)]
+            begins_before = before.end == word.start or Likeness.PHRASE in matches[max(at - 1, 0)].values()
             phrase = {each.text for each in run[max(at - 1, 0) : at + 2]} - {word.text}
             if word.text in _NEGATIONS:
                 is_interjection = word.text == "no" and (word.start == 0 or len(run) == 1)
-                if not (ends_at_exception or is_interjection or self._implies(_NEGATIONS, phrase)):
+                alike = {word.text} if self.intent.saves else _NEGATIONS
+                if not (ends_at_exception or is_interjection or self._implies(alike, phrase)):
                     return word
             elif word.text in _UNITS:
                 if at and not self._implies({word.text}, phrase):
                     return before
             elif word.text in _DAYS or word.text[0].isdigit() or (number(word.text) or 0) > 1:
-                if not self._implies({word.text}, phrase):
-                    return before if before.end == word.start or matches[at] else word
+                if before.text != "guten" and not self._implies({word.text}, phrase):
+                    return before if begins_before else word
             elif self._is_name(word, matches[at], frozenset(NameKind)) or self._is_strange(word.text):
-                return before if Likeness.PHRASE in matches[max(at - 1, 0)].values() else word
+                return before if begins_before else word
         return None
 
     def _implies(self, words: Collection[str], neighbours: set[str]) -> bool:
         """Whether many examples of the intent have one of the words, or one has it with these neighbours."""
         examples = wording_of(self.intent.name)
         alike = [example for example in examples if not example.isdisjoint(words)]
+        least = 2 if self.intent.saves else 1
         is_usual = len(alike) > IMPLIED_SHARE * len(examples)
-        return is_usual or (bool(neighbours) and any(neighbours <= example for example in alike))
+        return is_usual or (len(neighbours) >= least and any(neighbours <= example for example in alike))
 
     def _is_name(self, word: Word, matches: Mapping[NameKind, Likeness], kinds: frozenset[NameKind]) -> bool:
         found = {kind: likeness for kind, likeness in matches.items() if kind in kinds}
@@ -128,7 +133,7 @@ class WordCheck:
         """It may be a name that the course does not have. Too few German words are known to tell."""
         if len(word) < 5 or is_known(word) or not (self.intent.saves or is_english(self.text)):
             return False
-        return not any(is_typo(word, known) or word.rstrip("s") == known for known in everyday_words())
+        return everyday_words().keys().isdisjoint(one_edit_away(word[:LETTERS_MAX], ascii_lowercase))
 
 
 def quoted(text: str, places: Collection[range]) -> tuple[str, ...]:
