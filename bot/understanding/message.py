@@ -9,6 +9,7 @@ from bot.chat import Chat
 from bot.core.command import Command
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
+from bot.core.meanings import Sort
 from bot.core.messages import Role
 from bot.core.phrases import shorten
 from bot.core.understanding import Reading, Recent, Sense
@@ -20,6 +21,7 @@ from bot.understanding.tags import Span
 from bot.understanding.unused import WordCheck, quoted
 from bot.understanding.values import Source, fill
 from bot.understanding.values.names import items_like
+from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words, is_known
 from protos.shared.names import Item
 from protos.shared.words import split
@@ -105,7 +107,10 @@ class Message:
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
         if template.passes_message_on or any(arg.secret for arg in command.args):
             return reading  # words beside a password may be one
-        check = WordCheck(self.text, self.course.words, intent)
+        takes_text = intent.saves and any(
+            arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
+        )
+        check = WordCheck(self.text, self.course.words, intent, takes_text)
         lost = [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))

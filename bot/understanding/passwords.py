@@ -11,7 +11,7 @@ from bot.core.date_phrases import is_date
 from bot.core.formulas import is_formula
 from bot.understanding.course_words import Likeness
 from bot.understanding.foreign_questions import has_question_word
-from bot.understanding.guess import SECRET, Guess
+from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess
 from bot.understanding.intents import CORRECTION
 from bot.understanding.message import Message
 from bot.understanding.wording import everyday_words, frequent_words, is_known
@@ -35,7 +35,10 @@ _NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+|\w+:[\d.]+(?:,\w+:[\d.]+)+")
 async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
     if _is_expected_formula(message, dialog) or _is_value(message):
         return False
-    if _has_form_of_password(message.text) or whole.probability_of(SECRET) >= SECRET_MIN:
+    is_about_password = whole.probability_of(SECRET, "password", "login") >= SECRET_MIN
+    if _has_form_of_password(message.text) or (
+        is_about_password and whole.probability_of(SECRET) >= PERSONAL_MIN
+    ):
         return True
     is_request = whole.is_sure and (dialog is not None or whole.family != CORRECTION)
     return message.chat.may_get_unseen_password and not is_request and await _may_be_passphrase(message)

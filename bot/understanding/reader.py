@@ -20,7 +20,7 @@ from bot.understanding import cards
 from bot.understanding.chains import chained
 from bot.understanding.corrections import command_before, correction_of
 from bot.understanding.course import read_course
-from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, Guess
+from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, Guess
 from bot.understanding.intents import CORRECTION, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.passwords import is_password, is_unlearned, may_be_secret
@@ -110,7 +110,7 @@ async def _new_request(
         reading = await chained(message, parts, whole)
     elif dialog is None and (studying := await study_request(message, whole)):
         return studying
-    elif _is_clear(message, whole):
+    elif _is_clear(message, whole, dialog):
         reading, offers = await message.reading(whole), await message.offers(whole, besides=whole.intent.name)
     else:
         return await _unsure(message, whole, parts)
@@ -134,8 +134,9 @@ def _are_requests(parts: Sequence[Guess], whole: Guess) -> bool:
     return not parts[0].may_be_personal and (len(commands) > 1 or whole.family == commands[0].family)
 
 
-def _is_clear(message: Message, whole: Guess) -> bool:
-    if whole.intent.reply:
+def _is_clear(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
+    # The core cancels only if that is sure, but it sends no likely "never mind" as a text without a card.
+    if whole.intent.reply or (dialog and dialog.asking and whole.family == CANCEL):
         return whole.probability >= REMARK_MIN
     if message.chat.line_below and not whole.intent.saves:
         # Weak signs of distress make a request less sure, and would be stored with a question for the tutor.

@@ -14,7 +14,7 @@ from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent
 from bot.understanding.tags import EXCEPT, OLD, Span
-from bot.understanding.wording import everyday_words, frequent_words, is_known, wording_of
+from bot.understanding.wording import everyday_words, frequent_words, is_known, polite_words, wording_of
 from protos.shared.languages import is_english
 from protos.shared.words import Word, number, one_edit_away, split, words_of
 
@@ -41,6 +41,8 @@ class WordCheck:
     text: str
     course_words: CourseWords
     intent: Intent
+    takes_text: bool = False
+    """Any word may then have been meant for that text."""
 
     def overlooked(self, place: range, spans: Sequence[Span]) -> Iterator[range]:
         """Yields the words from each such word to the next value, or to the end of its clause."""
@@ -99,7 +101,12 @@ class WordCheck:
                     return before if begins_before else word
             elif self._is_name(word, matches[at], frozenset(NameKind)) or self._is_strange(word.text):
                 return before if begins_before else word
-        return None
+        may_be_text = self.takes_text and any(span.end <= run[0].start for span in spans)
+        own = (word.text for word in run if word.text.isalpha() and word.text not in polite_words())
+        return run[0] if may_be_text and not all(map(self._is_wording, own)) else None
+
+    def _is_wording(self, word: str) -> bool:
+        return any(word in example for example in wording_of(self.intent.name))
 
     def _implies(self, words: Collection[str], neighbours: set[str]) -> bool:
         """Whether many examples of the intent have one of the words, or one has it with these neighbours."""
@@ -114,7 +121,7 @@ class WordCheck:
         before = self.text[: word.start].rstrip(" ")
         has_capital = self.text[word.start].isupper() and before[-1:] not in ".!?:\n"
         is_common = everyday_words()[word.text] >= COMMON_INTENTS
-        is_wording = bool(found) and any(word.text in example for example in wording_of(self.intent.name))
+        is_wording = bool(found) and self._is_wording(word.text)
         for kind, likeness in found.items():
             if likeness is Likeness.LOOSE:
                 is_name = kind is NameKind.PERSON and not is_known(word.text)

@@ -47,5 +47,11 @@ def frequent_words() -> frozenset[str]:
     return frozenset(word for word, _count in everyday_words().most_common(FREQUENT_WORDS))
 
 
+@cache
+def polite_words() -> frozenset[str]:
+    """The words that can stand around any request."""
+    return frequent_words().union(*_wordings("{opening}"), *_wordings("{closing}"))
+
+
 def is_known(word: str) -> bool:
     return word in everyday_words() or word in english_words()

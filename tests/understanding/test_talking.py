@@ -127,7 +127,7 @@ async def test_a_time_zone_does_not_become_a_part_of_the_instructions(course: Co
 
 async def test_a_percentage_or_a_deduction_is_not_taken_for_the_points(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
-    for words, points in (("8 points", "8"), ("8%", None), ("-3 points", None)):
+    for words, points in (("8 points", "8"), ("8%", "1.6"), ("-3 points", None)):
         await okonkwo.say(f"grade Amara's clocks on paper with {words}")
         assert okonkwo.state.dialog.words.get("points") == points
         await okonkwo.say("/cancel")

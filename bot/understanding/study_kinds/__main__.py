@@ -15,9 +15,9 @@ from bot.understanding.distress.confusion import updatable_encoder
 from bot.understanding.distress.model import load_distress_model
 from bot.understanding.distress.training import BATCH, Classifier, fit
 from bot.understanding.distress.wording import features
-from bot.understanding.encoder import Floats
+from bot.understanding.encoder import Floats, softmax
 from bot.understanding.study_kinds.examples import Example, Writer, digest
-from bot.understanding.study_kinds.model import FILE, KINDS, ROWS, pieces_of, softmax
+from bot.understanding.study_kinds.model import FILE, KINDS, ROWS, pieces_of
 
 WORDING_MESSAGES, ENCODER_MESSAGES = 60_000, 28_000
 WORDING_RATE, ENCODER_RATE = 0.3, 2e-3
