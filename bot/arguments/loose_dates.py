@@ -22,7 +22,10 @@ _SPELLINGS = {
     r"\b(?:tmrw?|tomoz)\b": "tomorrow",
     r"['’]s\b|\bcoming |,? (?:at )?(?:the )?same time": "",
     r"\b(?:eod|end of (?:the )?day)\b": "23:59",
-    r"\b(?:last night|overnight)\b": "yesterday night",
+    r"\b(?:last night|overnight|über nacht)\b": "yesterday night",
+    r"\bwk\b": "week",
+    r"\bnxt\b": "next",
+    r"^(?:within|innerhalb von)\b": "in",
     r"^tonight$": "today night",
     r"\btonight\b": "today evening",
     rf"\bthis (?={_PARTS})": "today ",
@@ -84,7 +87,10 @@ class LooseDate:
             days = ((start or today) + (-count if back else count) * _DAY for count in range(63))
             return next((f"{nth[1] or ''}{day}" for day in days if day.day == int(nth[2])), self.day)
         stretch, is_end = re.subn("^(?:end of|ende) ", "", self.day)
-        if (is_end or back) and (ends := read_stretch(stretch, today)):
+        ends = read_stretch(stretch, today)
+        if ends and ends[1] - ends[0] == _DAY:  # a weekend
+            return str(ends[0] - 7 * _DAY * (ends[0] > today) if back else ends[1])
+        if ends and (is_end or back):
             return str(ends[is_end])
         return self.day if (shift := read_shift(self.day)) is None else str(today + shift)
 

@@ -37,6 +37,7 @@ SETUP = (
     '/sections "Thursday Lab" add=carmen,dmitri',
     '/extend A2 dmitri "12 nov 18:00"',
     "/weights Homework 60: A1 A2 A3; Essay 40: A6",
+    "/takeattendance amara day=yesterday",
     "/letters A 90, B 80, C 70, F",
     "/setteams A3 amara bilal, carmen dmitri",
 )
@@ -94,6 +95,8 @@ NAMES = [
     Case("resolve", "[item.student: Carmen's] [item.kind=regrade: dispute]", "item=R1"),
     Case("release", "[item.student: Bilal] [item.assignment: hw1]", "item=S2"),
     Case("release", "[item=all: everything]", "item=*"),
+    Case("attendance", "[student: Bilal] [day: Monday]", "day=D1 student=bilal"),
+    Case("attendance", "[student: Bilal] [day: Friday]", "day=Friday student=bilal", unused="Friday"),
     Case("materials", "[which.week: week three]", "which='week 3'"),
     Case("grade", "[submission.student: Dmitri]", "submission=S4"),
     Case("grade", "[submission.student: Dmitri] [submission.assignment: essay]", "submission='A6 dmitri'"),
@@ -107,6 +110,7 @@ DATES = [
     due("Tuesday", "2026-11-17 23:59"),
     due("Tuesday 8pm", "2026-11-10 20:00"),
     due("5pm on the 20th", "2026-11-20 17:00"),
+    due("the weekend", "2026-11-08 23:59"),
     due("noon", "2026-11-10 12:00"),
     due("Sunday night", "2026-11-15 23:59"),
     due("in 3 days", "2026-11-06 23:59"),
@@ -146,6 +150,7 @@ NUMBERS = [
         "minutes=90 attempts=2 only=1-10",
     ),
     Case("newquiz", "[minutes: forty-five]", "minutes=45"),
+    Case("newassignment", "[latedays: two weeks]", "latedays='two weeks'"),
     Case("regradewindow", "[days: zwei Wochen]", "days=14"),
     Case("changeassignment", "[assignment: essay] [points.less: five]", "assignment=A6 points=35"),
     Case("tests action=set", "[assignment: A2] [memory: 1 GB]", "assignment=A2 memory=1024"),
@@ -332,3 +337,11 @@ async def test_every_tag_of_the_examples_has_a_reader_that_saves_nothing(course:
     assert sorted((name, tag) for name, tag in seen if not _has_reader(name, Span(tag, 0, 0))) == []
     assert READERS.keys() == set(Sort)
     assert not course.saved
+
+
+@pytest.mark.slow
+async def test_a_file_or_comments_need_no_id_of_a_submission(course: Course) -> None:
+    instructor = await course.sign_in("okonkwo")
+    for option in "file=1", "comments=yes":
+        by_id = await instructor.say(f"/submissions S2 {option}")
+        assert await instructor.say(f"/submissions assignment=A1 {option} student=bilal") == by_id

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -14,6 +15,7 @@ from bot.commands.students import router
 from bot.core.blocks import Listing
 from bot.core.command import STAFF, Option
 from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows
 from bot.replies.people_lists import nobody_matches
@@ -38,8 +40,11 @@ class BehindArgs(TypedDict):
     Option(
         "below", N_("Below which percentage is a total low? 60 by default."), parse=assignment_rules.percent
     ),
-    arguments.number_option(
-        "quiet", N_("How many days without activity are too many? 14 by default."), 1, DAYS_MAX
+    replace(
+        arguments.number_option(
+            "quiet", N_("How many days without activity are too many? 14 by default."), 1, DAYS_MAX
+        ),
+        meaning=Meaning(Sort.NUMBER, Unit.DAYS),
     ),
     PAGE,
     NAME_SEARCH,

@@ -131,7 +131,7 @@ async def _polls(slot: Slot) -> list[Entry]:
 
 
 async def _prepared_polls(slot: Slot) -> list[Entry]:
-    found = (await slot.chat.lms.prepared_polls_part(NEWEST)).items
+    found = (await slot.chat.lms.prepared_polls_part(NEWEST, ())).items
     return [Entry(each.id, each.question.text, kind="prepared") for each in found]
 
 

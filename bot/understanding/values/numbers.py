@@ -31,9 +31,10 @@ def _amount(slot: Slot, typed: str) -> Decimal | None:
     unit = slot.meaning.unit
     if unit is Unit.MEGABYTES:
         return read_megabytes(typed)
-    if unit and (period := read_period(typed)) is not None:
+    number, period = read_number(typed), read_period(typed)
+    if unit and period is not None:
         return Decimal(int(period.total_seconds())) / unit.value
-    return read_number(typed)
+    return None if period and period.days not in {0, number} else number  # "two weeks" are not 2
 
 
 def _changed(slot: Slot, start: Decimal | None) -> list[str]:
@@ -97,7 +98,9 @@ async def read_signed_points(slot: Slot) -> list[str]:
     current = re.fullmatch(r"(.*?)([-+]?)([\d.]+)", await slot.current())
     name, sign, amount = current.groups() if current and "," not in current[1] else ("", "", "")
     sign = {"minus": "-", "plus": "+"}.get(slot.one("sign"), sign)
-    amounts = [in_figures(slot.one())] if slot.has("") else _changed(slot, read_number(amount))
+    number = read_number(slot.one()) if slot.one().isalpha() else None
+    said = in_figures(slot.one()) if number is None else written(number)
+    amounts = [said] if slot.has("") else _changed(slot, read_number(amount))
     return [f"{name}{sign}{each}" if each[:1].isdecimal() else each for each in amounts]
 
 
