@@ -61,6 +61,10 @@ class Reading:
     """All the words of each further target, if the command cannot take them together with `words`."""
 
     @property
+    def rows(self) -> tuple[Mapping[str, str], ...]:
+        return self.words, *self.more_rows
+
+    @property
     def later_parts(self) -> tuple[Reading, ...]:
         return (self.rest, *self.rest.later_parts) if self.rest else ()
 
@@ -91,6 +95,8 @@ class Signs:
     language: str
     are_weak: bool
     """The message is then handled as usual."""
+    are_faint: bool = False
+    """They are weak, also in each clause alone."""
 
 
 class StudyKind(Enum):
@@ -141,8 +147,8 @@ class Understanding(Protocol):
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
         ...
 
-    def wanted_arg(self, intent: str) -> str:
-        """The first argument that an intent which saves takes from its message; empty if there is none."""
+    def wanted_arg(self, dialog: Dialog) -> str:
+        """An optional argument that the dialog's intent still needs; empty if there is none."""
         ...
 
     async def study_in(self, text: str) -> StudyReading:

@@ -44,6 +44,7 @@ async def test_below_the_floor_the_command_is_a_button(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
+    monkeypatch.setattr("bot.understanding.guess.STAFF_FLOOR", 1.1)
     amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("what are my grades")
     assert course.asked == ["what are my grades"]
@@ -170,7 +171,7 @@ async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
     assert all(part in reply for part in ("16 / 20", "Office hours move", "Replication check"))
     await amara.say("/cancel")
     reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
-    assert "You also wrote “please regrade clocks on paper”" in reply
+    assert "After this comes: “and please regrade clocks on paper”" in reply
     await amara.say("/cancel")
     await amara.say("tell the prof that I am ill and show my grades")
     assert amara.state.dialog.words["text"] == "I am ill and show my grades"
