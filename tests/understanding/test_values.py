@@ -37,7 +37,7 @@ SETUP = (
     '/sections "Thursday Lab" add=carmen,dmitri',
     '/extend A2 dmitri "12 nov 18:00"',
     "/weights Homework 60: A1 A2 A3; Essay 40: A6",
-    "/takeattendance amara day=yesterday",
+    "/takeattendance amara day=yesterday section=all",
     "/letters A 90, B 80, C 70, F",
     "/setteams A3 amara bilal, carmen dmitri",
 )
@@ -269,6 +269,7 @@ async def _source(course: Course, username: str, setup: Sequence[str] = ()) -> S
         await person.say(line)
         if person.state.dialog:
             await person.say("yes")
+        assert not person.state.dialog, line
 
     async def keep(chat: Chat, values: object) -> Reply:
         chats.append(chat)

@@ -14,6 +14,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, BadValue, Card, Option, Prepared
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Reply, Role
 from bot.replies import card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -118,7 +119,12 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     "/erase barbara",
     ADMINISTRATORS,
     replace(USER, required=False, check=None),
-    Option("term", N_("Which past term? Its number or name."), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
+    Option(
+        "term",
+        N_("Which past term? Its number or name."),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
+        meaning=Meaning(Sort.TERM),
+    ),
     confirm=preview_erasure,
     confirm_label=N_("Erase"),
     is_dangerous=True,

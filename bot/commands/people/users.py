@@ -17,6 +17,7 @@ from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
+from bot.core.meanings import Meaning, Sort
 from bot.core.messages import Button, Reply
 from bot.replies import PAGE, button, card, read_page, saved_card
 from bot.replies.links import ShownLinks
@@ -126,6 +127,7 @@ class UsersArgs(TypedDict):
         N_("Which users? A user name, part of a name, or a role."),
         DISPLAY_NAME_CHARACTERS_MAX,
         required=False,
+        meaning=Meaning(Sort.SEARCH),
     ),
     SECTION,
     aside=True,

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from bot.arguments.number_words import in_figures, read_number, read_percent, written
 from bot.client import Assignment, Selection
 from bot.commands.gradebook.goals import read_goal
 from bot.core.phrases import plain_points
+from bot.understanding.values.number_words import in_figures, read_number, read_percent, written
 from bot.understanding.values.numbers import SHARES, as_grade
 from bot.understanding.values.slot import Slot
 

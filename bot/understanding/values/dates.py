@@ -11,13 +11,13 @@ from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
-from bot.arguments.loose_dates import LooseDate, read_shift, read_stretch, read_time
-from bot.arguments.number_words import read_period
 from bot.client import Assignment
 from bot.core.command import BadValue
 from bot.core.inputs import Kind
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
+from bot.understanding.values.number_words import read_period
 from bot.understanding.values.slot import Slot
 
 _DAY = timedelta(days=1)

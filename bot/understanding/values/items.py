@@ -9,7 +9,6 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.all_assignments import ALL
 from bot.arguments.days import day_of
-from bot.arguments.number_words import read_position
 from bot.arguments.weeks import week_named
 from bot.core.dates import elapsed
 from bot.core.messages import Role
@@ -17,6 +16,7 @@ from bot.understanding.tags import EXCEPT, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
 from bot.understanding.values.dates import days_meant
+from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, records
 from bot.understanding.values.weeks import week_number

@@ -7,14 +7,6 @@ from decimal import Decimal
 
 from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
-from bot.arguments.number_words import (
-    in_figures,
-    read_megabytes,
-    read_number,
-    read_percent,
-    read_period,
-    written,
-)
 from bot.client import Assignment, Grade
 from bot.core.errors import unless_failed
 from bot.core.meanings import Unit
@@ -22,6 +14,14 @@ from bot.core.phrases import plain_points
 from bot.understanding.values.dates import days_since
 from bot.understanding.values.items import work_parts
 from bot.understanding.values.names import names_like, people_like
+from bot.understanding.values.number_words import (
+    in_figures,
+    read_megabytes,
+    read_number,
+    read_percent,
+    read_period,
+    written,
+)
 from bot.understanding.values.slot import Slot, records
 
 SHARES = {"full": "100%", "half": "50%"}
@@ -33,7 +33,7 @@ def _amount(slot: Slot, typed: str) -> Decimal | None:
         return read_megabytes(typed)
     number, period = read_number(typed), read_period(typed)
     if unit and period is not None:
-        return Decimal(int(period.total_seconds())) / unit.value
+        return Decimal(int(period.total_seconds())) / int(unit.value)
     return None if period and period.days not in {0, number} else number  # "two weeks" are not 2
 
 

@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from bot.arguments.kept_lists import KEPT_LISTS
-from bot.arguments.number_words import read_number, read_position
 from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
 from bot.arguments.selection import CONDITIONS, parsed_conditions, selection_of
 from bot.core.command import BadValue
@@ -14,6 +13,7 @@ from bot.core.errors import BadArgument
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.values import names
+from bot.understanding.values.number_words import read_number, read_position
 from bot.understanding.values.slot import Job, Slot
 from protos.shared.person_names import people_fitting
 

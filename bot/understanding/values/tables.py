@@ -7,13 +7,13 @@ from datetime import timedelta
 
 from bot.arguments import late_penalties
 from bot.arguments.grade_groups import group_rows
-from bot.arguments.number_words import in_figures, read_number, read_period, written
 from bot.arguments.total_rules import Names, parse_rules, rule_text
 from bot.client import RuleKind
 from bot.core.parser import quote
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.items import assignments_in, titled
 from bot.understanding.values.names import names_like
+from bot.understanding.values.number_words import in_figures, read_number, read_period, written
 from bot.understanding.values.numbers import as_grade
 from bot.understanding.values.slot import Slot, records
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from bot.arguments.number_words import in_figures
 from bot.commands.teams.team_rows import stored_teams
 from bot.understanding.tags import EXCEPT, OLD
 from bot.understanding.values.items import assignments_in
+from bot.understanding.values.number_words import in_figures
 from bot.understanding.values.people import full_names, people_in
 from bot.understanding.values.slot import Slot
 

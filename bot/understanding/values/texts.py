@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.arguments.number_words import in_figures, read_number, written
 from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.inputs import Kind
 from bot.core.meanings import Meaning, Sort
@@ -13,6 +12,7 @@ from bot.understanding.tags import NEW, OLD, ORDER
 from bot.understanding.values.catalog import entries
 from bot.understanding.values.items import DESCRIPTIONS, read_items
 from bot.understanding.values.names import names_like, texts_about
+from bot.understanding.values.number_words import in_figures, read_number, written
 from bot.understanding.values.numbers import SHARES
 from bot.understanding.values.slot import Job, Slot
 

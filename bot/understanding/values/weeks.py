@@ -5,13 +5,13 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 
 from bot.arguments.days import day_of
-from bot.arguments.loose_dates import read_stretch
-from bot.arguments.number_words import in_figures, read_number, read_position
 from bot.arguments.weeks import week_in, week_named, week_of
 from bot.commands.materials.overview import current_week
 from bot.core.errors import unless_failed
 from bot.understanding.tags import EXCEPT, Span
+from bot.understanding.values.loose_dates import read_stretch
 from bot.understanding.values.names import names_like
+from bot.understanding.values.number_words import in_figures, read_number, read_position
 from bot.understanding.values.slot import Slot
 from protos.shared.names_nouns import KINDS
 

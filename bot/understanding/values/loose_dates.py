@@ -10,9 +10,9 @@ import re
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 
-from bot.arguments.number_words import read_period
 from bot.core.date_phrases import END_OF_DAY, PARTS_OF_DAY, WEEKDAY_WORDS, days_like, read_date
 from bot.core.dates import ZONE_NAME
+from bot.understanding.values.number_words import read_period
 from protos.shared.words import folded, number
 
 _DAY = timedelta(days=1)
