@@ -53,6 +53,7 @@ from bot.state.standby.restoring import SealedChats, recover_drafts
 from bot.state.standby.seals import Seal
 from bot.state.state_lock import only_one
 from bot.state.store import BotStore
+from protos.shared.text_caches import clear_after_erasures
 
 log = logging.getLogger(__name__)
 
@@ -113,6 +114,7 @@ async def run_adapter(
     `keeper` saves the chats in the cluster. `after_another`: another bot has served them until now.
     """
     engine = Engine(adapter, classroom.registry, store, clock)
+    clear_after_erasures(engine.memories)
     engine.moved_at = clock() if after_another else 0.0
     with_engine(engine)
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)

@@ -24,7 +24,6 @@ from bot.core.references import referenced_ids
 from bot.core.registry import Registry
 from bot.core.richtext import rewritten, strings_in
 from bot.core.understanding import Reading, Recent, Sense
-from protos.shared.text_caches import clear_after_erasures
 
 if TYPE_CHECKING:
     from bot.core.conversation import ChatConversation
@@ -79,7 +78,6 @@ class Memories:
     def __init__(self, clock: Callable[[], float]) -> None:
         self._clock = clock
         self._memories = RecentValues[Memory](clock)
-        clear_after_erasures(self)
 
     def of(self, chat: str, token: str) -> Memory:
         memory = self._memories.get(chat)
