@@ -91,6 +91,14 @@ async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
         await client.close()
 
 
+def _new_engine(
+    adapter: Adapter, classroom: Classroom, store: BotStore, clock: Callable[[], float]
+) -> Engine:
+    engine = Engine(adapter, classroom.registry, store, clock)
+    clear_after_erasures(engine.memories)
+    return engine
+
+
 async def run_adapter(
     adapter: Adapter,
     classroom: Classroom,
@@ -113,8 +121,7 @@ async def run_adapter(
     `with_engine` is called first.
     `keeper` saves the chats in the cluster. `after_another`: another bot has served them until now.
     """
-    engine = Engine(adapter, classroom.registry, store, clock)
-    clear_after_erasures(engine.memories)
+    engine = _new_engine(adapter, classroom, store, clock)
     engine.moved_at = clock() if after_another else 0.0
     with_engine(engine)
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
