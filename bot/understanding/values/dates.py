@@ -75,6 +75,8 @@ async def read_date(slot: Slot) -> list[str]:
     said = list(dict.fromkeys(slot.typed(span) for span in slot.take("", "more") if not span.fixed))
     if not said:
         return await _implied(slot, is_past=is_past)
+    if read_period(" ".join(said)) is not None and not all(map(read_period, said)):
+        said = [" ".join(said)]  # one period in two spans
     # In "two more days, until Friday", the date says it exactly.
     periods = [words for words in said if read_period(words) is not None]
     words = " ".join(each for each in said if each not in periods)

@@ -30,7 +30,9 @@ DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "k
 
 async def read_items(slot: Slot) -> list[str]:
     letters = slot.meaning.letters
-    if "S" in letters and (slot.has("student") or (slot.has("assignment") and _names_work(slot))):
+    has_id = any(arguments.is_item_id(arguments.plain_id(slot.typed(span)), "S") for span in slot.spans)
+    describes_work = slot.has("student") or (slot.has("assignment") and _names_work(slot))
+    if "S" in letters and describes_work and not has_id:
         return await _work(slot)
     spans = slot.take("", "position", *DESCRIPTIONS)
     if not spans:
@@ -74,7 +76,8 @@ async def _described(slot: Slot) -> list[str]:
     ]
     if takes_words:
         return await _search_words(slot, said)
-    if said and said[0].part != "topic" and set(letters) & set("AM") and not slot.meaning.unclear_word:
+    is_title = bool(said) and said[0].part != "topic" and not slot.arg.takes(slot.typed(said[0]))
+    if is_title and set(letters) & set("AM") and not slot.meaning.unclear_word:
         typed = slot.typed(said[0])
         if not ids or len(called(typed, {entry.id: entry.text for entry in found})) > 1:
             return [typed]  # the command says that there is none, or asks which
