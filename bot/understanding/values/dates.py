@@ -11,13 +11,13 @@ from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
-from bot.arguments.loose_dates import LooseDate, read_shift, read_stretch, read_time
-from bot.arguments.number_words import read_period
 from bot.client import Assignment
 from bot.core.command import BadValue
 from bot.core.inputs import Kind
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
+from bot.understanding.values.number_words import read_period
 from bot.understanding.values.slot import Slot
 
 _DAY = timedelta(days=1)
@@ -75,6 +75,8 @@ async def read_date(slot: Slot) -> list[str]:
     said = list(dict.fromkeys(slot.typed(span) for span in slot.take("", "more") if not span.fixed))
     if not said:
         return await _implied(slot, is_past=is_past)
+    if read_period(" ".join(said)) is not None and not all(map(read_period, said)):
+        said = [" ".join(said)]  # one period in two spans
     # In "two more days, until Friday", the date says it exactly.
     periods = [words for words in said if read_period(words) is not None]
     words = " ".join(each for each in said if each not in periods)
