@@ -14,7 +14,7 @@ from bot.understanding.foreign_questions import has_question_word
 from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess
 from bot.understanding.intents import CORRECTION
 from bot.understanding.message import Message
-from bot.understanding.wording import everyday_words, frequent_words, is_known
+from bot.understanding.wording import everyday_words, frequent_words, is_known, resembles_wording
 from protos.limits import PASSWORD_CHARACTERS_MIN
 from protos.shared.languages import ENGLISH, GERMAN, OTHER, language_of
 from protos.shared.names_nouns import KINDS
@@ -40,8 +40,14 @@ async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> 
         is_about_password and whole.probability_of(SECRET) >= PERSONAL_MIN
     ):
         return True
-    is_request = whole.is_sure and (dialog is not None or whole.family != CORRECTION)
-    return message.chat.may_get_unseen_password and not is_request and await _may_be_passphrase(message)
+    if not message.chat.may_get_unseen_password:
+        return False
+    # The tagger can be sure of nonsense.
+    has_wording = any(
+        resembles_wording(word.text) for word in message.tagged.inputs.words if word.text.isalpha()
+    )
+    is_request = whole.is_sure and has_wording and (dialog is not None or whole.family != CORRECTION)
+    return not is_request and await _may_be_passphrase(message)
 
 
 def may_be_secret(message: Message, dialog: Dialog | None) -> bool:

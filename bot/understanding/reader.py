@@ -60,6 +60,8 @@ class Reader:
         tagged = await self._tag(chat, line, situation)
         message = Message(chat, course, line, tagged, chat.recent)
         allowed = {name for name, intent in intents().items() if roles & intent.roles}
+        if not situation.last_command:
+            allowed = {name for name in allowed if family(name) != CORRECTION}
         if not may_be_secret(message, open_dialog):
             allowed.discard(SECRET)
         whole = Guess(tagged.whole(allowed), is_staff)
@@ -70,8 +72,7 @@ class Reader:
             return correction
         if _LATE_ANSWER.fullmatch(line):
             return None
-        allowed = {name for name in allowed if family(name) != CORRECTION}
-        whole = _adjusted(message, Guess(tagged.whole(allowed), is_staff))
+        whole = _adjusted(message, whole)
         parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
         return await _new_request(message, whole, parts if len(parts) > 1 else [], open_dialog)
 

@@ -8,15 +8,21 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
-from string import ascii_lowercase
 
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent
 from bot.understanding.tags import EXCEPT, OLD, Span
-from bot.understanding.wording import everyday_words, frequent_words, is_known, polite_words, wording_of
+from bot.understanding.wording import (
+    everyday_words,
+    frequent_words,
+    is_known,
+    polite_words,
+    resembles_wording,
+    wording_of,
+)
 from protos.shared.languages import is_english
-from protos.shared.words import Word, number, one_edit_away, split, words_of
+from protos.shared.words import Word, number, split, words_of
 
 IMPLIED_SHARE = 0.06
 """An intent implies what this share of its examples says: "not" in "who has not handed in"."""
@@ -24,7 +30,6 @@ COMMON_INTENTS = 3
 """A word in the wording of so many intents is seldom meant as a name: "will", "mark", "lab"."""
 WORDS_MAX = 200
 """Further words are shown without a check."""
-LETTERS_MAX = 30
 PEOPLE = frozenset({NameKind.PERSON, NameKind.SECTION, NameKind.TEAM})
 _WORK = frozenset({NameKind.ASSIGNMENT, NameKind.QUIZ})
 _NEGATIONS = words_of("""
@@ -140,7 +145,7 @@ class WordCheck:
         """It may be a name that the course does not have. Too few German words are known to tell."""
         if len(word) < 5 or is_known(word) or not (self.intent.saves or is_english(self.text)):
             return False
-        return everyday_words().keys().isdisjoint(one_edit_away(word[:LETTERS_MAX], ascii_lowercase))
+        return not resembles_wording(word)
 
 
 def quoted(text: str, places: Collection[range]) -> tuple[str, ...]:

@@ -6,13 +6,15 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from functools import cache
+from string import ascii_lowercase
 
 from bot.understanding.examples.expansion import PLACEHOLDER, fillings
 from bot.understanding.intents import NONE, QUESTION, family, intents
 from protos.shared.languages import english_words
-from protos.shared.words import folded
+from protos.shared.words import folded, one_edit_away
 
 FREQUENT_WORDS = 200
+LETTERS_MAX = 30
 _MARKED = re.compile(r"\[[^\[\]]*\]")
 _WORD = re.compile(r"[^\W_]+")
 
@@ -51,6 +53,11 @@ def frequent_words() -> frozenset[str]:
 def polite_words() -> frozenset[str]:
     """The words that can stand around any request."""
     return frequent_words().union(*_wordings("{opening}"), *_wordings("{closing}"))
+
+
+def resembles_wording(word: str) -> bool:
+    """Whether it is an everyday word, with one typing mistake at most."""
+    return not everyday_words().keys().isdisjoint(one_edit_away(word[:LETTERS_MAX], ascii_lowercase))
 
 
 def is_known(word: str) -> bool:

@@ -100,7 +100,8 @@ async def test_the_intents_that_need_no_tap_only_read(course: Course) -> None:
     assert asking == {
         *("ask", "cancel", "download", "draftquiz", "login", "outstanding", "quiz", "stats", "weights"),
         "regradewindow",
-        "finalgrade",
+        "cluster",
+        "start",
         "week",
         *("latedays", "letters", "scheduled", "sync", "approve", "contact", "tests", "deductions"),
     }
