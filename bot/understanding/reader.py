@@ -95,7 +95,9 @@ def _adjusted(message: Message, whole: Guess) -> Guess:
     begins_as_request = message.tagged.inputs.words[0].text in everyday_words()
     if " " in typed and whole.intent.label and typed == _(whole.intent.label).rstrip("?").casefold():
         ranked = [(whole.intent.name, 1.0)]
-    elif whole.is_sure and not (whole.is_staff or begins_as_request) and is_unlearned(message.text):
+    elif (
+        whole.family != QUESTION and not (whole.is_staff or begins_as_request) and is_unlearned(message.text)
+    ):
         ranked = [(name, share / 2) for name, share in ranked]
     return replace(whole, request=replace(whole.request, ranked=ranked))
 
