@@ -51,7 +51,7 @@ class Guess:
 
     @property
     def may_have_password(self) -> bool:
-        return self.probability_of("login", "password", SECRET) >= PERSONAL_MIN
+        return self.probability_of("login", "maillogin", "password", SECRET) >= PERSONAL_MIN
 
     @property
     def may_be_personal(self) -> bool:
