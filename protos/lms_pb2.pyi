@@ -13779,6 +13779,7 @@ class Filter(_message.Message):
     LOST_TIME_FIELD_NUMBER: _builtins.int
     COMMENT_ID_FIELD_NUMBER: _builtins.int
     student: _builtins.str
+    """For threads: those in which this student has written under their name, or which staff have begun with them."""
     assignment_id: _builtins.str
     """For materials: those that are named like a solution of this assignment."""
     words: _builtins.str

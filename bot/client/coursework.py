@@ -235,8 +235,8 @@ class CourseworkCalls(UploadCalls):
         new = lms_pb2.NewExtraAttempt(assignment_id=assignment_id, student=student, due=to_timestamp(due))
         return await self._write(Assignment, request_id, new)
 
-    async def extensions(self, assignment_id: str = "") -> list[Extension]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id)
+    async def extensions(self, assignment_id: str = "", student: str = "") -> list[Extension]:
+        wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
         return await self._list(Extension, lms_pb2.KIND_EXTENSION, wanted)
 
     async def submit(

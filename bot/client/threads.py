@@ -44,6 +44,10 @@ class ThreadCalls(Calls):
         wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id)
         return await self._window(Thread, lms.KIND_THREAD, wanted, part)
 
+    async def named_threads(self, student: str, part: Part) -> Window[Thread]:
+        """For staff: the threads that show this student's name."""
+        return await self._window(Thread, lms.KIND_THREAD, lms.Filter(student=student), part)
+
     async def thread(self, thread_id: str) -> Thread:
         return await self._one(Thread, lms.KIND_THREAD, thread_id)
 

@@ -379,6 +379,8 @@ class PlaceLink:
     address: str
     words: str = ""
     section: str = ""
+    conditions: tuple[tuple[str, str], ...] = ()
+    """For the table of students: the options of /students with their words."""
 
 
 @dataclass(frozen=True, slots=True)

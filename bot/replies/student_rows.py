@@ -35,6 +35,15 @@ def activity(student: StudentRow) -> str:
     return ngettext("no activity for {count} day", "no activity for {count} days", student.inactive_days)
 
 
+def last_active(student: StudentRow) -> str:
+    """For a column or a fact whose label says what it is. Empty if no activity is recorded."""
+    if not student.was_active:
+        return ""
+    if not student.inactive_days:
+        return _("today")
+    return ngettext("{count} day ago", "{count} days ago", student.inactive_days)
+
+
 def absences(student: StudentRow) -> str:
     if not student.absences:
         return _("never absent")

@@ -29,7 +29,7 @@ async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> St
     if assignment.opens_later:
         return Step(_("It has not opened yet"), preview_button("assignments", assignment.id))
     if not stats.students:
-        return Step(_("No students yet"), button(_("Students"), "progress"))
+        return Step(_("No students yet"), button(_("Students"), "students"))
     collecting = _collecting_papers if assignment.rules.on_paper else _collecting_work
     return (
         await collecting(chat, assignment, stats)

@@ -9,6 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.grade_groups import EXAMPLE, group_rows, groups_text, parse_groups
 from bot.arguments.letter_scales import exact_percent
+from bot.arguments.people import names_of_students, unknown_student
 from bot.arguments.rule_rows import rule_rows
 from bot.arguments.titles import with_ids
 from bot.arguments.total_rules import Names, parse_rules, rule_text
@@ -39,6 +40,14 @@ from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import out_of, total_and_letter, total_percent
 from bot.replies.rule_lines import applied_rules, rule_row, set_by_hand
 from protos.limits import QUESTION_CHARACTERS_MAX
+
+
+async def progress_of(chat: Chat, words: str) -> Progress:
+    """`words`: a user name. Raises BadValue."""
+    if found := await chat.lms.progress(words):
+        return found[0]
+    names = names_of_students([user for user in await chat.lms.users() if not user.disabled])
+    raise unknown_student(names, words)
 
 
 def standing(progress: Progress) -> str:

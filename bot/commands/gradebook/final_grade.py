@@ -10,7 +10,7 @@ from bot.arguments.total_rules import letter_or_percent, letter_or_percent_text
 from bot.chat import Chat
 from bot.client import CourseTotal, Event, FinalGrade
 from bot.commands.gradebook import router
-from bot.commands.gradebook.statistics import progress_of
+from bot.commands.gradebook.course_total import progress_of
 from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Present

@@ -31,7 +31,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.people_lists import first_rows, nobody_matches, users_in_order
-from bot.replies.student_actions import action_buttons
+from bot.replies.student_exports import list_buttons
 from protos.shared.name_order import by_family_name, name_list
 
 STUDENTS_SHOWN = 50
@@ -81,7 +81,7 @@ async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
     )
     is_current = not (assignment.withdrawn or assignment.past_term)
     usernames = [student.username for student in missing]
-    actions = action_buttons(chat, usernames, assignment.id) if is_current else []
+    actions = list_buttons(chat, usernames, selection) if is_current else []
     return shown.card(
         headline if missing else nobody_matches(words),
         facts((_("Due"), chat.calendar.due(assignment.everybodys_due))),

@@ -73,7 +73,7 @@ async def _teaching(chat: Chat) -> Screen:
     )
     others = (
         *map(menu_button, ("assignments", "submissions", "materials", "polls")),
-        button(_("Students"), "progress"),
+        button(_("Students"), "students"),
     )
     users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
     return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users, menu_button("course")))
@@ -122,7 +122,7 @@ def _course(chat: Chat) -> Listing:
         (menu_button("announcements"), button(_("Write an announcement"), "announce")),
         (menu_button("polls"), menu_button("preparepoll")),
         (menu_button("attendance"), menu_button("takeattendance")),
-        (button(_("Students"), "progress"), menu_button("invite"), menu_button("teams")),
+        (button(_("Students"), "students"), menu_button("invite"), menu_button("teams")),
         *users,
         (menu_button("course"),),
     )

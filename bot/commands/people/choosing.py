@@ -1,19 +1,16 @@
-"""Choosing people in a page: those whom a form offers, and the buttons for those who are ticked."""
+"""The people whom a form offers. A message does not store them, because a class can be large."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from bot import arguments
 from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core.command import ADMINISTRATORS, STAFF
-from bot.core.messages import Button, Role
-from bot.replies.student_actions import action_buttons
+from bot.core.messages import Role
 from protos.shared.name_order import by_family_name
 
 
@@ -45,21 +42,3 @@ async def people_to_choose(chat: Chat, request: PeopleWanted) -> OfferedPeople:
             for each in users
         )
     )
-
-
-@dataclass(frozen=True, slots=True)
-class TickedStudents:
-    students: tuple[str, ...]
-    assignment: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class StudentActions:
-    buttons: Sequence[Button]
-
-
-@router.query("student_actions", STAFF | ADMINISTRATORS)
-async def student_actions(chat: Chat, request: TickedStudents) -> StudentActions:
-    assignment_id = request.assignment and arguments.item_id("A")(request.assignment)
-    students = {arguments.username(student) for student in request.students}
-    return StudentActions(action_buttons(chat, list(students), assignment_id))

@@ -24,13 +24,13 @@ from bot.client import (
 from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import not_counted, open_work
 from bot.commands.places import router
-from bot.commands.places.views import SectionChoice, section_choices
+from bot.commands.places.student_filters import AppliedFilter, ReadCondition, StudentFilter, applied_filter
+from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
 from bot.core.actions import SignedInt
 from bot.core.command import INSTRUCTORS, MAY_RELEASE, STAFF
-from bot.core.conversation import ChatConversation, with_term
+from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply
-from bot.core.richtext import Text
+from bot.core.messages import Button
 from bot.replies import button
 from bot.replies.grade_lines import out_of, total_and_letter
 
@@ -38,15 +38,13 @@ AssignmentId = Annotated[str, item_id("A")]
 
 
 @dataclass(frozen=True, slots=True)
-class GridRequest:
+class GridRequest(StudentFilter):
     row_count: int = 0
     words: str = ""
+    """Released pages send this and the following fields instead of `conditions`."""
     section: str = ""
-    """Empty for the user's own sections."""
     assignment: str = ""
     states: int = 0
-    sort_by: str = ""
-    descending: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,34 +70,41 @@ class GridView(GridRows):
     """The reminder that lists show a past term."""
     may_set_total: bool
     may_release: bool
+    conditions: Sequence[ReadCondition]
+    assignment: str
+    """The only column, if the filter names one."""
 
 
-def _selection(request: GridRequest) -> Selection:
+async def _released_filter(chat: Chat, request: GridRequest) -> AppliedFilter:
     states = tuple(state for place, state in enumerate(CellState) if request.states >> place & 1)
-    return Selection(
+    selection = Selection(
         words=request.words,
         assignment_id=request.assignment if states else "",
         states=states,
         sort_by=request.sort_by,
         descending=request.descending,
     )
+    return AppliedFilter(selection, await chosen_sections(chat, request.section or None))
 
 
 @router.query("gradebook", STAFF)
 async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
-    chosen = await chosen_sections(chat, request.section or None)
-    with only_sections(chosen):
-        reading = chat.lms.grade_grid(request.row_count, _selection(request), request.assignment)
-        grid, sections = await asyncio.gather(reading, section_choices(chat, chosen))
-    reminder = with_term(Reply(Text()), chat.state)
+    is_released = request.words or request.section or request.assignment or request.states
+    applied = await (_released_filter(chat, request) if is_released else applied_filter(chat, request))
+    assignment_id = request.assignment or applied.selection.assignment_id
+    with only_sections(applied.sections):
+        reading = chat.lms.grade_grid(request.row_count, applied.selection, assignment_id)
+        grid, sections = await asyncio.gather(reading, section_choices(chat, applied.sections))
     return GridView(
         grid.columns,
         [*map(_scores, grid.rows)],
         grid.students,
         sections,
-        reminder.text.plain.strip() if isinstance(reminder, Reply) else "",
+        past_term_reminder(chat),
         bool(chat.roles & INSTRUCTORS),
         bool(chat.roles & MAY_RELEASE),
+        applied.conditions,
+        assignment_id,
     )
 
 

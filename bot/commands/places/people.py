@@ -1,4 +1,4 @@
-"""The students with their progress, and for administrators all accounts."""
+"""A student's page, the progress of the class, and for administrators all accounts."""
 
 from __future__ import annotations
 
@@ -6,9 +6,8 @@ from dataclasses import replace
 
 from bot.arguments.people import require_instructor
 from bot.chat import Chat
-from bot.client import Grade, Progress
-from bot.commands.gradebook.statistics import own_progress, progress_of, student_card, student_row
-from bot.commands.grading.grades import counting_grades, grade_row
+from bot.client import Progress
+from bot.commands.gradebook.course_total import progress_of, standing
 from bot.commands.people.users import user_card, user_row
 from bot.commands.places import router
 from bot.commands.places.views import (
@@ -21,18 +20,22 @@ from bot.commands.places.views import (
     name_term,
 )
 from bot.commands.routing import menu_button
-from bot.core.blocks import Listing, Row
+from bot.commands.students.progress import own_progress, student_card, student_row
+from bot.commands.students.record import record_of
+from bot.core.blocks import Listing
 from bot.core.command import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Role
+from bot.core.messages import Button, Role
+from bot.core.richtext import bold
 from bot.replies import button
+from bot.replies.student_actions import message_buttons
 
 
 @router.query("progress", STUDENTS | STAFF, adapt=name_term)
 async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         require_instructor(chat, request.item, "/progress")
-        return await _student(chat, await progress_of(chat, request.item))
+        return await _student(chat, await progress_of(chat, request.item), request)
     if chat.role is not Role.STUDENT:
         return await in_sections(chat, request, _students)
     if own := await chat.lms.progress():
@@ -40,36 +43,38 @@ async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
     return PlaceView(_("Progress"), details(_("You have no grades yet.")))
 
 
-async def _student(chat: Chat, progress: Progress) -> PlaceView:
-    view = card_view(await student_card(chat, progress, None), button(_("Students"), "progress"))
-    grades = counting_grades(await chat.lms.grades(student=progress.student)).values()
-    rows = [
-        _graded_work(chat, each) for each in sorted(grades, key=lambda each: each.graded_at, reverse=True)
-    ]
+async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> PlaceView:
+    """Its later parts have older threads."""
+    part = replace(request.rows(), by_family_name=False)
+    record = await record_of(chat, progress.student, part)
+    view = card_view(student_card(chat, progress, more=record.facts), button(_("Students"), "students"))
+    message = message_buttons(chat, [progress.student])
     extra_time = [button(_("Extra time"), "extratime", progress.student)] if chat.roles & MAY_EXTEND else []
+    released = [bold(standing(progress))] if progress.total or progress.maximum else []
+    lists = [record.threads] if request.part else [record.work, record.attendance, record.threads]
     return replace(
-        view, buttons=[*view.buttons, *extra_time], groups=[Listing(rows, _("Grades"))] if rows else []
+        view,
+        title=progress.student_name,
+        details=details(*released, view.details.content),
+        buttons=[offer.primary if offer in message else offer for offer in (*view.buttons, *extra_time)],
+        groups=[listing for listing in lists if listing.rows],
+        has_more=has_more(part, record.thread_count),
     )
 
 
-def _graded_work(chat: Chat, grade: Grade) -> Row:
-    row = grade_row(chat, grade)
-    return replace(
-        row,
-        details=[*row.details, *([] if grade.released else [_("draft")])],
-        button=button(grade.assignment_label, "submissions", grade.submission_id),
-    )
+async def class_buttons(chat: Chat) -> list[Button]:
+    roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
+    late_days = [menu_button("latedays")] if (await chat.lms.course_rules()).late_days.days else []
+    return [menu_button("invite"), *roster, menu_button("teams"), *late_days]
 
 
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await chat.lms.progress_part(request.rows(), request.words)
-    roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
-    has_late_days = not request.part and (await chat.lms.course_rules()).late_days.days
-    late_days = [menu_button("latedays")] if has_late_days else []
     return PlaceView(
-        _("Students"),
+        _("Progress"),
         details(ngettext("{count} student", "{count} students", found.total)),
-        [menu_button("invite"), *roster, menu_button("teams"), *late_days],
+        [] if request.part else await class_buttons(chat),
+        button(_("Students"), "students"),
         search=_("Search by name"),
         groups=[Listing([*map(student_row, found.items)])],
         has_more=has_more(request.rows(), found.total),

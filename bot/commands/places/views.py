@@ -99,6 +99,12 @@ def name_term(chat: ChatConversation, reply: Reply) -> Reply:
     return replace(reply, result=replace(view, details=Blocks(view.details.content + reminder.text)))
 
 
+def past_term_reminder(chat: ChatConversation) -> str:
+    """Empty unless lists show a past term."""
+    reminder = with_term(Reply(Text()), chat.state)
+    return reminder.text.plain.strip() if isinstance(reminder, Reply) else ""
+
+
 def has_more(part: Part, total: int) -> bool:
     return part.skip + part.size < total
 

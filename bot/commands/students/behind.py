@@ -11,13 +11,14 @@ from bot.arguments.selection import DAYS_MAX
 from bot.chat import Chat
 from bot.client import BehindLimits, Selection
 from bot.commands.students import router
+from bot.commands.students.students import in_table
 from bot.core.blocks import Listing
 from bot.core.command import STAFF, Option
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows
 from bot.replies.people_lists import nobody_matches
-from bot.replies.student_actions import action_buttons
+from bot.replies.student_exports import list_buttons
 from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
 
 
@@ -51,7 +52,8 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
     below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
     limits = BehindLimits(below_percent=below, quiet_days=values["quiet"] or QUIET_DAYS)
     words = values["search"] or ""
-    found = await chat.lms.select_students(Selection(behind=limits, words=words))
+    selection = Selection(behind=limits, words=words)
+    found = await chat.lms.select_students(selection)
     rule = ngettext(
         "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
         "without activity.",
@@ -68,7 +70,7 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
     headline = ngettext(
         "{count} student may be falling behind", "{count} students may be falling behind", shown.total
     )
-    return shown.card(
+    reply = shown.card(
         headline if found.rows else nobody_matches(words),
         *shown.name_search(words, *options),
         Listing(
@@ -78,5 +80,7 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
             ]
         ),
         *notes,
-        buttons=action_buttons(chat, [student.username for student in found.rows]),
+        buttons=list_buttons(chat, [student.username for student in found.rows], selection),
     )
+    # The table has only the usual limits.
+    return reply if options else in_table(reply, {"behind": "yes", "search": words})

@@ -15,10 +15,10 @@ from bot.commands.students import router
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.command import STAFF, ButtonOption
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Reply
+from bot.core.messages import PlaceLink, Reply
 from bot.replies import PAGE, button, paginate, student_rows
 from bot.replies.people_lists import nobody_matches
-from bot.replies.student_actions import action_buttons
+from bot.replies.student_exports import list_buttons
 
 KEPT = ButtonOption("kept")
 """Stands for all conditions, which do not fit into the button for another page."""
@@ -57,19 +57,25 @@ async def _list(chat: Chat, values: StudentsArgs) -> Reply:
     shown = paginate(found.rows, values["page"], "students", *_in_button(chat, typed))
     search = typed.pop("search", "")
     conditions = _("Conditions: {conditions}", conditions=" · ".join(chosen.words.values()))
-    actions = action_buttons(chat, [student.username for student in found.rows], values["assignment"] or "")
-    return shown.card(
-        nobody_matches(search) if search and not found.rows else _headline(found),
+    actions = list_buttons(chat, [student.username for student in found.rows], chosen.selection)
+    reply = shown.card(
+        nobody_matches(search) if search and not found.rows else headline(found),
         *([conditions] if chosen.words else []),
         *student_rows.averages(found),
         *shown.name_search(search, *_in_button(chat, typed)),
         Listing([_row(student, found, chosen.selection) for student in shown.items]),
         *student_rows.left_out_work(found),
-        buttons=actions or [button(_("Students"), "progress")],
+        buttons=actions or [button(_("Students"), "students")],
     )
+    return in_table(reply, typed_conditions(values))
 
 
 keep_section_in_buttons("students", unless=(f"{KEPT.name}=",))
+
+
+def in_table(reply: Reply, conditions: dict[str, str]) -> Reply:
+    """A page shows its table with these conditions, in the place of the reply's list."""
+    return replace(reply, place=PlaceLink("students", conditions=tuple(conditions.items())))
 
 
 def _typed(values: StudentsArgs) -> dict[str, str]:
@@ -81,7 +87,7 @@ def _in_button(chat: Chat, typed: dict[str, str]) -> list[str]:
     return [f"{KEPT.name}={KEPT_LISTS.word_for(chat.username, [urlencode(typed)])}"] if typed else []
 
 
-def _headline(found: StudentList) -> str:
+def headline(found: StudentList) -> str:
     if not found.class_size:
         return _("There are no students yet.")
     if not found.rows:

@@ -16,7 +16,7 @@ _NOT_IN_XML = re.compile(r"[\ud800-\udfff\ufffe\uffff]")
 """The characters that XML forbids, besides control characters."""
 
 
-def write_workbook(title: str, rows: Iterable[Sequence[str | float]]) -> bytes:
+def write_workbook(title: str, rows: Iterable[Sequence[str | float | None]]) -> bytes:
     """Texts stay texts, also if they look like formulas."""
     from openpyxl import Workbook  # noqa: PLC0415
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415

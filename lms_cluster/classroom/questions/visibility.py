@@ -157,6 +157,16 @@ def pseudonym_of(post: Post, first_post: int = 0) -> str:
     return pseudonym(post.thread_id, first_post) if post.shown_as == ShownAs.PSEUDONYM else ""
 
 
+def names_student(student: str, reader: Principal) -> Expression:
+    """A condition on Thread: the student has written in it under their name, or staff have written to them.
+    It never holds for a classmate as the reader, who may not see that post."""
+    if not (reader.is_staff or reader.username == student):
+        return Thread.number.in_([])
+    named = Post.select(Post.thread).where(Post.is_named(), Post.state != REMOVED)
+    first_posts = named.join(Thread).where(Post.number == 0, Thread.asker == student)
+    return Thread.number.in_(named.where(Post.author == student) + first_posts)
+
+
 def _readable_row(thread_id: str, reader: Principal) -> Thread:
     row = existing_question(thread_id)
     if not Thread.select().where(Thread.number == row.number, reads_thread(reader)).exists():

@@ -23,6 +23,7 @@ from lms_cluster.classroom.questions.visibility import (
     is_listed_for_staff,
     is_public,
     is_staff_message,
+    names_student,
     reads_entry,
     reads_thread,
 )
@@ -63,7 +64,7 @@ def _thread_files(item: lms.Item, search: Search) -> ItemFiles:
     see_all=STAFF,
     see_own=STUDENT,
     action="see threads",
-    filters=["similar", "subject_id", "threads", "words"],
+    filters=["similar", "student", "subject_id", "threads", "words"],
     windows=True,
     files=_thread_files,
     events=[
@@ -234,7 +235,8 @@ def _has_excerpts(search: Search) -> bool:
         lms.THREAD_SELECTION_ENDORSED,
         lms.THREAD_SELECTION_WITH_TUTOR,
     )
-    return search.filter.threads in selections and not search.filter.past_term
+    # An excerpt has no authors.
+    return search.filter.threads in selections and not (search.filter.past_term or search.filter.student)
 
 
 def _is_excerpt(search: Search) -> Expression:
@@ -251,7 +253,9 @@ def _selected(search: Search) -> Sequence[Expression]:
         if subject_id
         else [Thread.number.is_null(False)]
     )
-    if reader.is_staff and not (search.filter.student or search.filter.threads == lms.THREAD_SELECTION_SENT):
+    if search.filter.student:
+        conditions.append(names_student(search.filter.student, reader))
+    elif reader.is_staff and search.filter.threads != lms.THREAD_SELECTION_SENT:
         conditions.append(is_listed_for_staff())
     match search.filter.threads:
         case lms.THREAD_SELECTION_SENT:

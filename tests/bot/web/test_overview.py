@@ -179,7 +179,7 @@ async def test_the_overview_has_the_places_that_the_bar_of_a_phone_lacks(room) -
     await root.press("Confirm")
     screen = await overview(root)
     places = {each["data"] for each in screen["widePlaces"]}
-    assert {"progress", "users"} <= places <= {each["data"] for each in buttons_of(screen)}
+    assert {"students", "users"} <= places <= {each["data"] for each in buttons_of(screen)}
 
 
 @pytest.mark.slow

@@ -113,8 +113,8 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         (ada, "show my submissions", "submissions", "Essay"),
         (grace, "open the gradebook", "gradebook", "Linus"),
         (grace, "show the submissions for Essay", "submissions/A1", "Ada"),
-        (grace, "list the students", "progress", "Linus"),
-        (grace, "show the progress of the class", "progress", "Linus"),
+        (grace, "list the students", "students", "Linus"),
+        (grace, "show the progress of the class", "students", "Linus"),
         (root, "list all users", "users", "Linus"),
     ):
         await page.say(sentence, blocks=True)
@@ -187,7 +187,8 @@ async def test_a_students_place_lists_their_grades_and_marks_drafts(room) -> Non
         assert "7.25" in json.dumps(row)
         assert ("draft" in json.dumps(row)) == is_draft
         await grace.say("/release S1")
-    assert titles(await place(grace, "progress", item="linus")) == []
+    (row,) = (await place(grace, "progress", item="linus"))["groups"][0]["rows"]
+    assert (row["title"], row["badge"]["words"]) == ("Essay", "nothing yet")
 
 
 async def test_the_form_of_a_material_says_how_it_gets_into_a_week(room) -> None:

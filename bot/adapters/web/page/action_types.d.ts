@@ -59,6 +59,7 @@ export interface Queries {
   checklist: { data: ChecklistRequest; result: Checklist };
   course: { data: PlaceRequest; result: PlaceView };
   current_poll: { data: Record<string, never>; result: Ballot };
+  filter_fields: { data: Record<string, never>; result: FilterFields };
   gradebook: { data: GridRequest; result: GridView };
   gradebook_menu: { data: WhichMenu; result: GridMenu };
   gradebook_rows: { data: WhichRows; result: GridRows };
@@ -82,6 +83,7 @@ export interface Queries {
   scans: { data: OfExam; result: Scans };
   start_of_answer: { data: WhichThread; result: AnswerStart };
   student_actions: { data: TickedStudents; result: StudentActions };
+  students: { data: StudentFilter; result: StudentTable };
   submissions: { data: PlaceRequest; result: PlaceView };
   thread: { data: WhichThread; result: ThreadView };
   thread_form: { data: Record<string, never>; result: ThreadForm };
@@ -492,6 +494,17 @@ export interface FileOfDraft {
   file: string;
 }
 
+export interface FilterField {
+  name: string;
+  label: string;
+  choices: { value: string; label: string }[] | null;
+  hint: string;
+}
+
+export interface FilterFields {
+  fields: FilterField[];
+}
+
 export interface FindWriters {
   quiz: string;
   words: string;
@@ -548,13 +561,14 @@ export interface GridMenu {
 }
 
 export interface GridRequest {
+  conditions?: TypedCondition[];
+  sortBy?: string;
+  descending?: boolean;
   rowCount?: number;
   words?: string;
   section?: string;
   assignment?: string;
   states?: number;
-  sortBy?: string;
-  descending?: boolean;
 }
 
 export interface GridRows {
@@ -575,6 +589,8 @@ export interface GridView {
   pastTerm: string;
   maySetTotal: boolean;
   mayRelease: boolean;
+  conditions: ReadCondition[];
+  assignment: string;
 }
 
 export interface HandInQuiz {
@@ -591,6 +607,13 @@ export interface ItemTitle {
 export interface LeavePiece {
   piece: PieceKeyData;
   skips: boolean;
+}
+
+export interface ListedStudent {
+  username: string;
+  name: string;
+  reasons: string;
+  cells: string[];
 }
 
 export interface ListedThread {
@@ -959,6 +982,12 @@ export interface QuizToEdit {
   picturesMax: number;
 }
 
+export interface ReadCondition {
+  name: string;
+  words: string;
+  isValid: boolean;
+}
+
 export interface ReadThreads {
   thread?: string;
   until?: Milliseconds | null;
@@ -1171,12 +1200,36 @@ export interface StudentActions {
   buttons: Button[];
 }
 
+export interface StudentColumn {
+  title: string;
+  sortBy: string;
+  isNumber: boolean;
+}
+
+export interface StudentFilter {
+  conditions?: TypedCondition[];
+  sortBy?: string;
+  descending?: boolean;
+}
+
 export interface StudentScores {
   student: string;
   total: string;
   totalNotes: string[];
   states: number;
   cells: GridCell[];
+}
+
+export interface StudentTable {
+  headline: string;
+  notes: string[];
+  columns: StudentColumn[];
+  rows: ListedStudent[];
+  conditions: ReadCondition[];
+  sections: SectionChoice[];
+  actions: Button[];
+  buttons: Button[];
+  pastTerm: string;
 }
 
 export interface TakeBackComment {
@@ -1235,7 +1288,12 @@ export interface Tick {
 
 export interface TickedStudents {
   students: string[];
-  assignment?: string;
+  filter: StudentFilter;
+}
+
+export interface TypedCondition {
+  name: string;
+  value: string;
 }
 
 export interface Ticks {

@@ -5,6 +5,7 @@ export const CHAT = "chat";
 export const DESK = "desk";
 /** This place takes the room of the messages too. */
 export const GRADEBOOK = "gradebook";
+export const STUDENTS = "students";
 /** It leads to the projector's page, after a sign-in if that is needed. */
 export const PROJECTOR = /^projector(?:\/(L\d{1,9}))?$/;
 /** The address in a poll's QR code, with the code of the room. */
@@ -70,6 +71,7 @@ export function isScans(address) {
 export function isPlace(address) {
   return (
     address === GRADEBOOK ||
+    address === STUDENTS ||
     Boolean(placeAt(address)) ||
     isEditor(address) ||
     isScans(address) ||

@@ -37,8 +37,8 @@ const ICONS = {
   materials: "book",
   pending: "edit",
   polls: "bars",
-  progress: "people",
   questions: "inbox",
+  students: "people",
   submissions: "file",
   status: "servers",
   users: "key",
@@ -206,7 +206,7 @@ export function Bar() {
     { target: CHAT, picture: "chat", label: _("Chat"), count: unread, open: () => go(CHAT) },
     ...places,
   ];
-  const current = all.find(({ target }) => target === address.split("/")[0]);
+  const current = all.find(({ target }) => target === address.split("/")[0].replace("progress", "students"));
   /** @param {typeof places[0]} place */
   const link = (place) => html`
     <a key=${place.label} href="#${place.target}" aria-current=${place === current ? "page" : undefined}

@@ -139,6 +139,7 @@ export interface PlaceLink {
   address: string;
   words: string;
   section: string;
+  conditions?: [name: string, value: string][];
 }
 
 export interface Message {

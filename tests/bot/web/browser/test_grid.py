@@ -137,8 +137,15 @@ async def test_a_large_class_is_read_near_the_screen_and_an_edit_outlasts_an_out
     await expect(grace.view.get_by_role("row").last).to_contain_text("8 / 20*")
     reads = [body for url, body in requests if "actions/gradebook" in url]
     assert max(len(each["data"]["students"]) for each in reads) < 50
-    await grace.view.get_by_label("State").select_option("no grade")
+    await grace.view.get_by_label("State").select_option("without a grade")
     await expect(grace.view).to_contain_text("No student matches")
+    await grace.page.reload()
+    await expect(grace.view).to_contain_text("No student matches")
+    await grace.view_button("Clear the filters").click()
+    await grace.view_button("More filters").click()
+    await grace.view.get_by_label("Total above").fill("30")
+    await shows(grace, "8*")
+    await grace.screenshot("grid-filters")
 
 
 async def test_the_grid_and_a_form_with_rows_keep_their_layouts_side_by_side(site) -> None:

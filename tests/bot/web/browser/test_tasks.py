@@ -124,7 +124,7 @@ async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     await expect(invite).to_be_focused()
     await expect(search).to_have_value("Student")
     assert await staff.view.evaluate("(place) => place.scrollTop") == 500
-    await stays_at(staff, "#progress")
+    await stays_at(staff, "#students")
 
     # A form survives Back and Forward, and another tab only offers it.
     await staff.place("Assignments").click()

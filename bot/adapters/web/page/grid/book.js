@@ -2,10 +2,12 @@
 // The order stays during edits, so that no row moves or leaves a filter under the cursor.
 
 import { actions, query } from "../actions.js";
+import { GRADEBOOK } from "../addresses.js";
 import { RequestError } from "../api.js";
 import { chat } from "../chat.js";
 import { overview } from "../overview.js";
 import { Store } from "../store.js";
+import { keepFilter, keptFilter, NO_FILTER, requestOf } from "../students/filter.js";
 import { NO_GRADE, STATE } from "./values.js";
 
 /** @import { GridCell, GridColumn, GridEdit, GridView, StudentScores } from "../action_types.js" */
@@ -14,10 +16,9 @@ const ROWS_AT_ONCE = 100;
 const RETRY_MS = 5000;
 /** After a change, the next read waits for a multiple of the last one's time. */
 const PAUSE = { factor: 4, msMax: 5000 };
-export const NO_FILTER = { words: "", section: "", assignment: "", states: 0, sortBy: "", descending: false };
 
 const empty = () => ({
-  filter: NO_FILTER,
+  filter: keptFilter(GRADEBOOK),
   view: /** @type {GridView | null} */ (null),
   columns: /** @type {GridColumn[]} */ ([]),
   /** Also those that the filter hides. */
@@ -101,7 +102,7 @@ export function follow() {
   ];
   document.addEventListener("visibilitychange", renew);
   isFollowing = true;
-  setFilter({});
+  setFilter({ ...book.state.filter });
   return () => {
     isFollowing = false;
     for (const end of ends) end();
@@ -109,9 +110,10 @@ export function follow() {
   };
 }
 
-/** @param {Partial<typeof NO_FILTER>} changes */
-export function setFilter(changes) {
-  book.set({ filter: { ...book.state.filter, ...changes } });
+/** @param {typeof NO_FILTER} filter */
+export function setFilter(filter) {
+  book.set({ filter });
+  keepFilter(GRADEBOOK, filter);
   needsOrder = true;
   void read();
 }
@@ -143,7 +145,7 @@ async function read() {
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     needsOrder ||= readsOrder;
-    // The section of the filter may no longer exist.
+    // The assignment of the filter may have been withdrawn.
     book.set({ failure: error.message, ...(error.status === 400 && readsOrder && { filter: NO_FILTER }) });
     pauseEndsMs = performance.now() + RETRY_MS;
     return renew();
@@ -158,10 +160,10 @@ async function readOrder() {
   const { filter } = book.state;
   const [began, read] = [performance.now(), new Set()];
   current = read;
-  const view = await query("gradebook", { ...filter, rowCount: near.end - near.first });
+  const view = await query("gradebook", { ...requestOf(filter), rowCount: near.end - near.first });
   if (filter !== book.state.filter) return;
   for (const { student } of view.rows) read.add(student);
-  book.set({ view, shownFilter: filter, ...merged(view, began, filter.assignment) });
+  book.set({ view, shownFilter: filter, ...merged(view, began, view.assignment) });
 }
 
 /**
@@ -169,12 +171,12 @@ async function readOrder() {
  * @param {string[]} usernames
  */
 export async function readRows(usernames) {
-  const { assignment } = book.state.shownFilter;
+  const assignment = book.state.view?.assignment;
   for (let first = 0; first < usernames.length; first += ROWS_AT_ONCE) {
     const [began, read] = [performance.now(), current];
     const students = usernames.slice(first, first + ROWS_AT_ONCE);
     const found = await query("gradebook_rows", { students, assignment });
-    if (assignment !== book.state.shownFilter.assignment) return;
+    if (assignment !== book.state.view?.assignment) return;
     for (const each of students) read.add(each);
     // Somebody has left the class.
     needsOrder ||= found.rows.length < students.length;
@@ -186,7 +188,7 @@ export async function readRows(usernames) {
  * Unchanged rows stay the same objects, so that they are not drawn again.
  * @param {{columns: GridColumn[], rows: StudentScores[]}} found
  * @param {number} began
- * @param {string} assignment
+ * @param {string} [assignment]
  */
 function merged(found, began, assignment) {
   const isSame = (/** @type {unknown} */ a, /** @type {unknown} */ b) =>

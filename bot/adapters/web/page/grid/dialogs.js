@@ -121,7 +121,7 @@ export function Menu({ menu, title, onClose }) {
     choose(data);
   }
   const content = useRead(
-    () => query("gradebook_menu", { menu, section: book.state.filter.section }),
+    () => query("gradebook_menu", { menu, section: book.state.filter.conditions.section }),
     ({ notes, buttons }) => html`
       ${notes.map((note) => html`<p>${note}</p>`)}
       <div class="buttons">${buttons.map(({ label, data }) => html`<button type="button" class="button" onClick=${() => press(data)}>${label}</button>`)}</div>`,

@@ -178,7 +178,7 @@ function save(changes, offersTeam = true) {
  */
 function send(edit, stack, { team, effects } = {}) {
   const cells = edit.columns.flatMap((each) => each.cells);
-  const column = book.state.allColumns.find(
+  const column = [...book.state.columns, ...book.state.allColumns].find(
     ({ assignmentId }) => assignmentId === edit.columns[0].assignment,
   );
   const label =

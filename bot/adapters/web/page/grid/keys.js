@@ -2,6 +2,7 @@
 
 import { openWork } from "../desk/entrance.js";
 import { choose } from "../navigation.js";
+import { sortedBy } from "../students/filter.js";
 import { _ } from "../texts.js";
 import { book, setFilter } from "./book.js";
 import { commit, editing, NAME, paste, reverse, review, shownCell, TOTAL } from "./edits.js";
@@ -59,8 +60,7 @@ function beginEdit(text) {
 /** A heading sorts, a score opens its editor, and a name or a total opens the student. */
 export function activate() {
   const { student, column, key } = position();
-  const { sortBy, descending } = book.state.filter;
-  if (!student) setFilter({ sortBy: key, descending: key === sortBy && !descending });
+  if (!student) setFilter(sortedBy(book.state.filter, key));
   else if (column) beginEdit();
   else choose(`progress:${student.username}`);
 }

@@ -4,19 +4,20 @@ import { actions } from "../actions.js";
 import { focusChat, isTouch } from "../focus.js";
 import { choose, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
+import { filterOfLink, withConditions } from "../students/filter.js";
+import { FilterBar } from "../students/filter_bar.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { loadStyles } from "../viewer/styles.js";
-import { book, follow, NO_FILTER, setFilter } from "./book.js";
+import { book, follow, setFilter } from "./book.js";
 import { History, Keys, Menu, Question } from "./dialogs.js";
 import { commit, editing, reverse, unsaved } from "./edits.js";
 import { activate, giveToTeam, openAtDesk, position } from "./keys.js";
 import { describedTotal, focusCursor, Table } from "./table.js";
-import { described, STATE } from "./values.js";
+import { described } from "./values.js";
 
 await loadStyles(new URL("grid.css", import.meta.url));
 
-const TYPING_MILLISECONDS = 250;
 /** @type {unknown} the link whose filter is set; the return from the desk keeps the user's own */
 let followedLink = null;
 
@@ -26,7 +27,7 @@ const button = (label, onClick, isOff) =>
 
 /** @param {{address: string, isShown: boolean}} props */
 export function Place({ address, isShown }) {
-  const { view, failure, shownFilter } = useStore(book);
+  const { view, failure, filter, shownFilter } = useStore(book);
   const { questions, undo } = useStore(editing);
   useStore(actions);
   const { link, address: front } = useStore(navigation);
@@ -34,7 +35,7 @@ export function Place({ address, isShown }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const [dialog, setDialog] = useState(/** @type {unknown} */ (null));
   useLayoutEffect(() => {
-    if (link && link !== followedLink) setFilter({ ...NO_FILTER, words: link.words, section: link.section });
+    if (link && link !== followedLink) setFilter(filterOfLink(link));
     followedLink = link;
   }, [link]);
   useLayoutEffect(() => (isShown ? follow() : undefined), [isShown]);
@@ -52,12 +53,12 @@ export function Place({ address, isShown }) {
   const menu = (name, title) =>
     button(title, () => setDialog(html`<${Menu} menu=${name} title=${title} onClose=${onClose} />`));
   const showHistory = () => setDialog(html`<${History} onClose=${onClose} />`);
-  const isFiltered = shownFilter.words || shownFilter.states || shownFilter.section;
+  const isFiltered = Object.keys(shownFilter.conditions).length > 0;
   return html`
     <section id="grid-place" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
       <div class="score-tools">
         <h2 class="visually-hidden">${_("Gradebook")}</h2>
-        <${Filters} />
+        <${FilterBar} conditions=${filter.conditions} view=${view} onChange=${changeConditions} onEnter=${focusResult} />
         <div class="buttons">
           ${button(
             _("Undo"),
@@ -87,64 +88,15 @@ const inGrid = (action) => () => {
   action();
 };
 
-function Filters() {
-  const { view, filter, allColumns } = book.state;
-  const [typed, setTyped] = useState(filter.words);
-  const timer = useRef(0);
-  useLayoutEffect(
-    () => setTyped((old) => (old.trim() === filter.words ? old : filter.words)),
-    [filter.words],
-  );
-  /** @param {{target: HTMLInputElement}} event */
-  function onInput({ target: { value } }) {
-    setTyped(value);
-    clearTimeout(timer.current);
-    timer.current = setTimeout(() => setFilter({ words: value.trim() }), TYPING_MILLISECONDS);
-  }
-  /** @param {KeyboardEvent} event */
-  function onKeyDown({ key }) {
-    // Before the result is there, a score would go to another student.
-    if (key === "Enter" && typed.trim() === book.state.shownFilter.words) focusCursor();
-  }
-  /** @type {(label: string, name: keyof typeof filter, value: unknown, choices: [unknown, string][]) => unknown} */
-  const select = (label, name, value, choices) => html`
-    <select key=${name} aria-label=${label} value=${value}
-      onChange=${(/** @type {{target: HTMLSelectElement}} */ { target }) => setFilter({ [name]: choices[target.selectedIndex][0] })}>
-      ${choices.map(([each, words]) => html`<option value=${each}>${words}</option>`)}
-    </select>`;
-  const sections = view?.sections ?? [];
-  const section =
-    sections.find(({ value }) => value === filter.section) ?? sections.find(({ isChosen }) => isChosen);
-  const assignments = [{ assignmentId: "", title: _("All assignments") }, ...allColumns];
-  return html`
-    <div class="grid-filters">
-      <input type="search" maxlength="100" aria-label=${_("Search by name")} placeholder=${_("Search by name")} value=${typed}
-        onInput=${onInput} onKeyDown=${onKeyDown} />
-      ${
-        section &&
-        select(
-          _("Section"),
-          "section",
-          section.value,
-          sections.map(({ value, label }) => [value, label]),
-        )
-      }
-      ${select(
-        _("Assignment"),
-        "assignment",
-        filter.assignment,
-        assignments.map(({ assignmentId, title }) => [assignmentId, title]),
-      )}
-      ${select(_("State"), "states", filter.states, [
-        [0, _("Any state")],
-        [STATE.draft, _("draft")],
-        [STATE.ungraded, _("to grade")],
-        [STATE.missing, _("missing")],
-        [STATE.late, _("late")],
-        [STATE.excused, _("excused")],
-        [STATE.empty, _("no grade")],
-      ])}
-    </div>`;
+/** @param {Record<string, string>} changes */
+function changeConditions(changes) {
+  setFilter(withConditions(book.state.filter, changes));
+}
+
+/** @param {string} words */
+function focusResult(words) {
+  // Before the result is there, a score would go to another student.
+  if (words === (book.state.shownFilter.conditions.search ?? "")) focusCursor();
 }
 
 /** @param {{showHistory: () => void}} props */

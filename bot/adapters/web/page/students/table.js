@@ -1,0 +1,110 @@
+// The rows of the students. Tab stops at one row only, and the arrow keys lead to the others.
+
+import { _ } from "../texts.js";
+import { html, useMemo, useState } from "../ui.js";
+import { sortedBy } from "./filter.js";
+import { roster, setFilter, shownStudents } from "./roster.js";
+
+/** @import { ListedStudent, StudentColumn, StudentTable } from "../action_types.js" */
+
+/** @type {Record<string, number>} */
+const STEPS = { ArrowDown: 1, ArrowUp: -1, PageDown: 10, PageUp: -10, End: Infinity, Home: -Infinity };
+
+/** A tick with Shift reaches back to this student. */
+let lastTicked = "";
+
+/** @param {{view: StudentTable}} props */
+export function Table({ view: { columns, rows } }) {
+  const { ticked, filter, shownFilter } = roster.state;
+  const [focused, setFocused] = useState("");
+  const tabStop = rows.find(({ username }) => username === focused) ?? rows[0];
+  const tickedCount = rows.filter(({ username }) => ticked.has(username)).length;
+  const areAllTicked = tickedCount === rows.length;
+  const { behind, sort } = shownFilter.conditions;
+  const order = shownFilter.sortBy || (behind || sort ? "" : "name");
+  const direction = shownFilter.descending ? "descending" : "ascending";
+  /** @param {StudentColumn} column */
+  function head({ title, sortBy, isNumber }) {
+    const onClick = () => setFilter(sortedBy({ ...filter, sortBy: filter.sortBy || order }, sortBy));
+    return html`
+      <th key=${title} scope="col" class=${isNumber ? "is-number" : undefined} aria-sort=${sortBy && sortBy === order ? direction : undefined}>
+        ${sortBy ? html`<button type="button" onClick=${onClick}>${title}</button>` : title}
+      </th>`;
+  }
+  return html`
+    <table class="student-table" aria-busy=${filter !== shownFilter}>
+      <caption class="visually-hidden">${_("Students. The arrow keys move between the rows.")}</caption>
+      <thead>
+        <tr>
+          <td class="student-tick">
+            <label>
+              <input type="checkbox" aria-label=${_("Tick all")} checked=${areAllTicked} indeterminate=${tickedCount > 0 && !areAllTicked}
+                onClick=${() => roster.set({ ticked: new Set(areAllTicked ? [] : shownStudents()) })} />
+            </label>
+          </td>
+          ${[{ title: _("Name"), sortBy: "name", isNumber: false }, ...columns].map(head)}
+        </tr>
+      </thead>
+      <tbody onKeyDown=${moveFocus}>
+        ${rows.map(
+          (student) => html`
+            <${Row} key=${student.username} student=${student} columns=${columns} isTicked=${ticked.has(student.username)}
+              isTabStop=${student === tabStop} onFocus=${setFocused} />`,
+        )}
+      </tbody>
+    </table>`;
+}
+
+/** @param {{student: ListedStudent, columns: StudentColumn[], isTicked: boolean, isTabStop: boolean, onFocus: (username: string) => void}} props */
+function Row({ student, columns, isTicked, isTabStop, onFocus }) {
+  const { username, name, reasons, cells } = student;
+  const tabindex = isTabStop ? 0 : -1;
+  return useMemo(
+    () => html`
+      <tr class=${isTicked ? "is-ticked" : undefined} onFocusIn=${() => onFocus(username)}>
+        <td class="student-tick">
+          <label>
+            <input type="checkbox" aria-label=${name} tabindex=${tabindex} checked=${isTicked}
+              onClick=${(/** @type {MouseEvent} */ { shiftKey }) => toggle(username, shiftKey)} />
+          </label>
+        </td>
+        <th scope="row">
+          <a href="#progress/${username}" tabindex=${tabindex} dir="auto">${name}</a>
+          ${reasons && html`<small>${reasons}</small>`}
+        </th>
+        ${columns.map(
+          ({ title, isNumber }, at) =>
+            html`<td class=${isNumber ? "is-number" : undefined} data-title=${title}>${cells[at] || null}</td>`,
+        )}
+      </tr>`,
+    [student, isTicked, isTabStop],
+  );
+}
+
+/**
+ * @param {string} username
+ * @param {boolean} isRange the rows back to the last tick change too
+ */
+function toggle(username, isRange) {
+  const shown = shownStudents();
+  const here = shown.indexOf(username);
+  const start = isRange && shown.includes(lastTicked) ? shown.indexOf(lastTicked) : here;
+  const ticked = new Set(roster.state.ticked);
+  const wasTicked = ticked.has(username);
+  for (const student of shown.slice(Math.min(start, here), Math.max(start, here) + 1)) {
+    if (wasTicked) ticked.delete(student);
+    else ticked.add(student);
+  }
+  lastTicked = username;
+  roster.set({ ticked });
+}
+
+/** @param {KeyboardEvent & {target: HTMLElement, currentTarget: HTMLTableSectionElement}} event */
+function moveFocus(event) {
+  const { key, target, currentTarget: body } = event;
+  const row = target.closest("tr");
+  if (!row || !STEPS[key] || event.altKey) return;
+  event.preventDefault();
+  const next = Math.max(0, Math.min(row.sectionRowIndex + STEPS[key], body.rows.length - 1));
+  body.rows[next].querySelector(target.matches("a") ? "a" : "input")?.focus();
+}

@@ -1,0 +1,101 @@
+"""/exportstudents: a list of students as a workbook."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
+from bot.arguments.selection import CONDITIONS, Conditions, selection_of
+from bot.chat import Chat
+from bot.client import Selection, StudentList, StudentRow
+from bot.commands.students import router
+from bot.content.tables import workbooks
+from bot.core import phrases
+from bot.core.command import STAFF, BadValue, ButtonOption
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import OutgoingFile, Reply
+from bot.replies import button, card, student_rows
+from bot.replies.student_exports import exported_selection
+
+FILE_NAME = "students.xlsx"
+
+
+class ExportArgs(Conditions):
+    section: str | None
+    rows: str | None
+
+
+@router.command(
+    "exportstudents",
+    N_("export a list of students as a spreadsheet"),
+    "/exportstudents totalbelow=60",
+    STAFF,
+    *(replace(option, label=None) for option in CONDITIONS),
+    SECTION,
+    ButtonOption("rows"),
+    aside=True,
+    title=N_("Export students"),
+)
+@by_section("exportstudents", unless=("rows",))
+async def export_students(chat: Chat, values: ExportArgs) -> Reply:
+    notes = []
+    if values["rows"]:
+        found = await _listed(chat, exported_selection(chat, values["rows"]))
+    else:
+        chosen = await selection_of(chat, values)
+        found = await chat.lms.select_students(chosen.selection)
+        if chosen.words:
+            notes.append(_("Conditions: {conditions}", conditions=" · ".join(chosen.words.values())))
+    if not found.rows:
+        raise BadValue(_("No student meets these conditions."))
+    has_reasons = any(student.concerns for student in found.rows)
+    rows = [_cells(student, found, with_reasons=has_reasons) for student in found.rows]
+    content = workbooks.write_workbook(_("Students"), [list(rows[0]), *(list(row.values()) for row in rows)])
+    return card(
+        ngettext("{name}: {count} row", "{name}: {count} rows", len(rows), name=FILE_NAME),
+        *notes,
+        _("Scores include the late penalty. Drafts are included."),
+        buttons=[button(_("Students"), "students").outside_page],
+        files=[OutgoingFile(FILE_NAME, workbooks.MEDIA_TYPE, content)],
+    )
+
+
+keep_section_in_buttons("exportstudents", unless=("rows=",))
+
+
+async def _listed(chat: Chat, listed: Selection) -> StudentList:
+    """Returns today's figures of the listed students in their order, also if one is no longer behind."""
+    everybody = replace(listed, usernames=())
+    found = await chat.lms.select_students(replace(everybody, behind=None))
+    behind = (await chat.lms.select_students(everybody)).rows if listed.behind else ()
+    rows = {student.username: student for student in (*found.rows, *behind)}
+    return replace(found, rows=tuple(rows[username] for username in listed.usernames if username in rows))
+
+
+def _cells(student: StudentRow, found: StudentList, *, with_reasons: bool) -> dict[str, str | float | None]:
+    """Returns the student's row by the titles of the columns."""
+    cells: dict[str, str | float | None] = {
+        _("Name"): student.name,
+        _("User name"): student.username,
+        _("Section"): ", ".join(student.sections),
+    }
+    if found.assignment and student.work:
+        title, maximum = found.assignment.title, phrases.format_points(found.assignment.maximum)
+        cells[f"{title}: {_('State')}"] = student_rows.work_state(student.work)
+        cells[f"{title} ({maximum})"] = _number(student.work.score)
+    cells |= {
+        f"{_('Total')} (%)": _number(student.total),
+        _("Letter"): student.letter,
+        _("Missing work"): student.missing,
+        _("Extension"): _("yes") if student.extension else _("no"),
+        f"{_('Attendance')} (%)": _number(student.attendance),
+        _("Absences"): student.absences,
+        _("Days without activity"): student.inactive_days if student.was_active else None,
+    }
+    if with_reasons:
+        cells[_("Falling behind")] = "; ".join(student_rows.reasons(student, found))
+    return cells
+
+
+def _number(hundredths: int | None) -> float | None:
+    return None if hundredths is None else hundredths / 100

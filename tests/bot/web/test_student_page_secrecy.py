@@ -1,0 +1,94 @@
+"""A student's page, their card in the chat, the table of students and its export link no pseudonym."""
+
+from __future__ import annotations
+
+import json
+from uuid import uuid4
+
+import pytest
+
+from bot.client import Part
+from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.documents import Course
+from tests.bot.web.room import Room
+from tests.bot.web.test_student_table import exported, open_assistant, table
+from tests.bot.web.test_threads import result
+
+pytestmark = pytest.mark.slow
+
+
+async def seen_of_ada(staff: Page) -> list[object]:
+    card = await staff.say("/progress ada")
+    students = await table(staff)
+    return [
+        await result(staff, "progress", item="ada"),
+        text_of(card),
+        buttons_of(card),
+        students,
+        await exported(staff, students["actions"]),
+    ]
+
+
+async def threads_on_page(staff: Page, student: str) -> set[str]:
+    """Returns their titles, which the chat has too."""
+    groups = (await result(staff, "progress", item=student))["groups"]
+    titles = {row["title"] for group in groups if "Threads" in group["heading"] for row in group["rows"]}
+    in_chat = text_of(await staff.say(f"/progress {student}")).partition("Threads under their name")[2]
+    assert {line[2:].split(" · ")[0] for line in in_chat.strip().splitlines()} == titles
+    return titles
+
+
+async def test_nothing_that_a_student_does_under_a_pseudonym_changes_what_staff_see_of_them(
+    room: Room,
+) -> None:
+    course = Course(room.classroom.client)
+    await course.assign()
+    grace, ada, linus = [await room.open(name) for name in ("grace", "ada", "linus")]
+    tom, as_ada, as_grace = await open_assistant(room), await course.of("ada"), await course.of("grace")
+    await result(linus, "start_thread", text="By Linus.", audience="class", named=True)
+    await result(ada, "start_thread", text="By Ada.", audience="class", named=True)
+    before = [await seen_of_ada(staff) for staff in (grace, tom)]
+    assert all("By Ada." in json.dumps(seen) for seen in before)
+
+    await result(ada, "start_thread", text="To the class.", audience="class", named=False)
+    await result(ada, "start_thread", text="To the staff.", audience="staff", named=False)
+    await ada.say("/ask What is a quorum?")
+    await as_ada.follow_thread(uuid4().hex, "Q1")
+    await as_ada.reply_in_thread(uuid4().hex, "Q1", "A reply.", named=False)
+    await as_ada.report_post(uuid4().hex, "Q1", 0, "Rude.")
+    await as_grace.reply_in_thread(uuid4().hex, "Q3", "Only for you.", private=True)
+    await as_grace.reply_in_thread(uuid4().hex, "Q3", "For the FAQ.", endorse=True)
+    await as_grace.reply_in_thread(uuid4().hex, "Q4", "An answer.")
+    await as_ada.reply_in_thread(uuid4().hex, "Q4", "Thank you.")
+
+    assert [await seen_of_ada(staff) for staff in (grace, tom)] == before
+    assert (await as_grace.named_threads("ada", Part(0, 10))).total == 1
+
+
+async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room) -> None:
+    course = Course(room.classroom.client)
+    grace, ada, linus = [await room.open(name) for name in ("grace", "ada", "linus")]
+    tom, as_ada = await open_assistant(room), await course.of("ada")
+    await result(linus, "start_thread", text="Anonymous.", audience="class", named=False)
+    await as_ada.reply_in_thread(uuid4().hex, "Q1", "A named reply.", named=True)
+    await result(ada, "start_thread", text="To the staff.", audience="staff", named=True)
+    before = await seen_of_ada(tom)
+
+    await result(ada, "start_thread", text="I am ill.", audience="instructors")
+    await grace.say("/message ada,edsger Please see me.")
+    await grace.press("Send")
+    assert (await grace.say("/extratime ada 25"))["kind"] == "saved"
+
+    assert await seen_of_ada(tom) == before
+    assert await threads_on_page(tom, "ada") == {"Anonymous.", "To the staff."}
+    assert await threads_on_page(grace, "ada") == {
+        "Anonymous.",
+        "To the staff.",
+        "I am ill.",
+        "Please see me.",
+    }
+    assert await threads_on_page(grace, "linus") == set()
+    assert "refusal" in await linus.act("progress", {"item": "ada"})
+    assert (await (await course.of("linus")).named_threads("ada", Part(0, 10))).total == 0
+    await as_ada.delete_posts(uuid4().hex, "Q1")
+    assert await threads_on_page(tom, "ada") == {"To the staff."}

@@ -1,0 +1,151 @@
+"""The table of students, its export, and a student's page, as their queries return them."""
+
+from __future__ import annotations
+
+from io import BytesIO
+from uuid import uuid4
+
+import pytest
+from openpyxl import load_workbook
+
+from bot.client import ImportedGrade, RosterRow
+from protos import lms_pb2 as lms
+from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.documents import Course, in_days
+from tests.bot.web.room import Room
+from tests.bot.web.test_threads import result
+
+pytestmark = pytest.mark.slow
+
+
+def listed(**conditions: str) -> list[Json]:
+    return [{"name": name, "value": value} for name, value in conditions.items()]
+
+
+async def table(page: Page, **conditions: str) -> Json:
+    return await result(page, "students", conditions=listed(**conditions))
+
+
+def usernames(rows: list[Json]) -> list[str]:
+    return [row["username"] for row in rows]
+
+
+def workbook_rows(content: bytes) -> list[Json]:
+    head, *rows = load_workbook(BytesIO(content)).active.rows
+    assert all(cell.data_type != "f" for row in (head, *rows) for cell in row)
+    return [{title.value: cell.value for title, cell in zip(head, row, strict=True)} for row in rows]
+
+
+async def exported(page: Page, buttons: list[Json]) -> list[Json]:
+    await page.post(press=next(button["data"] for button in buttons if button["label"] == "Export"))
+    await page.poll()
+    return workbook_rows(await page.download(page.last["files"][0]))
+
+
+async def open_assistant(room: Room) -> Page:
+    room.classroom.seat("tom", "Tom", "assistant", "purple walrus tom")
+    tom = await room.open()
+    await tom.sign_in("tom", "purple walrus tom")
+    return tom
+
+
+async def give_points(course: Course, version: int = 0, **points: int) -> None:
+    grades = [
+        ImportedGrade("A1", student, version=version, earned=100 * earned, recorded=True)
+        for student, earned in points.items()
+    ]
+    await (await course.of("grace")).import_grades(uuid4().hex, grades, dry_run=False)
+
+
+@pytest.fixture
+async def course(room: Room) -> Course:
+    course = Course(room.classroom.client)
+    await course.assign()
+    await give_points(course, ada=19, edsger=9, linus=4)
+    return course
+
+
+async def test_the_table_and_the_grid_apply_the_same_conditions_and_name_a_bad_one(room, course) -> None:
+    grace = await room.open("grace")
+    for conditions, expected, invalid in (
+        ({}, ["ada", "edsger", "linus"], []),
+        ({"assignment": "A1", "below": "10", "totalabove": "30"}, ["edsger"], []),
+        ({"behind": "yes"}, ["linus", "edsger"], []),
+        ({"state": "draft", "search": "lin"}, ["linus"], []),
+        ({"totalbelow": "half", "totalabove": "30"}, ["ada", "edsger"], ["totalbelow"]),
+        ({"section": "Gone", "assignment": "A9", "names": "ada"}, ["ada"], ["section", "assignment"]),
+    ):
+        students = await table(grace, **conditions)
+        grid = await result(grace, "gradebook", conditions=listed(**conditions))
+        assert usernames(students["rows"]) == usernames(grid["students"]) == expected
+        assert students["conditions"] == grid["conditions"]
+        assert [read["name"] for read in students["conditions"] if not read["isValid"]] == invalid
+    released = await result(grace, "gradebook", assignment="A1", states=1, sortBy="A1")
+    assert usernames(released["students"]) == ["linus", "edsger", "ada"]
+    with pytest.raises(Refused):
+        await table(await room.open("ada"))
+
+
+async def test_an_assistant_begins_with_their_section_and_gets_only_their_buttons(room, course) -> None:
+    grace, tom = await room.open("grace"), await open_assistant(room)
+    await grace.say("/sections Lab add=edsger,tom")
+    if any(button["label"] == "Confirm" for button in buttons_of(grace.last)):
+        await grace.press("Confirm")
+    own, whole = await table(tom), await table(tom, section="all")
+    assert usernames(own["rows"]) == ["edsger"]
+    assert [button["label"] for button in own["actions"]] == ["Send a message", "Excuse", "Export"]
+    assert len(await exported(tom, whole["actions"])) == 3
+
+
+async def test_an_export_has_the_rows_of_its_list_in_their_order(room, course) -> None:
+    grace = await room.open("grace")
+    await course.assign()
+    lists = [
+        (await table(grace, behind="yes"))["actions"],
+        (await result(grace, "student_actions", students=["linus", "edsger"], filter={}))["buttons"],
+        buttons_of(await grace.say("/behind section=all")),
+        buttons_of(await grace.say("/students below=50 sort=lowest")),
+    ]
+    await give_points(course, version=1, ada=1, linus=20)
+    for buttons in lists:
+        rows = await exported(grace, buttons)
+        assert [(row["Name"], row["Total (%)"]) for row in rows] == [("Linus", 100), ("Edsger", 45)]
+    assert (await exported(grace, lists[0]))[1]["Falling behind"] == "total 45%"
+    rows = await exported(grace, buttons_of(await grace.say("/outstanding A2")))
+    assert [row["Sorting: State"] for row in rows] == 3 * ["not handed in"]
+    assert "too old" in text_of(await grace.say("/exportstudents rows=ada"))
+
+
+async def test_what_users_have_written_stays_text_in_an_export(room) -> None:
+    course, grace = Course(room.classroom.client), await room.open("grace")
+    names = {"007": "=1+1", "1e5": "+1", "1-2": "@SUM(A1)"}
+    roster = [RosterRow(username=user, display_name=name, role="student") for user, name in names.items()]
+    await (await course.of("root")).import_roster(uuid4().hex, roster, dry_run=False)
+    await (await course.of("grace")).add_assignment(uuid4().hex, "=A1", "Add.", 20, in_days(7))
+    reply = await grace.say("/exportstudents assignment=A1")
+    rows = workbook_rows(await grace.download(reply["files"][0]))
+    assert names.items() <= {row["User name"]: row["Name"] for row in rows}.items()
+    assert "=A1: State" in rows[0]
+
+
+async def test_a_student_has_their_work_and_attendance_in_the_page_and_in_the_chat(room, course) -> None:
+    grace = await room.open("grace")
+    await course.hand_in("linus", await course.assign(), {"a.txt": "Sorted."})
+    await course.assign()
+    await grace.say("/extend A3 linus +9d")
+    await grace.press("Confirm")
+    marks = lms.NewAttendanceMarks(
+        day=in_days(0), rest_present=True, marks=[{"student": "linus", "presence": "PRESENCE_ABSENT"}]
+    )
+    await (await course.of("grace")).take_attendance(uuid4().hex, marks)
+    page = await result(grace, "progress", item="linus")
+    work, attendance = (group["rows"] for group in page["groups"])
+    assert [row["badge"]["words"] for row in work] == ["4 / 20", "to grade", "nothing yet"]
+    assert work[2]["details"][0].startswith("extended until")
+    assert "absent: 1" in attendance[0]["details"][0]
+    (primary,) = (button for button in page["buttons"] if button.get("weight") == "primary")
+    assert primary["data"] == "message:students=linus"
+    card = await grace.say("/progress linus")
+    for words in ("4 / 20", "to grade", "extended until", "absent: 1", "Falling behind: total 20%"):
+        assert words in text_of(card)
+    assert primary["data"] in [button["data"] for button in buttons_of(card)]
