@@ -141,7 +141,7 @@ def _tutor_badge(query: Query | None) -> Badge | None:
 
 def _tutor_doubt(query: Query) -> str:
     is_answered = query.time_request is None and query.state is QueryState.ANSWERED
-    if not (is_answered and all(each.is_unsure for each in query.answers)):
+    if not (is_answered and query.answers and all(each.is_unsure for each in query.answers)):
         return ""
     has_quotes = any(each.citations for each in query.answers)
     return _("the tutor is not sure") if has_quotes else _("the tutor found no answer")

@@ -100,7 +100,8 @@ FILLED = {
 """None keeps the present value. The user name is taken and a partner unknown, so their forms come back."""
 WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
-    "exportstudents materials outstanding pending progress questions regrades stats students submissions teams",
+    "exportstudents materials outstanding pending progress questions regrades stats students "
+    "submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
     "importgrades personal post regrade rephrase resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",

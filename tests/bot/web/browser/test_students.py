@@ -79,7 +79,7 @@ async def test_staff_filter_sort_tick_and_write_to_some_of_500_students(site) ->
     await expect(names(grace)).to_have_text(in_order)
     await names(grace).first.click()
     await expect(grace.view).to_contain_text("Please come to my office hour.")
-    await expect(grace.view.locator(".place-content")).to_be_focused()
+    await expect(grace.view).not_to_contain_text("tutor")
     await grace.screenshot("student-page")
     await grace.view_button("Students").click()
     await expect(names(grace)).to_have_text(in_order)
