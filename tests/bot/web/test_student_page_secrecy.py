@@ -77,7 +77,7 @@ async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room)
     await result(ada, "start_thread", text="I am ill.", audience="instructors")
     await grace.say("/message ada,edsger Please see me.")
     await grace.press("Send")
-    assert (await grace.say("/extratime ada 25"))["kind"] == "saved"
+    assert (await grace.say("/extratime ada 1.5"))["kind"] == "saved"
 
     assert await seen_of_ada(tom) == before
     assert await threads_on_page(tom, "ada") == {"Anonymous.", "To the staff."}

@@ -102,7 +102,7 @@ async def test_on_a_phone_those_who_are_behind_are_one_press_away_and_get_a_sect
     await grace.view.get_by_role("searchbox").fill("")
     await expect(names(grace)).to_have_count(2)
     await action(grace, "Move to a section").tap()
-    await grace.task.get_by_label("Section", exact=True).fill("Extra lab")
+    await grace.task.locator("input").last.fill("Extra lab")
     await grace.task.locator(".primary").tap()
     await grace.task.locator("[data-press^=confirm]").tap()
     await expect(grace.task).to_contain_text("Moved")

@@ -117,13 +117,15 @@ async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     await expect(staff.view).not_to_contain_text("Linus")
     await invite.focus()
     await staff.view.evaluate("(place) => place.scrollTo(0, 500)")
+    row = staff.view.locator("tbody tr").nth(15)
+    row_top = (await row.bounding_box())["y"]
     await page.keyboard.press("Enter")
     await expect(staff.task.get_by_role("heading").first).to_have_text("Invite the class")
     await staff.screenshot("task-invite")
     await page.keyboard.press("Escape")
     await expect(invite).to_be_focused()
     await expect(search).to_have_value("Student")
-    assert await staff.view.evaluate("(place) => place.scrollTop") == 500
+    assert (await row.bounding_box())["y"] == row_top
     await stays_at(staff, "#students")
 
     # A form survives Back and Forward, and another tab only offers it.
