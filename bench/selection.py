@@ -8,6 +8,7 @@ only one page, which is its best case.
 from __future__ import annotations
 
 import argparse
+import gc
 import json
 import os
 import shutil
@@ -23,6 +24,7 @@ from typing import Any
 from bench.apply.course import LocalCourse
 from bench.large_class import Size, write_class
 from bench.lecture.report import target
+from lms_cluster.__main__ import GARBAGE_OBJECTS
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom import queries
 from lms_cluster.classroom.permissions import principal_of
@@ -31,7 +33,7 @@ from protos import lms_pb2 as lms
 from protos.limits import PAGE_SIZE_MAX
 
 SIZE = Size(500, 40, 0)
-TURNS, REPEATS = 3, 3
+TURNS, REPEATS = 5, 3
 BASELINE = "/behind of 0.7.0"
 SELECTIONS: dict[str, dict[str, Any]] = {
     "falling behind": {"behind": {}},
@@ -71,6 +73,9 @@ def measure(path: Path) -> dict[str, list[float]]:
         }
     if not path.exists():
         prepare(path)
+    # A node collects garbage in this way.
+    gc.set_threshold(GARBAGE_OBJECTS)
+    gc.freeze()
     with closing(LocalCourse(path)) as course:
         return {name: [cpu_ms(course, **fields) for _ in range(REPEATS)] for name, fields in requests.items()}
 
@@ -89,7 +94,7 @@ def compare(released: Path, folder: Path) -> None:
     for name, figure in medians.items():
         print(f"{name:28}{figure:6.0f} ms of CPU time")
     baseline = medians.pop(BASELINE)
-    print(target("the dearest selection against 0.7.0", max(medians.values()) / baseline, 1))
+    print(target("the most expensive selection against 0.7.0", max(medians.values()) / baseline, 1))
 
 
 def main() -> None:
