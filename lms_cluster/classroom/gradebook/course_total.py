@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
+from functools import lru_cache
 from math import floor
 from types import MappingProxyType
 from typing import NamedTuple
@@ -52,6 +53,12 @@ class Result(NamedTuple):
         return self.earned - self.deducted
 
 
+@lru_cache(maxsize=4096)
+def _score_of(result: Result) -> Score:
+    """Many students have the same result, and a look-up is faster than a new tuple."""
+    return Score(result.score, result.maximum)
+
+
 def course_total(
     groups: Sequence[lms.GradeGroup],
     results: Mapping[int, Result],
@@ -69,9 +76,7 @@ def course_total(
         }
     # Otherwise, one good piece of extra credit would be worth more than the same and a second, weaker one.
     scores = {number: Score(0, maximum) for number, maximum in extra_credit.items() if number not in within}
-    scores |= {
-        number: Score(each.score, each.maximum) for number, each in results.items() if not each.excused
-    }
+    scores |= {number: _score_of(result) for number, result in results.items() if not result.excused}
     calculation = _Calculation(groups, rules, results, dropping)
     choices = calculation.replaced(calculation.curved(_Scores(scores)))
     outcomes = [calculation.outcome(each) for each in choices]

@@ -93,8 +93,13 @@ def most_harmful(results: Mapping[int, Score], count: int) -> list[int]:
 
 def sum_of(results: Mapping[int, Score], dropped: Sequence[int] = ()) -> Score:
     """The total score and the total maximum of the results that are not dropped."""
-    kept = [result for number, result in results.items() if number not in dropped]
-    return Score(sum(result.score for result in kept), sum(result.maximum for result in kept))
+    score: int | Fraction = 0
+    maximum = 0
+    for number, result in results.items():
+        if number not in dropped:
+            score += result.score
+            maximum += result.maximum
+    return Score(score, maximum)
 
 
 def group_share(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from lms_cluster.classroom.context import Search
@@ -17,6 +17,9 @@ from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.polls import AttendanceGrading
 from storage.state.sets import values
+
+_shared_result = lru_cache(maxsize=4096)(Result)
+"""Many students have the same result, and a look-up is faster than a new tuple."""
 
 
 class Turnout(NamedTuple):
@@ -34,8 +37,12 @@ class Cells:
         self.assignments, self._students, self._search = assignments, students, search
         self.attempts = load_cells(best, students, with_drafts=not search.own)
         self.grades = {key: counting(own, best=best[key[0]]) for key, own in self.attempts.items()}
-        # Attempts are in ascending order, and only the first can be a recorded one.
-        self._settled = {key for key, own in self.attempts.items() if own[-1].is_settled}
+        self._outstanding = {number: set(students) for number in best}
+        """By assignment: the students who have neither work nor points nor an excuse."""
+        for (number, student), own in self.attempts.items():
+            # Only the first attempt can be a recorded one.
+            if own[-1].is_settled:
+                self._outstanding[number].discard(student)
         self._maximums = {row.number: row.maximum for row in assignments}
         self._dates = Extensions(best, search.principal.username if search.own else None)
         self.shown_dates = self._dates.seen_by(search.principal)
@@ -45,7 +52,7 @@ class Cells:
     def results(self, student: str) -> dict[int, Result]:
         """Returns the grades that count, by assignment number."""
         return {
-            number: Result(grade.earned, grade.deducted, maximum, grade.excused, grade.for_student)
+            number: _shared_result(grade.earned, grade.deducted, maximum, grade.excused, grade.for_student)
             for number, maximum in self._maximums.items()
             if (grade := self.grades.get((number, student)))
         }
@@ -82,7 +89,7 @@ class Cells:
         states, attempts = self.grid_states(assignment, student), self.attempts[key]
         if not states & (lms.CELL_STATE_EMPTY | lms.CELL_STATE_EXCUSED):
             states |= lms.CELL_STATE_GRADED
-        if key not in self._settled:
+        if student in self._outstanding[assignment.number]:
             states |= lms.CELL_STATE_OUTSTANDING
             if self._is_overdue(assignment, student) and assignment.number in self._written_exams:
                 states |= lms.CELL_STATE_MISSED_EXAM
@@ -105,7 +112,7 @@ class Cells:
         return [
             row
             for number, row in self.past_work.items()
-            if (number, student) not in self._settled and self._has_no_time(row, student)
+            if student in self._outstanding[number] and self._has_no_time(row, student)
         ]
 
     def turnouts(self, assignments: Sequence[Assignment]) -> dict[int, Turnout]:
@@ -114,10 +121,12 @@ class Cells:
             return {}
         everybody = values(class_list(assignments[0].past_term))
         others = set(everybody).difference(self._students)
-        settled = self._settled | Duties(assignments, others, with_drafts=True).settled
+        settled = Duties(assignments, others, with_drafts=True).settled
         turnouts = {}
-        for number, row in ((row.number, row) for row in assignments):
-            without_work = [student for student in everybody if (number, student) not in settled]
+        for row in assignments:
+            number = row.number
+            without_work = [student for student in others if (number, student) not in settled]
+            without_work += self._outstanding[number]
             overdue = sum(self._has_no_time(row, student) for student in without_work)
             turnouts[number] = Turnout(len(everybody) - len(without_work), overdue)
         return turnouts
@@ -140,7 +149,7 @@ class Cells:
 
     def _is_overdue(self, assignment: Assignment, student: str) -> bool:
         number = assignment.number
-        is_owed = number in self._required and (number, student) not in self._settled
+        is_owed = number in self._required and student in self._outstanding[number]
         return is_owed and self._has_no_time(assignment, student)
 
     def _has_no_time(self, assignment: Assignment, student: str) -> bool:
