@@ -22,7 +22,7 @@ MATERIALS = Topic(
     "materials",
     N_("Materials"),
     (
-        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "message", "edit"),
+        *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
         *("week", "publishweek", "scheduled", "sync"),
     ),
 )
@@ -43,6 +43,7 @@ SUBMISSIONS = Topic(
         *("setteams", "tests", "deductions"),
     ),
 )
+STUDENTS = Topic("students", N_("Students"), ("students", "behind", "message", "exportstudents"))
 LIMITS = Topic("limits", N_("Time limits"), ("addtime", "extratime", "regradewindow"))
 GRADES = Topic(
     "grades",
@@ -95,6 +96,7 @@ TOPICS = (
     MATERIALS,
     ASSIGNMENTS,
     SUBMISSIONS,
+    STUDENTS,
     LIMITS,
     GRADES,
     TOTAL,
