@@ -47,4 +47,4 @@ def exported_selection(chat: Chat, key: str) -> Selection:
 
 def _owner(chat: Chat) -> str:
     """Keeps exports apart from the user's other lists, which have another format."""
-    return f"export of {chat.username}"
+    return f"{chat.username}:export"
