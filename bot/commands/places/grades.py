@@ -36,16 +36,20 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         return replace(view, notes_look=True)
     own = next(iter(await chat.lms.progress()), None)
     missing = missing_work(own) if own else []
+    has_meetings = any(lecture.counts for lecture in await chat.lms.lectures())
+    record = [menu_button("attendance")] if has_meetings else []
     if not (found or (own and own.total and own.total.final_grade)):
         return PlaceView(
-            _("Grades"), details(_("You have no grades yet."), *missing), [menu_button("submissions")]
+            _("Grades"),
+            details(_("You have no grades yet."), *missing),
+            [menu_button("submissions"), *record],
         )
     latest = sorted(found.values(), key=lambda each: each.graded_at, reverse=True)
     shown = (each for each in latest if not request.words or fit(request.words, each.assignment_title))
     return PlaceView(
         _("Grades"),
         details(*([bold(standing(own)), *missing, *total_details(own)] if own else [])),
-        [menu_button("submissions"), menu_button("progress")],
+        [menu_button("submissions"), menu_button("progress"), *record],
         search=_("Search by title") if request.words or len(found) > PAGE_ITEMS else "",
         groups=[Listing([grade_row(chat, each) for each in shown])],
         notes_look=True,
