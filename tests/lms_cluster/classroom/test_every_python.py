@@ -13,6 +13,8 @@ from tests.lms_cluster.course import Course
 
 CLASSROOM = "lms_cluster.classroom"
 REVIEWED = {
+    # The least common multiple of integers is exact.
+    f"{CLASSROOM}.polls.attendance_credit.records_at": {"math.lcm"},
     # This divides Fractions.
     f"{CLASSROOM}.quiz_content.typed_answers.is_right_number": {"float"},
     # Single operations on floats, which IEEE 754 defines exactly. None of them passes floats to `sum`, which
