@@ -215,7 +215,7 @@ def _named_marks(values: TakeArgs) -> dict[str, Presence]:
 
 
 async def _request(chat: Chat, values: TakeArgs) -> lms.NewAttendanceMarks:
-    new = lms.NewAttendanceMarks(lecture_id=values["list"], rest_present=values["rest"])
+    new = lms.NewAttendanceMarks(lecture_id=values["list"] or "", rest_present=bool(values["rest"]))
     if values["list"] or not values["day"]:
         return new
     register = await find_register(chat, values["register"] or FIRST_ID)
