@@ -10,10 +10,10 @@ from typing import Final
 # Texts
 TITLE_CHARACTERS_MAX: Final = 200
 TEXT_CHARACTERS_MAX: Final = 20_000
-FIRST_POST_CHARACTERS_MAX: Final = 10_000
-"""A question has room for a program and its traceback."""
+POST_CHARACTERS_MAX: Final = 10_000
+"""A first post, or a student's reply. It has room for a program and its traceback."""
 QUESTION_CHARACTERS_MAX: Final = 2_000
-"""A student's reply, and the words of a search."""
+"""The words of a search, and a post up to release 0.7.0."""
 FEEDBACK_CHARACTERS_MAX: Final = 10_000
 REGRADE_REASON_CHARACTERS_MAX: Final = 2_000
 REVEAL_REASON_CHARACTERS_MAX: Final = 1_000

@@ -163,7 +163,7 @@ rounded once. Parts are scaled even if every total is 0."""
 KEPT_PARTS_VERSION: Final = 14
 """A new total for a piece keeps the points of its parts."""
 LONG_POSTS_VERSION: Final = 14
-"""The first post of a thread, and its wording in the FAQ, can have more than 2,000 characters."""
+"""A first post, its wording in the FAQ, and a student's reply can have more than 2,000 characters."""
 FAQ_MODERATION_VERSION: Final = 14
 """Moderation can add a thread to the FAQ, and remove it."""
 LATE_STEPS_VERSION: Final = 14

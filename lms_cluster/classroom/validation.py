@@ -10,7 +10,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.classroom.rules_versions import LONG_POSTS_VERSION
 from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.errors import Value, Violation, invalid, violation
-from protos.limits import FIRST_POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 
 REQUEST_ID_MIN = 8
 REQUEST_ID_MAX = 64
@@ -110,6 +110,6 @@ def require_text(field: str, value: str, characters_max: int, *, optional: bool 
     fields.done()
 
 
-def first_post_max(rules_version: int) -> int:
-    """Returns the most characters of a question."""
-    return FIRST_POST_CHARACTERS_MAX if rules_version >= LONG_POSTS_VERSION else QUESTION_CHARACTERS_MAX
+def post_characters_max(rules_version: int) -> int:
+    """Returns the most characters of a first post, and of a student's reply."""
+    return POST_CHARACTERS_MAX if rules_version >= LONG_POSTS_VERSION else QUESTION_CHARACTERS_MAX

@@ -58,7 +58,7 @@ from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.kinds import frameworks, notebook_repair
 from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
-from protos.limits import FIRST_POST_CHARACTERS_MAX, INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
+from protos.limits import INTRODUCTION_CHARACTERS_MAX, POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 from protos.lms_pb2 import AutograderSettings
 from protos.shared import fences, names, words
 from protos.shared.code_in_prose import read_code_in_prose
@@ -289,7 +289,7 @@ PARSERS = (
         find_python,
         [samples.CODE, "Why?\n```py\nif a < 1:\n  print('a')```"],
         str,
-        FIRST_POST_CHARACTERS_MAX,
+        POST_CHARACTERS_MAX,
     ),
     _typed("traceback", last_line_of_traceback, 'File "a.py", line 1\nKeyError: 1'),
     Parser(

@@ -37,7 +37,7 @@ from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
-from protos.limits import FIRST_POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 MEMBERS = STUDENTS | STAFF
 ThreadId = Annotated[str, QUESTION_ID]
@@ -160,7 +160,7 @@ class ThreadView:
     offers_passage: bool
     characters_max: int
     """Of a reply."""
-    first_post_max: int = FIRST_POST_CHARACTERS_MAX
+    first_post_max: int = POST_CHARACTERS_MAX
 
 
 @router.query("thread", MEMBERS)
@@ -202,7 +202,7 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         any(each.own and each.anonymous for each in thread.posts),
         is_staff,
         is_staff and thread.unanswered and not (query and query.is_personal),
-        TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX,
+        TEXT_CHARACTERS_MAX if is_staff else POST_CHARACTERS_MAX,
     )
 
 
@@ -267,7 +267,7 @@ class ThreadForm:
     subjects: Sequence[Choice]
     mode: ForumMode
     is_staff: bool
-    characters_max: int = FIRST_POST_CHARACTERS_MAX
+    characters_max: int = POST_CHARACTERS_MAX
 
 
 @router.query("thread_form", MEMBERS)

@@ -65,7 +65,7 @@ from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
 from bot.replies.quiz_rules import why_off
-from protos.limits import FIRST_POST_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.typed_text import has_code
@@ -245,7 +245,7 @@ def _rate(label: AnyText, query: Query, rating: Rating) -> Button:
     return button(label, "rate", query.id, rating.value)
 
 
-_QUESTION = arguments.bounded(FIRST_POST_CHARACTERS_MAX)
+_QUESTION = arguments.bounded(POST_CHARACTERS_MAX)
 
 
 async def _recipients(chat: Chat, values: object) -> list[Choice]:
@@ -488,7 +488,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         if not findings:
             remarks.append(_("The tutor answers only your text. An instructor can look at the attachments."))
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)
-        if programs and length <= FIRST_POST_CHARACTERS_MAX:
+        if programs and length <= POST_CHARACTERS_MAX:
             paste = [chat.again(_("Paste my code into the question"), _WITH_CODE)]
     may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs or _is_program(chat))
     return _tutor_reply(

@@ -63,7 +63,7 @@ from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content, bold
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
 from bot.settings.course import FORUM
-from protos.limits import FIRST_POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _NAMED, _UNNAMED, _AS_BEFORE, _PRIVATE = "named", "unnamed", "same", "private"
 """The prepared input of a post. It keeps what the card has promised, also if the thread changes."""
@@ -159,7 +159,7 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     Arg(
         "text",
         N_("What do you want to post to the class?"),
-        parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
+        parse=arguments.bounded(POST_CHARACTERS_MAX),
         rest=True,
         choices=without_text,
     ),

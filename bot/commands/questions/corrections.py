@@ -35,7 +35,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
-from protos.limits import ANSWERS_MAX, FIRST_POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import ANSWERS_MAX, POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import name_list
 from protos.shared.named_people import people_named_in
 
@@ -235,7 +235,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     Arg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
-        parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
+        parse=arguments.bounded(POST_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_question,
     ),

@@ -42,7 +42,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
 from bot.replies import button, card, saved_card
-from protos.limits import FILES_MAX, QUESTION_CHARACTERS_MAX
+from protos.limits import FILES_MAX, POST_CHARACTERS_MAX
 
 _WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES = "with_earlier_files", "without_earlier_files"
 _ALONE_WITH_FILES = "alone_with_files"
@@ -64,7 +64,7 @@ async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
 
 def _follow_up_text(words: str) -> str:
     """An empty text (`""`) hands the question to the instructors."""
-    return words and arguments.bounded(QUESTION_CHARACTERS_MAX)(words)
+    return words and arguments.bounded(POST_CHARACTERS_MAX)(words)
 
 
 class FollowUpArgs(Prepared):

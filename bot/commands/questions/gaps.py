@@ -33,7 +33,7 @@ from bot.core.messages import Button, Reply
 from bot.core.references import reference
 from bot.core.richtext import Text, italic, join, quote
 from bot.replies import PAGE, PAGE_ITEMS, button, card, read_page, saved_card
-from protos.limits import FIRST_POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 LINE_CHARACTERS = 160
 EXAMPLE_CHARACTERS = 500
@@ -152,7 +152,7 @@ async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
     Arg(
         "faq",
         N_("How should the question read in the FAQ? yes keeps it, no leaves it out."),
-        parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
+        parse=arguments.bounded(POST_CHARACTERS_MAX),
         named=True,
         choices=_faq_choices,
         parts=_ask_for_wording,

@@ -11,6 +11,7 @@ from bot.commands.questions.thread_lists import label_of, view_button
 from bot.commands.questions.thread_steps import steps_of_post
 from bot.commands.questions.threads import links, reply_call, signed_post, typed_text
 from bot.commands.routing import Notice
+from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
@@ -61,12 +62,13 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None
     follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_up.text if follow_up else ""
     files = file_lines(follow_up.files if follow_up else ())
+    preview = lines(quote(phrases.excerpt(words, personal_threads.PREVIEW_CHARACTERS)), *files)
     if query.sender:
         headline = _("{name} has replied to {thread}", name=query.pseudonym, thread=query.label)
-        return _in_thread(headline, lines(quote(words), *files), query, "answer")
+        return _in_thread(headline, preview, query, "answer")
     if query.is_personal:
         headline = _("{name} adds to a personal message", name=query.pseudonym)
-        return _in_thread(headline, lines(quote(words), *files), query, "answer")
+        return _in_thread(headline, preview, query, "answer")
     if words:
         headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.label)
     else:

@@ -23,12 +23,12 @@ from bot.replies import (
     saved_card,
     upload_files,
 )
-from protos.limits import FIRST_POST_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX
 
 TEXT = Arg(
     "text",
     N_("What do you want to tell the instructors? It goes under your name."),
-    parse=arguments.bounded(FIRST_POST_CHARACTERS_MAX),
+    parse=arguments.bounded(POST_CHARACTERS_MAX),
     rest=True,
     grows_on_card=True,
 )

@@ -19,7 +19,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.replies import button, card, saved_card
 from bot.replies.student_actions import name_lines, name_or_count
-from protos.limits import FIRST_POST_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX
 
 
 class MessageArgs(TypedDict):
@@ -61,9 +61,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
     STAFF,
     replace(STUDENT_LIST, check=_check_recipients),
     replace(
-        arguments.text_arg(
-            "text", N_("What is your message?"), FIRST_POST_CHARACTERS_MAX, label=N_("Message")
-        ),
+        arguments.text_arg("text", N_("What is your message?"), POST_CHARACTERS_MAX, label=N_("Message")),
         grows_on_card=True,
     ),
     confirm=preview_message,

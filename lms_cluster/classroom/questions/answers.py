@@ -24,7 +24,7 @@ from lms_cluster.classroom.questions.visibility import (
     require_anonymous,
 )
 from lms_cluster.classroom.text_versions import edits_of, replace_text
-from lms_cluster.classroom.validation import first_post_max, require_text
+from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import ANSWERS_MAX, TEXT_CHARACTERS_MAX
@@ -66,7 +66,9 @@ def reply_as_staff(thread: Thread, data: lms.NewReply, context: ApplyContext) ->
 def _answer_gap(thread: Thread, data: lms.NewReply, context: ApplyContext) -> None:
     """Gives the same answer to several questions. Only `thread` is added to the FAQ."""
     others = [each for each in named_questions("same_query_ids", data.gap.same_query_ids) if each != thread]
-    require_text("wording", data.gap.wording, first_post_max(context.version), optional=not data.gap.wording)
+    require_text(
+        "wording", data.gap.wording, post_characters_max(context.version), optional=not data.gap.wording
+    )
     given = _new_answer(thread, data, context)
     if data.endorse:
         if thread.private and not data.gap.wording:

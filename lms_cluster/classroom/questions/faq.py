@@ -40,7 +40,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import first_post_max, require_text
+from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
@@ -138,7 +138,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if thread.private and (data.publish or not thread.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
-    require_text("text", data.text, first_post_max(context.version))
+    require_text("text", data.text, post_characters_max(context.version))
     require_public(data.text, [thread])
     replace_text(id_, ITEM, text_to_reword(thread, data), data.text, context)
     thread.wording = data.text

@@ -47,7 +47,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.text_versions import describe_edits
 from lms_cluster.classroom.times import HOUR_MS, timestamp
-from lms_cluster.classroom.validation import Fields, first_post_max, require_text
+from lms_cluster.classroom.validation import Fields, post_characters_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -107,7 +107,7 @@ QUESTIONS_SEARCHED_MAX = 1_000
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
-    fields.text("text", data.text, first_post_max(context.version))
+    fields.text("text", data.text, post_characters_max(context.version))
     fields.text("corrected", data.corrected, QUESTION_CHARACTERS_MAX, optional=not data.corrected)
     fields.one_of(
         "recipient", data.recipient, (lms.RECIPIENT_TUTOR, lms.RECIPIENT_INSTRUCTOR), "UNKNOWN_RECIPIENT"
@@ -185,7 +185,7 @@ def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:
 
 def reply_as_asker(thread: Thread, data: lms.NewReply, context: ApplyContext) -> None:
     """Sends a private thread to the instructors and reopens it."""
-    require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=True)
+    require_text("text", data.text, post_characters_max(context.version), optional=True)
     place = len(posts_of(thread, PostKind.STUDENT))
     with_instructors = thread.recipient == lms.RECIPIENT_INSTRUCTOR or place > 0
     id_ = ids.QUERY.id(thread.number)

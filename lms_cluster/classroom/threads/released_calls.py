@@ -25,7 +25,7 @@ from lms_cluster.classroom.questions.questions import (
     store_question,
 )
 from lms_cluster.classroom.questions.visibility import faq_question, readable_question, shared_question
-from lms_cluster.classroom.validation import first_post_max, require_text
+from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
@@ -44,7 +44,7 @@ from storage.state.models.threads import ANSWER_KINDS, Post, ShownAs, Thread
 def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
     """With an assignment and a date, it is a request for more time."""
     asks_for_time = bool(data.assignment_id) or data.HasField("due")
-    require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
+    require_text("text", data.text, post_characters_max(context.version), optional=asks_for_time)
     require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
     thread = store_question(
         data, context, audience=lms.THREAD_AUDIENCE_INSTRUCTORS, private=True, shown_as=ShownAs.IMPLIED_NAME

@@ -16,7 +16,7 @@ from lms_cluster.classroom.section_members import members, sections_of
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import FIRST_POST_CHARACTERS_MAX
+from protos.limits import POST_CHARACTERS_MAX
 from storage.state.sets import values
 
 ALL_COPIES_CHARACTERS_MAX: Final = 2_000_000
@@ -34,9 +34,7 @@ ALL_COPIES_CHARACTERS_MAX: Final = 2_000_000
 def message_students(data: lms.NewStaffMessage, context: ApplyContext) -> lms.PostResponse:
     students = _shuffled(chosen_students(data.usernames), context)
     _require_own_students(students, context.author)
-    require_text(
-        "text", data.text, min(FIRST_POST_CHARACTERS_MAX, ALL_COPIES_CHARACTERS_MAX // len(students))
-    )
+    require_text("text", data.text, min(POST_CHARACTERS_MAX, ALL_COPIES_CHARACTERS_MAX // len(students)))
     is_instructor = context.author.role in INSTRUCTOR
     audience = lms.THREAD_AUDIENCE_INSTRUCTORS if is_instructor else lms.THREAD_AUDIENCE_STAFF
     thread_ids = [

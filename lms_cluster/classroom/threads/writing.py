@@ -41,10 +41,10 @@ from lms_cluster.classroom.threads.answers import (
 from lms_cluster.classroom.threads.forum import forum_mode, is_reported, may_edit, may_reply
 from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
 from lms_cluster.classroom.times import HOUR_MS
-from lms_cluster.classroom.validation import first_post_max, require_text
+from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.materials import Material
 from storage.state.models.threads import IS_ANSWER, IS_FOR_CLASS, Post, PostFile, PostKind, ShownAs, Thread
@@ -75,7 +75,7 @@ def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse
     asks_for_time = data.HasField("time_request")
     if asks_for_time and not is_personal:
         raise invalid_field("time_request", "UNKNOWN_THREAD_OPTION")
-    require_text("text", data.text, first_post_max(context.version), optional=asks_for_time)
+    require_text("text", data.text, post_characters_max(context.version), optional=asks_for_time)
     shows_name = data.named or is_personal or context.author.is_staff
     if for_staff:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=shows_name)
@@ -151,7 +151,7 @@ def _follow(thread: LoadedThread, context: ApplyContext) -> lms.PostResponse:
 def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostResponse:
     thread, is_staff = readable_thread(data.thread_id, context), context.author.is_staff
     _require_purpose(thread, data, is_staff=is_staff)
-    characters_max = TEXT_CHARACTERS_MAX if is_staff else QUESTION_CHARACTERS_MAX
+    characters_max = TEXT_CHARACTERS_MAX if is_staff else post_characters_max(context.version)
     require_text("text", data.text, characters_max, optional=data.HasField("handover"))
     if data.endorse and not is_staff:
         raise invalid_field("endorse", "UNKNOWN_THREAD_OPTION")
@@ -243,8 +243,8 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     is_correction = has_history and context.author.is_staff and bool(post.text)
     if is_with_staff or not (is_correction or may_edit(thread, post, context.author, forum_mode())):
         raise lms_error("POST_NOT_EDITABLE")
-    reply_max = TEXT_CHARACTERS_MAX if post.is_staff_reply else QUESTION_CHARACTERS_MAX
-    require_text("text", data.text, reply_max if post.number else first_post_max(context.version))
+    characters_max = TEXT_CHARACTERS_MAX if post.is_staff_reply else post_characters_max(context.version)
+    require_text("text", data.text, characters_max)
     mark = own_mark(number, context)
     if mark.edits >= EDITS_MAX and not context.author.is_staff:
         raise lms_error("TOO_MANY_EDITS", item=thread.id, max=EDITS_MAX)

@@ -1,4 +1,4 @@
-"""A first post has room for a program and its traceback."""
+"""A question and a reply have room for a program and its traceback."""
 
 from __future__ import annotations
 
@@ -35,6 +35,23 @@ async def test_every_command_stores_it_whole_and_lists_and_notifications_stay_sh
         await everybody.say("grace", "/rephrase Q1 Why does my -> Why does this")
         await everybody.say("grace", "yes")
         assert (await alan.faq_entry("Q1")).question == LONG_QUESTION.replace("does my", "does this")
+
+
+async def test_a_student_replies_with_it_and_the_notifications_stay_short(tmp_path: Path) -> None:
+    async with conversations(tmp_path) as everybody:
+        await everybody.sign_in("ada", "grace")
+        await everybody.say("ada", "/ask instructor Why does my program fail?")
+        for sender, command in (("ada", "/personal I am stuck."), ("grace", "/message ada Paste the error.")):
+            await everybody.say(sender, command)
+            await everybody.say(sender, "yes")
+        alan = await instructor(everybody)
+        headlines = {"Q1": "has a follow-up", "Q2": "adds to a personal message", "Q3": "has replied"}
+        for thread_id, headline in headlines.items():
+            await everybody.say("ada", f"/followup {thread_id} {LONG_QUESTION}")
+            assert (await alan.thread(thread_id)).posts[-1].text == LONG_QUESTION
+            await everybody.hears("grace", headline)
+        await everybody.say("grace", "/inbox")
+        assert max(len(reply.text.plain) for reply in everybody.told("grace")) < 2_500
 
 
 @pytest.mark.parametrize(

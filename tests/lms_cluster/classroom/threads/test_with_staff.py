@@ -13,13 +13,19 @@ from tests.long_question import PROGRAM
 
 
 @pytest.mark.parametrize(("version", "limit"), [(13, 2_000), (14, 10_000)])
-def test_a_first_post_has_the_limit_of_its_rules(forum: Forum, version: int, limit: int) -> None:
+def test_a_post_has_the_limit_of_its_rules(forum: Forum, version: int, limit: int) -> None:
     forum.start("ann", audience=STAFF, publishable=True)
+    forum.start("ann")
+    forum.reply("bob", "Me too.", thread_id="Q2")
     for author, command, fields in (
         ("ann", "start_thread", {"audience": CLASS}),
         ("ann", "ask", {"recipient": TUTOR}),
         ("ann", "send_personal_message", {}),
         ("ann", "edit_post", {"thread_id": "Q1"}),
+        ("ann", "reply_in_thread", {"thread_id": "Q1"}),
+        ("ann", "follow_up", {"query_id": "Q1"}),
+        ("bob", "edit_post", {"thread_id": "Q2", "post": 1}),
+        ("bob", "reply_in_thread", {"thread_id": "Q2"}),
         ("grace", "reword_question", {"query_id": "Q1"}),
     ):
         for length, reason in ((limit + 1, "INVALID_FIELD"), (limit, "")):
