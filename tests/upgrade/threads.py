@@ -109,17 +109,32 @@ class Upgrade:
         before = self._views("n3")
         self._compare(before, "n1", "has led two old nodes")
 
-        cluster.operator().transfer_leadership("n3")
+        for leader in ("n1", "n3"):  # the erasure empties their logs, so an empty node needs a snapshot
+            self._wait_for_line(leader, "erased data is purged")
         cluster.node("n2").stop()
         shutil.rmtree(cluster.config.node("n2").data)
+        cluster.operator().transfer_leadership("n1")
+        cluster.node("n2").start()
+        self._wait_for_line("n2", "snapshot refused")
+        story.write("grace", "announce", text="An old node cannot use a new snapshot.")
+
+        cluster.node("n2").stop()
+        cluster.operator().transfer_leadership("n3")
         cluster.upgrade("n2")
-        self._compare(before, "n2", "has got its data from an old leader")
+        self._wait_for_line("n2", "snapshot installed")
+        assert cluster.leader() == "n3", "the leader has changed; run the upgrade again"
+        self._compare(before, "n2", "has got a snapshot from an old leader")
 
         cluster.upgrade("n3")
         for _ in range(20):  # the new rules begin when the nodes have heard of each other's versions
             story.write("grace", "announce", text="Upgraded.")
             time.sleep(0.5)
         self._compare(before, "n3", "uses the new rules")
+
+    def _wait_for_line(self, node_id: str, words: str) -> None:
+        node = self._cluster.node(node_id)
+        failure = f"{node_id} has not logged {words!r}"
+        self._cluster.wait_for(lambda: words in node.log.read_text(), failure, WAIT_SECONDS, node)
 
     def _write_threads(self) -> None:
         self._story.with_staff()
