@@ -205,6 +205,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
         pytest.param("hw1 summary", "stats", marks=MISREAD),
         pytest.param("could I add one more week to the course", "week", marks=MISREAD),
         pytest.param("all my assignments", "assignments", marks=MISREAD),
+        pytest.param("show the progress of the class", "progress", marks=MISREAD),
         ("new quzi", "newquiz"),
         ("show me Amara's grades", "progress"),
     ],
