@@ -79,6 +79,7 @@ _PART_OF_DAY = re.compile(
 _NEXT_WEEK = re.compile(r"\b(?:next week|n(?:ä|ae)chste[rn]? woche) ?")
 _NEXT = re.compile(r"\b(?:next|(?:nächste|naechste|kommende)[nrm]?) ")
 _WEEKDAY = re.compile(rf"({_any_of(_WEEKDAYS)})(?:\. ?| |$)")
+_LAST_WEEKDAY = re.compile(rf"(?:last|letzte[nrm]?) ({_any_of(_WEEKDAYS)})\.?")
 _MONTH = rf"(?P<month_name>{_any_of(_MONTHS)})\.?"
 _DATES = [
     re.compile(form)
@@ -117,7 +118,8 @@ def read_span(words: str) -> timedelta | None:
 def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> datetime:
     """The local date and time that `words` mean at the local time `now`. `alone` is the default time.
 
-    `back`: a weekday or a date without a year is the last one, not the next one.
+    `back`: a weekday or a date without a year is the last one, not the next one. Only then are "yesterday"
+    and "last monday" dates.
 
     Raises BadValue if there are two meanings or the weekday is wrong, otherwise ValueError or OverflowError.
     """
@@ -132,7 +134,9 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
         """The first one after now, or the last one before."""
         return next(day for day in sorted(days, reverse=back) if (datetime.combine(day, at) <= now) == back)
 
-    if not is_next_week:
+    if back and (days_ago := _days_ago(day_words, now.date())):
+        day = now.date() - timedelta(days=days_ago)
+    elif not is_next_week:
         day = _day(day_words, now.date(), nearest)
         if day == now.date() and day_words.rstrip(".") in _WEEKDAYS and _NEXT.search(words):
             day += timedelta(days=7)
@@ -143,6 +147,13 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
     if lacks_time:
         raise BadValue(_("At what time? For example: {example}", example=f"{day_words} 18:00"))
     return datetime.combine(day, at)
+
+
+def _days_ago(words: str, today: date) -> int:
+    """Reads "yesterday" and "last monday", which is never today. Returns 0 for other words."""
+    if last := _LAST_WEEKDAY.fullmatch(words):
+        return (today.weekday() - _WEEKDAYS[last[1]]) % 7 or 7
+    return 1 if words in {"yesterday", "gestern"} else 0
 
 
 def days_like(typed: str) -> list[str]:
@@ -169,7 +180,7 @@ def corrected(words: str) -> str:
     return meant if meant != " ".join(typed) and is_date(meant) else ""
 
 
-def is_date(words: str) -> bool:
+def is_date(words: str, *, back: bool = False) -> bool:
     """Whether `words` have the form of a date, with or without a time."""
     if read_span(words) is not None:
         return True
@@ -177,7 +188,7 @@ def is_date(words: str) -> bool:
     if _FRACTION.fullmatch(last_word):
         return False
     try:
-        read_date(words, _SOME_TIME, END_OF_DAY)
+        read_date(words, _SOME_TIME, END_OF_DAY, back=back)
     except BadValue:
         return True
     except (ValueError, OverflowError):

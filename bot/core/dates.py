@@ -248,7 +248,7 @@ def continues_date(so_far: str, words: str) -> bool:
         return True  # The 20 of "13 Uhr 20" can be minutes or begin a text, so the date is asked for again.
     if _ZONE.fullmatch(words):
         return bool(_ENDS_WITH_TIME.search(so_far[-11:]))
-    return is_date(f"{so_far} {words}")
+    return is_date(f"{so_far} {words}", back=True)
 
 
 def _zone_name(local: datetime, zone: ZoneInfo) -> str:

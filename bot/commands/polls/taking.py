@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime, time, timedelta
+from datetime import datetime, time
 from typing import Final, TypedDict
 
 from bot import arguments
@@ -24,7 +24,7 @@ from bot.core.blocks import facts
 from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.i18n import N_, _
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply
 from bot.core.naming import People
@@ -37,7 +37,6 @@ PAGE_STUDENTS = 30
 _COMMAND = "takeattendance"
 _STUDENTS = People("students", several=True)
 _GROUPS: Final = ("present", "absent", "excused")
-_YESTERDAY = words_in_all_languages(N_("yesterday"))
 _LETTERS = {None: "n", Presence.PRESENT: "p", Presence.ABSENT: "a", Presence.EXCUSED: "e"}
 """A button has 64 bytes, and a username can take half of them."""
 _TICK = re.compile(r"(D\d{1,9}) ([npae])([pa]) (\S+)")
@@ -83,10 +82,7 @@ async def _today(chat: Chat, values: Meeting) -> str | None:
 
 def _day(calendar: Calendar) -> Arg:
     def beginning(words: str) -> datetime:
-        if words.strip().lower() in _YESTERDAY:
-            day = day_of(calendar.now(), calendar) - timedelta(days=1)
-        else:
-            day = day_of(calendar.parse_since(words), calendar)
+        day = day_of(calendar.parse_since(words), calendar)
         return datetime.combine(day, time(), calendar.zone)
 
     prompt = N_("On which day? For example today, yesterday, mon or 30 nov.")
