@@ -129,6 +129,15 @@ async def test_former_labels_press_their_buttons(run, script, result):
     assert result in await run(script, is_strict=False)
 
 
+@pytest.mark.parametrize(("opens", "confirms"), [("Message these students", "Confirm"), ("1", "1")])
+async def test_a_script_writes_to_those_who_have_not_handed_in(run, opens, confirms):
+    replies = await run(
+        f"{HANDED_IN} | /outstanding A1 | :press {opens} | Please hand in. | :press {confirms}"
+    )
+    assert "Edsger, Linus" in replies
+    assert "Sent to 2 students" in replies
+
+
 @pytest.mark.parametrize("answer", [":press 1", ":press Overwrite 17 / 20 by Grace"])
 async def test_the_answer_after_change_the_grade_releases_nothing(run, answer):
     script = f"{HANDED_IN} | /gradenext A1 | 17 | :press Change the grade of Ada | 18 | {answer}"
