@@ -3550,7 +3550,7 @@ class NewPoll(_message.Message):
     in_group: _builtins.bool
     """For a group chat: it notifies nobody, closes no other poll, gives no attendance, and stays open for the term."""
     register_id: _builtins.str
-    """Empty: the register of these students' poll in the last hour, or else the first whose `by_section` fits the poll, or else K1."""
+    """Empty: the register of these students' poll or new list in the last hour, or else the first whose `by_section` fits the poll, or else K1."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -3740,7 +3740,7 @@ Global___NewRegister: _TypeAlias = NewRegister  # noqa: Y015
 
 @_typing.final
 class Lecture(_message.Message):
-    """A meeting of the class or of one section. A list or a poll begins it, and the polls of the next ten hours belong to it."""
+    """A meeting of the class or of one section. If a list begins it, the polls of that day belong to it; if a poll does, those of the next ten hours."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -260,9 +260,12 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
 
 
 async def _correct(chat: Chat, lecture_id: str, student: str, presence: Presence) -> Reply:
-    """Without a lecture, it is for the student's latest one that counts."""
+    """Without a lecture, it is for the student's latest one that counts, but never for a visit."""
     name = await people.student_name(chat, student)
-    lectures = [await chat.lms.lecture(lecture_id)] if lecture_id else await chat.lms.lectures(student)
+    if lecture_id:
+        lectures = [await chat.lms.lecture(lecture_id)]
+    else:
+        lectures = [lecture for lecture in await chat.lms.lectures(student) if not lecture.attendees[0].guest]
     if not lectures:
         raise BadValue(_("{student} has had no meeting yet. Begin one with /takeattendance.", student=name))
     lecture = ([each for each in lectures if each.counts] or lectures)[-1]

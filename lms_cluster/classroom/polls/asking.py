@@ -96,6 +96,11 @@ def _register_for(data: lms.NewPoll, section: str, now_ms: int) -> Register:
     registers = current_registers()
     asked = Poll.select(Lecture.register).join(Lecture).where(Poll.past_term == 0, Lecture.section == section)
     latest = asked.where(Poll.closes_ms > now_ms - HOUR_MS).order_by(Poll.number.desc()).scalar()
+    if latest is None:
+        begun = Lecture.select(Lecture.register).where(
+            Lecture.past_term == 0, Lecture.section == section, Lecture.started_ms > now_ms - HOUR_MS
+        )
+        latest = begun.order_by(Lecture.number.desc()).scalar()
     continued = [row for row in registers if row.number == latest]
     fitting = [row for row in registers if row.by_section == bool(section)]
     return (continued or fitting or registers)[0]

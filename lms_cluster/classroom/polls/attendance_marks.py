@@ -59,16 +59,17 @@ def _lecture_on_day(data: lms.NewAttendanceMarks, context: ApplyContext) -> Lect
         raise invalid_field("day", "NOT_A_TIME")
     if day_ms > context.now_ms:
         raise lms_error("MEETING_IN_FUTURE")
-    is_on_day = Lecture.started_ms.between(day_ms, day_ms + DAY_MS - 1)
+    day_ends_ms = day_ms + DAY_MS
+    is_on_day = Lecture.started_ms.between(day_ms, day_ends_ms - 1)
     found: Lecture | None = lectures_of(register.number, section, context).where(is_on_day).first()
     if found:
         return found
     require_fitting_section(register, section)
     if not may_begin(context.author, section):
         raise lms_error("NOT_OWN_MEETING")
-    # A meeting of an earlier day begins at noon, so that no poll of the next morning joins it.
-    started_ms = context.now_ms if context.now_ms < day_ms + DAY_MS else day_ms + DAY_MS // 2
-    return begin_lecture(register.number, section, started_ms, context)
+    # A meeting of an earlier day begins at noon, so that most time zones show the same date.
+    started_ms = context.now_ms if context.now_ms < day_ends_ms else day_ms + DAY_MS // 2
+    return begin_lecture(register.number, section, started_ms, context, day_ends_ms)
 
 
 def _store_marks(lecture: Lecture, marks: Sequence[lms.AttendanceMark]) -> None:

@@ -71,12 +71,14 @@ def lectures_of(register: int, section: str, context: ApplyContext) -> ModelSele
 def running_lecture(register: int, section: str, context: ApplyContext) -> Lecture:
     """Begins one if there is none."""
     last: Lecture | None = lectures_of(register, section, context).first()
-    if last and context.now_ms < last.started_ms + LECTURE_MS:
+    if last and context.now_ms < (last.day_ends_ms or last.started_ms + LECTURE_MS):
         return last
     return begin_lecture(register, section, context.now_ms, context)
 
 
-def begin_lecture(register: int, section: str, started_ms: int, context: ApplyContext) -> Lecture:
+def begin_lecture(
+    register: int, section: str, started_ms: int, context: ApplyContext, day_ends_ms: int = 0
+) -> Lecture:
     last: Lecture | None = lectures_of(register, section, context).first()
     # Apply has no random numbers, but no student knows the author's session.
     digest = hashlib.sha256(context.token_sha256 + str(context.index).encode()).digest()
@@ -84,6 +86,7 @@ def begin_lecture(register: int, section: str, started_ms: int, context: ApplyCo
         section=section,
         register=register,
         started_ms=started_ms,
+        day_ends_ms=day_ends_ms,
         code=str(1000 + int.from_bytes(digest) % 9000),
         has_code=bool(last and last.has_code),
     )

@@ -50,6 +50,8 @@ class Lecture(BaseModel):
     has_code = BooleanField(default=False)
     is_left_out = BooleanField(default=False)
     register = since(13, IntegerField(default=FIRST_REGISTER))
+    day_ends_ms = since(13, BigIntegerField(default=0))
+    """If a list has begun the meeting, polls join it until then. Otherwise 0."""
 
     class Meta:
         since = 12

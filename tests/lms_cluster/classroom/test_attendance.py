@@ -119,6 +119,27 @@ def test_a_poll_finds_its_register(labs: Course) -> None:
     assert register(register_id="K3") == register() == "Seminars"
     labs.now_ms += 3 * HOUR
     assert register() == "Lectures"
+    labs.now_ms += 24 * HOUR
+    take(labs, "ann", register_id="K3")
+    assert register() == "Seminars"
+    assert register(register_id="K1") == register() == "Lectures"
+
+
+@pytest.mark.parametrize("first_hour", [16, 18])
+def test_the_polls_of_the_evening_join_the_list_of_the_morning(labs: Course, first_hour: int) -> None:
+    midnight_ms = labs.now_ms - 7 * HOUR
+    take(labs, marks=[{"student": "cem", "presence": EXCUSED}], day=at(midnight_ms))
+    for hour, student in enumerate(("ann", "bob"), start=first_hour):
+        labs.now_ms = midnight_ms + hour * HOUR
+        vote(labs, student, ask(labs), 0)
+    assert counts(labs) == {"ann": (1, 0, 0), "bob": (1, 0, 0), "cem": (0, 0, 1)}
+
+
+def test_a_poll_does_not_join_the_list_of_last_night(labs: Course) -> None:
+    take(labs, "ann", "bob", day=at(labs.now_ms - 23 * HOUR))
+    labs.now_ms += 9 * HOUR
+    vote(labs, "ann", ask(labs), 0)
+    assert counts(labs) == {"ann": (2, 0, 0), "bob": (1, 1, 0), "cem": (0, 2, 0)}
 
 
 def test_a_register_is_removed_only_without_meetings_that_count(labs: Course) -> None:
