@@ -31,7 +31,7 @@ _RENAMED = {
     "Close it|Abschließen": r"resolve:R\d+",
     "Ask to look again|Um Durchsicht bitten|Add something|Etwas hinzufügen": r"regrade:A\d+",
     "Give more time|Mehr Zeit geben": r"extend:A\d+",
-    "Message these students|Diesen Studierenden schreiben": "message:students=.+",
+    "Message these students|Diesen Studierenden schreiben": "message:(students|outstanding)=.+",
     "Look again|Noch einmal nachsehen": "status|cluster",
     "PDF": r"materials:file=yes:M\d+",
 }

@@ -100,6 +100,13 @@ class UserCalls(Calls):
         )
         return await self._list(User, lms_pb2.KIND_USER, wanted)
 
+    async def students_without_work_part(self, assignment_id: str, part: Part) -> Window[User]:
+        """Those with 0 points for missing work are among them."""
+        wanted = lms_pb2.Filter(
+            enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=True
+        )
+        return await self._window(User, lms_pb2.KIND_USER, wanted, part)
+
     async def users_with_unused_links(self) -> list[User]:
         """The users who have a valid sign-in link, but neither a password nor a session."""
         return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True))

@@ -73,6 +73,19 @@ async def test_an_excuse_says_what_it_replaces_and_is_a_draft() -> None:
         assert not any(grade.released for grade in grades)
 
 
+async def test_the_overviews_message_is_for_the_own_section_as_it_was_at_the_press() -> None:
+    async with mid_term() as course:
+        await course.play("grace: /newassignment Sketch 5 +2d Draw. | [Confirm]")
+        grace = client_of(course, "grace")
+        await grace.set_sections("the-section", ["tess", "ada", "linus"], ["Hall"])
+        sketch = next(work.id for work in await grace.assignments() if work.title == "Sketch")
+        assert "\nAda, Linus\n" in await said(
+            course, f"tess: /message outstanding={sketch} | It is due soon."
+        )
+        await course.play(f"ada: /submit {sketch} Mine. | [Hand in]")
+        assert "Sent to 2 students" in await said(course, "tess: [Send]")
+
+
 def test_a_kept_list_is_only_for_its_owner_and_ends_with_an_erasure() -> None:
     lists, students = KeptLists(), [f"student{number:03}" for number in range(500)]
     key = lists.word_for("grace", students)

@@ -23,7 +23,6 @@ from bot.core.messages import Button, Role
 from bot.core.overview import Place, Screen
 from bot.core.richtext import plain
 from bot.replies import button
-from bot.replies.student_actions import message_buttons
 from protos.shared.name_order import name_list
 
 FRESH = timedelta(seconds=30)
@@ -95,20 +94,20 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    missing = await chat.lms.students_without_work(assignment.id, with_zeros=True)
-    if not missing:
+    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
+    if not missing.total:
         return None
-    names = name_list(each.name for each in missing[:NAMES_SHOWN])
-    if others := len(missing[NAMES_SHOWN:]):
+    names = name_list(student.name for student in missing.items)
+    if others := missing.total - len(missing.items):
         names = _("{names} and {count} more", names=names, count=others)
-    may_write = chat.roles & MAY_ANNOUNCE or SECTIONS.get()
+    may_write = not assignment.past_term and (chat.roles & MAY_ANNOUNCE or SECTIONS.get())
     return Row(
         assignment.label,
-        [ngettext("{count} student", "{count} students", len(missing))],
+        [ngettext("{count} student", "{count} students", missing.total)],
         chat.calendar.when_due(assignment.due, _("was due") if assignment.past_due else _("due")),
         body=plain(names),
         button=button(assignment.label, "outstanding", assignment.id),
-        actions=message_buttons(chat, [student.username for student in missing]) if may_write else [],
+        actions=[button(_("Send a message"), "message", f"outstanding={assignment.id}")] if may_write else [],
     )
 
 

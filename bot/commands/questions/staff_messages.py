@@ -7,6 +7,7 @@ from secrets import token_hex
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.sections import chosen_sections, only_sections
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
 from bot.client import LmsError
@@ -14,7 +15,7 @@ from bot.commands.questions import router
 from bot.commands.questions.personal_threads import message_readers
 from bot.commands.questions.thread_lists import SENT, view_button
 from bot.commands.questions.threads import typed_text
-from bot.core.command import MAY_ANNOUNCE, STAFF, BadValue
+from bot.core.command import MAY_ANNOUNCE, STAFF, BadValue, ButtonOption
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.replies import button, card, saved_card
@@ -22,7 +23,20 @@ from bot.replies.student_actions import name_lines, name_or_count
 from protos.limits import POST_CHARACTERS_MAX
 
 
-class MessageArgs(TypedDict):
+class FromOverview(TypedDict):
+    outstanding: str | None
+
+
+async def _outstanding_students(chat: Chat, values: FromOverview) -> str | None:
+    """The overview is drawn after most events, so it leaves reading the whole list to its button."""
+    if not values["outstanding"]:
+        return None
+    with only_sections(await chosen_sections(chat, None)):
+        students = await chat.lms.students_without_work(values["outstanding"], with_zeros=True)
+    return ",".join(student.username for student in students) or None
+
+
+class MessageArgs(FromOverview):
     students: list[str]
     text: str
 
@@ -59,11 +73,12 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
     N_("write privately to one student or several"),
     "/message ada,linus Please come to my office hours.",
     STAFF,
-    replace(STUDENT_LIST, check=_check_recipients),
+    replace(STUDENT_LIST, check=_check_recipients, known=_outstanding_students),
     replace(
         arguments.text_arg("text", N_("What is your message?"), POST_CHARACTERS_MAX, label=N_("Message")),
         grows_on_card=True,
     ),
+    ButtonOption("outstanding", arguments.item_id("A")),
     confirm=preview_message,
     confirm_label=N_("Send"),
     label=N_("Write to students"),

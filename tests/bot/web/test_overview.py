@@ -168,7 +168,7 @@ async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -
     assert text_of(screen).startswith("Section: Lab\nNothing waits for you.\nNot handed in\n• Essay")
     assert "1 student\nEdsger" in text_of(screen)
     offered = {each["data"] for each in buttons_of(screen)}
-    assert "message:students=edsger" in offered
+    assert "message:outstanding=A1" in offered
     assert offered.isdisjoint({"newassignment", "upload", "release:A1"})
 
 
