@@ -44,6 +44,20 @@ def test_no_measured_message_copies_an_example(file: str) -> None:
     assert not copies, "remove the example or the message, whichever is newer"
 
 
+def test_no_example_copies_a_request_of_the_courses() -> None:
+    """Only those for development: a failure would show a message that is held out."""
+    messages = [
+        message
+        for path in FOLDER.glob("courses/*/development.jsonl")
+        for line in path.read_text(encoding="utf-8").splitlines()
+        for message in json.loads(line)["turns"]
+        if len(words(message)) >= OWN_WORDING
+    ]
+    assert messages
+    copies = {each: example for each in messages for example in of_commands().copied_by(each)}
+    assert not copies, "remove the example"
+
+
 def test_no_example_copies_a_long_sentence_of_a_test() -> None:
     texts = {
         node.value
