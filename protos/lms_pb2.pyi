@@ -897,7 +897,7 @@ class _CellStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_CellState.V
     CELL_STATE_GRADED: _CellState.ValueType  # 256
     """It has a score."""
     CELL_STATE_MISSED_EXAM: _CellState.ValueType  # 512
-    """Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
+    """Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
 
 class CellState(_CellState, metaclass=_CellStateEnumTypeWrapper):
     """Each is a bit."""
@@ -919,7 +919,7 @@ CELL_STATE_OUTSTANDING: CellState.ValueType  # 128
 CELL_STATE_GRADED: CellState.ValueType  # 256
 """It has a score."""
 CELL_STATE_MISSED_EXAM: CellState.ValueType  # 512
-"""Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
+"""Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
 Global___CellState: _TypeAlias = CellState  # noqa: Y015
 
 class _ConcernKind:
@@ -10565,14 +10565,15 @@ class StudentRow(_message.Message):
     """The course total; if there is none, the share of the points of all grades. Absent without a grade."""
     letter: _builtins.str
     missing: _builtins.int
-    """The number of assignments with CELL_STATE_MISSING or CELL_STATE_MISSED_EXAM, and the first ten of them."""
+    """The number of assignments with CELL_STATE_MISSING or CELL_STATE_MISSED_EXAM, and their ids: the first ten, or all in a list of one row."""
     present: _builtins.int
     absences: _builtins.int
     """Without the excused ones."""
     attendance: _builtins.int
     """`present` as a percentage of both. Absent if both are 0."""
     inactive_days: _builtins.int
-    """The days, in UTC, since the latest sign-in, own submission, answer in a quiz, attendance or first opening of a material.
+    """The days, in UTC, since the latest own submission, answer in a quiz, attendance, first opening of a material,
+    or sign-in whose session is still open.
     Questions and posts do not count, and there is no time of day, because either could show who wrote anonymously.
     """
     was_active: _builtins.bool

@@ -83,7 +83,17 @@ class Concerns:
         return lms.CONCERN_KIND_MISSED_EXAM
 
     def _has_low_total(self, student: str) -> bool:
-        total = self._records.total_percent(student)
+        """Zeros for work that is left out must not be the cause."""
+        if not self._is_low(self._records.total_percent(student)):
+            return False
+        skipped = {row.number for row in self._cells.missing(student) if row.number in self.left_out}
+        results = self._cells.results(student)
+        if skipped.isdisjoint(results):
+            return True
+        others = {number: result for number, result in results.items() if number not in skipped}
+        return self._is_low(percent_of(self._records.total_with(student, others)))
+
+    def _is_low(self, total: int | None) -> bool:
         return total is not None and total < self._low_total
 
     def _is_inactive(self, student: str) -> bool:

@@ -15,9 +15,17 @@ from lms_cluster.classroom.standing.missing_work import Duties, optional_assignm
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion
 from storage.state.models.polls import AttendanceGrading
-from storage.state.sets import values
+from storage.state.models.submissions import Submission
+from storage.state.sets import grouped, values
 
+BEYOND_GRID = (
+    lms.CELL_STATE_GRADED | lms.CELL_STATE_OUTSTANDING | lms.CELL_STATE_MISSED_EXAM | lms.CELL_STATE_HANDED_IN
+)
+"""The states that a GridCell never has."""
+ABSENT_PERCENT, ABSENT_COUNT = 10, 5
+"""If more students than both have no result in an exam, its grading may still be going on."""
 _shared_result = lru_cache(maxsize=4096)(Result)
 """Many students have the same result, and a look-up is faster than a new tuple."""
 
@@ -27,6 +35,17 @@ class Turnout(NamedTuple):
 
     done: int
     overdue: int
+
+
+def _has_all_results(exam: int, turnout: Turnout) -> bool:
+    """Whether the students without a result have probably missed the exam, and are not waiting for one."""
+    done, overdue = turnout
+    if done < overdue:
+        return False
+    if overdue <= max(ABSENT_COUNT, ABSENT_PERCENT * (done + overdue) // 100):
+        return True
+    grades = GradeVersion.select().join(Submission).where(Submission.assignment == exam)
+    return bool(grades.where(GradeVersion.released_ms.is_null(False), ~GradeVersion.excused).exists())
 
 
 class Cells:
@@ -91,7 +110,7 @@ class Cells:
             states |= lms.CELL_STATE_GRADED
         if student in self._outstanding[assignment.number]:
             states |= lms.CELL_STATE_OUTSTANDING
-            if self._is_overdue(assignment, student) and assignment.number in self._written_exams:
+            if assignment.number in self._written_exams and self._is_overdue(assignment, student):
                 states |= lms.CELL_STATE_MISSED_EXAM
         elif attempts[-1].attempt or not attempts[-1].excused:
             states |= lms.CELL_STATE_HANDED_IN
@@ -109,11 +128,16 @@ class Cells:
 
     def missing(self, student: str) -> list[Assignment]:
         """Returns the missing work and the missed exams."""
-        return [
-            row
+        return self._missing_by_student.get(student, [])
+
+    @cached_property
+    def _missing_by_student(self) -> dict[str, list[Assignment]]:
+        return grouped(
+            (student, row)
             for number, row in self.past_work.items()
-            if student in self._outstanding[number] and self._has_no_time(row, student)
-        ]
+            for student in self._outstanding[number]
+            if self._has_no_time(row, student)
+        )
 
     def turnouts(self, assignments: Sequence[Assignment]) -> dict[int, Turnout]:
         """Counts the whole class, so that what is said of a student does not depend on who else is listed."""
@@ -133,13 +157,14 @@ class Cells:
 
     @cached_property
     def _written_exams(self) -> set[int]:
-        """The exams on paper for which half of the class has a result. Until then, the others may only be
-        waiting for theirs. A student gets none, since that would tell them about drafts."""
+        """The exams on paper whose results are in. A student gets none, since that would tell of drafts."""
         if self._search.own:
             return set()
         for_attendance = set(values(AttendanceGrading.select(AttendanceGrading.assignment)))
         exams = [row for row in self._required.values() if row.on_paper and row.number not in for_attendance]
-        return {number for number, turnout in self.turnouts(exams).items() if turnout.done >= turnout.overdue}
+        return {
+            number for number, turnout in self.turnouts(exams).items() if _has_all_results(number, turnout)
+        }
 
     def _is_late(self, work: CellAttempt, assignment: Assignment, student: str) -> bool:
         """Nobody's date is before the assignment's, which is faster to compare."""

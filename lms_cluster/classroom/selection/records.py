@@ -13,7 +13,7 @@ from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.selection.activity import Activity, activity_of
-from lms_cluster.classroom.selection.cell_states import Cells
+from lms_cluster.classroom.selection.cell_states import BEYOND_GRID, Cells
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 
@@ -79,7 +79,8 @@ class Records:
 
     def has_state(self, student: str, states: int) -> bool:
         cells = self.column(self.named) if self.named else self.cells
-        return any(cells.states(row, student) & states for row in cells.assignments)
+        states_of = cells.states if states & BEYOND_GRID else cells.grid_states
+        return any(states_of(row, student) & states for row in cells.assignments)
 
     def score(self, assignment: Assignment, student: str) -> int | None:
         grade = self.column(assignment).grades.get((assignment.number, student))

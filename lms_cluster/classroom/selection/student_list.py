@@ -46,6 +46,7 @@ def _student_list(search: Search) -> lms.StudentList:
         left_out_ids=map(ids.ASSIGNMENT.id, concerns.left_out) if concerns else (),
     )
     names = shown_names(records.students)
+    named_max = MISSING_NAMED_MAX if len(records.students) > 1 else None
     for student in records.students:
         missing, attendance = records.cells.missing(student), records.attendance(student)
         result.rows.add(
@@ -55,7 +56,7 @@ def _student_list(search: Search) -> lms.StudentList:
             total=records.total_percent(student),
             letter=records.total(student).letter,
             missing=len(missing),
-            missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:MISSING_NAMED_MAX]],
+            missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:named_max]],
             present=attendance.present,
             absences=attendance.absent,
             attendance=records.attendance_percent(student),

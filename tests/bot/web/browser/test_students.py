@@ -99,6 +99,9 @@ async def test_on_a_phone_those_who_are_behind_are_one_press_away_and_get_a_sect
     await grace.check_screen("students-phone")
     await grace.view.get_by_role("searchbox").fill("eds")
     await expect(grace.view).to_contain_text("1 ticked, 1 of them not shown")
+    for count in (2, 1):
+        await grace.view.get_by_label("Tick all").tap()
+        await expect(grace.view).to_contain_text(f"{count} ticked, 1 of them not shown")
     await grace.view.get_by_role("searchbox").fill("")
     await expect(names(grace)).to_have_count(2)
     await action(grace, "Move to a section").tap()

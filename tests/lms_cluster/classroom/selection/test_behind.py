@@ -8,6 +8,7 @@ import pytest
 
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
+from protos.limits import MISSING_NAMED_MAX
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
 from tests.lms_cluster.classroom.syllabus.test_grading_rules import exam, record
 from tests.lms_cluster.classroom.test_papers import match, stack
@@ -45,6 +46,34 @@ def test_work_that_nearly_nobody_has_done_singles_nobody_out(course: Course) -> 
     assert behind(course, usernames=["bob", "cleo"]) == []
     assert selected(course, behind={}).left_out_ids == [skipped]
     assert len(selected(course, states=[lms.CELL_STATE_MISSING]).rows) == 5
+
+
+def test_zeros_for_such_work_single_nobody_out_either(course: Course) -> None:
+    homework(course, CLASS, ann=5)
+    skipped = homework(course, ["bob"])
+    course.now_ms += DAY_MS
+    for student in ("ann", *CLASS[2:]):
+        record(course, skipped, student, points=0)
+    assert behind(course) == [("ann", "low_total")]
+    assert len(selected(course, total={"below": 6_000}).rows) == 5
+
+
+@pytest.mark.parametrize("is_released", [False, True])
+def test_many_who_wait_for_their_result_have_not_missed_the_exam(course: Course, is_released: bool) -> None:
+    others = [f"student-{number}" for number in range(8)]
+    for name in others:
+        course.add(name, lms.ROLE_STUDENT)
+    midterm = course.accepted("grace", create_assignment=exam(course, -DAY_MS)).item.id
+    record(course, midterm, others[0], excused=True, release=True)
+    for student in others[1:]:
+        record(course, midterm, student, points=50)
+    assert behind(course) == []
+    if is_released:
+        course.release(midterm)
+    else:
+        record(course, midterm, "ann", points=50)
+    absent = CLASS if is_released else CLASS[1:]
+    assert behind(course) == [(student, "missed_exam") for student in absent]
 
 
 def test_a_missed_exam_is_a_reason_once_half_of_the_results_are_in(course: Course) -> None:
@@ -109,8 +138,22 @@ def test_what_staff_do_for_a_student_is_no_activity(course: Course) -> None:
     assert usernames(selected(course, was_active=True)) == list(CLASS)
 
 
+def test_a_reader_who_signs_out_stays_active(course: Course) -> None:
+    course.now_ms += 20 * DAY_MS
+    course.accepted("ann", read_material={"material_id": course.material("Raft", "A majority elects.")})
+    course.accepted("ann", end_session={})
+    assert usernames(selected(course, was_active=True, inactive_days={"below": 1})) == ["ann"]
+
+
 def test_absences_count_in_one_register_or_in_all(course: Course) -> None:
     labs = course.accepted("grace", set_register={"name": "Labs"}).item.id
     lecture(course, *CLASS[1:])
     for register, absent in (("", ["ann"]), ("K1", ["ann"]), (labs, [])):
         assert usernames(selected(course, register_id=register, absences={"above": 0})) == absent
+
+
+def test_a_single_row_names_all_missing_work(course: Course) -> None:
+    """A student's page learns from it which exams they have missed."""
+    tasks = [homework(course, []) for _ in range(MISSING_NAMED_MAX + 1)]
+    assert selected(course, usernames=["ann"]).rows[0].missing_ids == tasks
+    assert selected(course).rows[0].missing_ids == tasks[:-1]

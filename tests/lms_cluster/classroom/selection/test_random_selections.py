@@ -178,6 +178,18 @@ def random_conditions(random: Random, task: str, known: list[dict[str, Any]]) ->
     return {name: conditions[name] for name in random.sample([*conditions, "states"], random.randint(1, 3))}
 
 
+def check_users_without_work(course: Course, task: str) -> None:
+    """Filter.without_work has its own SQL. /missing reads it without those who already have a zero."""
+    outstanding = selected(course, assignment_id=task, states=[lms.CELL_STATE_OUTSTANDING]).rows
+    for with_zeros in (True, False):
+        wanted = {"enabled_role": lms.ROLE_STUDENT, "without_work": task, "with_zeros": with_zeros}
+        users = course.get("grace", lms.KIND_USER, filter=wanted).items
+        rows = [row for row in outstanding if with_zeros or not row.work.HasField("score")]
+        assert {item.id: item.user.has_more_time for item in users} == {
+            row.username: row.work.has_more_time for row in rows
+        }
+
+
 @pytest.mark.parametrize("seed", seeds(30, in_every_run=2))
 def test_a_selection_agrees_with_a_plain_calculation(course: Course, seed: int) -> None:
     random = Random(seed)
@@ -216,3 +228,5 @@ def test_a_selection_agrees_with_a_plain_calculation(course: Course, seed: int) 
         assert [row.username for row in grid.items[0].grade_grid.students] == usernames(found)
         sizes.add(len(expected))
     assert len(sizes) > 5
+    for task in POINTS:
+        check_users_without_work(course, task)

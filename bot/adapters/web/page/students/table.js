@@ -39,7 +39,7 @@ export function Table({ view: { columns, rows } }) {
           <td class="student-tick">
             <label>
               <input type="checkbox" aria-label=${_("Tick all")} checked=${areAllTicked} indeterminate=${tickedCount > 0 && !areAllTicked}
-                onClick=${() => roster.set({ ticked: new Set(areAllTicked ? [] : shownStudents()) })} />
+                onClick=${() => setTicks(shownStudents(), !areAllTicked)} />
             </label>
           </td>
           ${[{ title: _("Name"), sortBy: "name", isNumber: false }, ...columns].map(head)}
@@ -89,13 +89,21 @@ function toggle(username, isRange) {
   const shown = shownStudents();
   const here = shown.indexOf(username);
   const start = isRange && shown.includes(lastTicked) ? shown.indexOf(lastTicked) : here;
-  const ticked = new Set(roster.state.ticked);
-  const wasTicked = ticked.has(username);
-  for (const student of shown.slice(Math.min(start, here), Math.max(start, here) + 1)) {
-    if (wasTicked) ticked.delete(student);
-    else ticked.add(student);
-  }
   lastTicked = username;
+  setTicks(shown.slice(Math.min(start, here), Math.max(start, here) + 1), !roster.state.ticked.has(username));
+}
+
+/**
+ * Other ticks stay, also those that a search hides.
+ * @param {string[]} students
+ * @param {boolean} isTicked
+ */
+function setTicks(students, isTicked) {
+  const ticked = new Set(roster.state.ticked);
+  for (const student of students) {
+    if (isTicked) ticked.add(student);
+    else ticked.delete(student);
+  }
   roster.set({ ticked });
 }
 
