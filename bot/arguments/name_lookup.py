@@ -25,6 +25,7 @@ from protos.shared.name_search import Fit, fit
 from protos.shared.person_names import Match, candidates, people_called, person_fit
 
 NAME_WORDS_MAX = 10
+AND = re.compile(r" (?:and|und|&) ")
 _WORD_IN_LIST = re.compile(r'[^\s,;+"“”„]+')
 _WITHIN_NAME = re.compile(r"[^\S\n]*,?[^\S\n]*")
 
@@ -199,8 +200,20 @@ class NameLookup:
         if len(labels) > 1:
             raise UnclearName(replace(_question(arg, username, labels), before=before, after=after))
 
+    async def _listed_names(self, people: People, text: str) -> list[str]:
+        """Divides at commas, and at an "and" that is not within a name, such as that of a section."""
+        names: list[str] = []
+        for part in text.split(","):
+            divided = AND.split(part)
+            if len(divided) > 1 and len(names) <= CHOSEN_STUDENTS_MAX:
+                if divided[0].strip() and (await self.match(people, part.strip())).fit >= Fit.WORDS:
+                    divided = [part]
+                await asyncio.sleep(0)  # a long list must not hold up other chats
+            names += [name.strip() for name in divided if name.strip()]
+        return names
+
     async def _with_commas(self, arg: Arg, people: People, text: str) -> str:
-        names = [name.strip() for name in text.removesuffix(":").split(",") if name.strip()]
+        names = await self._listed_names(people, text.removesuffix(":"))
         if len(names) < 2:
             return await self._person(arg, people, "".join(names))
         if len(names) > CHOSEN_STUDENTS_MAX:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from itertools import islice
 
 from bot import arguments
-from bot.arguments.name_lookup import NAME_WORDS_MAX, NameLookup, item_letter
+from bot.arguments.name_lookup import AND, NAME_WORDS_MAX, NameLookup, item_letter
 from bot.arguments.titles import QUOTED, items_called, with_titles
 from bot.chat import Chat
 from bot.client import LmsError
@@ -29,7 +29,7 @@ _AS_TYPED = Spelling(is_common=lambda word: False, resembles=lambda typed, word:
 _BESIDE_NAMES = words_of("the my for der die das mein meine fuer")
 _WORD = re.compile(r"\S+")
 _OPTION = re.compile(r"[a-z_]+=")
-_BEFORE_NEXT_NAME = re.compile(r"(?P<name>[^,:=\n]{1,200}+), *+(?P<next>[^\s,:]++)")
+_BEFORE_NEXT_NAME = re.compile(rf"(?P<name>[^,:=\n]{{1,200}}?)(?:,?{AND.pattern}|,) *+(?P<next>[^\s,:]++)")
 _LIST_WORDS_MAX = 500
 
 
@@ -257,19 +257,20 @@ class _Line:
         self._body = lines[await self._end_of_name(arg, people, cuts, valid) if cuts[1:] else cuts[0]]
 
     async def _start_of_last_name(self, people: People, start: int) -> int:
-        """A comma continues a list if it is between two people: not in "Lee, Ann" or "Mei, please come"."""
+        """A comma or "and" continues a list between two people: not in "Lee, Ann" or "Mei, please come"."""
 
         async def is_name(words: str) -> bool:
             return (await self._lookup.match(people, words)).fit >= Fit.WORDS
 
-        while listed := _BEFORE_NEXT_NAME.match(self._body, start):
+        position = start
+        while listed := _BEFORE_NEXT_NAME.match(self._body, position):
             name, following = listed["name"], listed["next"]
             is_tight = listed.start("next") == listed.end("name") + 1 and " " not in name
             if not is_tight and not (await is_name(name) and await is_name(following)):
                 break
-            if not is_tight and await is_name(f"{name}, {following}"):
-                break
-            start = listed.start("next")
+            position = listed.start("next")
+            if is_tight or not await is_name(listed[0]):
+                start = position
             await asyncio.sleep(0)  # a long list must not hold up other chats
         return start
 

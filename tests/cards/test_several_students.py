@@ -31,6 +31,9 @@ async def test_commas_divide_names_but_not_a_family_name_from_its_first_name() -
             ("ada,linus", "\nAda, Linus\n"),
             ("Ann Lee, Mei Chen, ada", "\nAda, Mei Chen, Ann Lee\n"),
             ("ada, Lee, Ann", "\nAda, Ann Lee\n"),
+            ("ada and linus", "\nAda, Linus\n"),
+            ("Ann Lee, Mei Chen, and ada", "\nAda, Mei Chen, Ann Lee\n"),
+            ("Lee, Ann und ada & Mei Chen", "\nAda, Mei Chen, Ann Lee\n"),
         ):
             for line in (
                 f"/extend Diary {typed} 2026-11-20 12:00",
@@ -42,6 +45,14 @@ async def test_commas_divide_names_but_not_a_family_name_from_its_first_name() -
                 assert (" students" in card) == ("," in expected), line
                 assert course.button("grace", "confirm:")
         assert "\nAda, Linus, Mei Wu\n" in await said(course, "grace: /excuse A7 ada, Mei, linus | [Mei Wu]")
+
+
+async def test_and_can_be_in_the_name_of_a_section() -> None:
+    async with mid_term() as course:
+        moved = await said(course, "grace: /move ada and linus Bits and Bytes | [Confirm]")
+        assert "Moved 2 students to Bits and Bytes" in moved
+        assert "Bits and Bytes" in await said(course, "grace: /extend Diary Bits and Bytes 2026-11-20 12:00")
+        assert course.button("grace", "confirm:")
 
 
 async def test_an_extension_names_team_members_shortens_no_date_and_grants_requests() -> None:
@@ -105,6 +116,10 @@ async def test_a_message_loses_no_word_to_its_recipients() -> None:
             ("ada Hello, Linus waits", "ada", "Hello, Linus waits"),
             ("Dora: Dahl is on my list", "dora", "Dahl is on my list"),
             ("Ada, Dora Dahl Come at 10:15", "ada,dora", "Come at 10:15"),
+            ("ada and linus Come and see Dora", "ada,linus", "Come and see Dora"),
+            ("Ada and Dora Dahl: and Linus?", "ada,dora", "and Linus?"),
+            ("ada and bring the book", "ada", "and bring the book"),
+            ("ada You and Linus are next", "ada", "You and Linus are next"),
         ):
             await course.play(f"grace: /message {typed}")
             assert course.store.load("grace").dialog.words == {"students": students, "text": text}
