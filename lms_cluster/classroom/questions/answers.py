@@ -71,7 +71,9 @@ def _answer_gap(thread: Thread, data: lms.NewReply, context: ApplyContext) -> No
     )
     given = _new_answer(thread, data, context)
     if data.endorse:
-        if thread.private and not data.gap.wording:
+        # A new wording can stand for a student's private question, but not for a message of the staff.
+        may_be_reworded = thread.question.author_id == thread.asker_id
+        if thread.private and not (data.gap.wording and may_be_reworded):
             raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(thread.number))
         wording = data.gap.wording or thread.faq_wording
         require_public(wording, [thread, *others])

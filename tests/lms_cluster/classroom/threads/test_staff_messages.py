@@ -67,3 +67,28 @@ def test_assistants_need_permissions_and_a_refusal_stores_nothing(forum) -> None
     assert forum.listed("ann") == []
     course.accepted("grace", change_staff={"username": "tom", "allow": [lms.PERMISSION_ANNOUNCEMENTS]})
     assert course.accepted("tom", message_students=message("cem")).item.id == "Q1"
+
+
+@pytest.mark.parametrize("author", ["grace", "tom"])
+def test_no_call_brings_the_thread_into_the_faq(forum, author) -> None:
+    course, wording = forum.course, "Why does a quorum need a majority?"
+    course.accepted(author, message_students=message("ann"))
+    forum.reply("ann", "I was ill.")
+    forum.reply(author, "Get well.")
+    reply = {"thread_id": "Q1", "text": "Get well.", "endorse": True}
+    answer = {"query_id": "Q1", "text": "Get well.", "publish": True}
+    for staff in (author, "alan"):
+        for write in (
+            {"reply_in_thread": reply},
+            {"reply_in_thread": {**reply, "corrects_tutor": True}},
+            {"moderate_thread": {"thread_id": "Q1", "action": "MODERATION_PUBLISH"}},
+            {"moderate_thread": {"thread_id": "Q1", "action": "MODERATION_ENDORSE", "post": 2}},
+            {"reword_question": {"query_id": "Q1", "text": wording, "publish": True}},
+            {"answer": answer},
+            {"reply_in_thread": {**reply, "gap": {"wording": wording}}},
+            {"answer": {**answer, "wording": wording}},
+        ):
+            assert course.outcome(staff, **write).HasField("refused"), write
+    assert course.ids("bob", lms.KIND_FAQ) == forum.listed("bob") == forum.quotable() == []
+    for kind in (lms.KIND_THREAD, lms.KIND_QUERY, lms.KIND_FAQ_ENTRY):
+        assert course.refusal("bob", kind, id="Q1").reason == "NO_SUCH_ITEM"
