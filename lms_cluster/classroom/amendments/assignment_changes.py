@@ -42,12 +42,18 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.points import points_text, rubric_of
+from lms_cluster.classroom.polls.corrected_keys import correct_poll_keys
 from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_order import move_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes.moved_draws import move_draws
 from lms_cluster.classroom.quizzes.quiz_grades import regrade_quiz
-from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION, FAIR_POINTS_VERSION, MARKS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    CORRECTIONS_VERSION,
+    FAIR_POINTS_VERSION,
+    MARKS_VERSION,
+    POLL_KEYS_VERSION,
+)
 from lms_cluster.classroom.standing.grade_versions import EARNED, IS_SCORE_OF_GRADE, LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.times import instant_ms
@@ -126,6 +132,8 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
             # If answers have moved, `old_quiz` also has the new place of a reworded question.
             move_comments(assignment, before.quiz, after.quiz if old_quiz == before.quiz else old_quiz)
         move_draws(old, before.quiz, after.quiz, version, context)
+        if context.version >= POLL_KEYS_VERSION:
+            correct_poll_keys(assignment, after.quiz, context)
     effects = rescoring.follow(assignment, context) if rescoring else lms.AssignmentEffects()
     rescored = rescoring.submissions if rescoring else set()
     quiz_grades = (

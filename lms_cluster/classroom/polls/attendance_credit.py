@@ -9,7 +9,7 @@ from math import lcm
 from peewee import fn
 
 from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE
-from lms_cluster.classroom.quiz_content.quiz_questions import is_right
+from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer, is_right
 from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from protos import lms_pb2 as lms
 from storage.state.models.attempts import Attempt, Entry
@@ -67,7 +67,7 @@ def _graded_polls(lectures: list[int]) -> dict[int, Poll]:
     has_votes = fn.EXISTS(Entry.select(Entry.poll).where(Entry.poll == Poll.number))
     rounds = Poll.select().where(among(Poll.lecture, lectures), Poll.is_graded, has_votes)
     last = {(poll.lecture_id, bytes(poll.content)): poll for poll in rounds.order_by(Poll.number)}
-    return {poll.number: poll for poll in last.values()}
+    return {poll.number: poll for poll in last.values() if has_right_answer(poll.question)}
 
 
 def _right_answers(polls: dict[int, Poll]) -> Counter[tuple[str, int | None]]:
