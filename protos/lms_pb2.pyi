@@ -6462,7 +6462,9 @@ class Progress(_message.Message):
 
     @_builtins.property
     def missing(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalPart]:
-        """Missing work that `total`, or else `points_max`, leaves out because it has no released grade. Only in a request for one student."""
+        """Missing work that `total`, or else `points_max`, leaves out because it has no released grade. Only in a request for one student.
+        Staff also get the exams with CELL_STATE_MISSED_EXAM. Their TotalPart.missing is false, as it is for the student.
+        """
 
     @_builtins.property
     def total_with_missing(self) -> Global___CourseTotal:
@@ -10463,7 +10465,7 @@ class BehindLimits(_message.Message):
     BELOW_PERCENT_FIELD_NUMBER: _builtins.int
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     below_percent: _builtins.int
-    """A total below this whole percentage is low. Absent: 60."""
+    """A total below this whole percentage is low. Absent: 60, or less in a class where such totals are ordinary."""
     quiet_days: _builtins.int
     """So many days without activity are too many. 0: 14."""
     def __init__(
@@ -10495,6 +10497,7 @@ class StudentList(_message.Message):
     ASSIGNMENTS_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_FIELD_NUMBER: _builtins.int
     LEFT_OUT_IDS_FIELD_NUMBER: _builtins.int
+    BEHIND_FIELD_NUMBER: _builtins.int
     class_size: _builtins.int
     """The number of students in the class, or in `Filter.sections`. 1 for a student."""
     average_total: _builtins.int
@@ -10514,6 +10517,10 @@ class StudentList(_message.Message):
     def left_out_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With Selection.behind: the work that is no reason, because nearly nobody has done it."""
 
+    @_builtins.property
+    def behind(self) -> Global___BehindLimits:
+        """With Selection.behind: the limits that were applied."""
+
     def __init__(
         self,
         *,
@@ -10524,10 +10531,11 @@ class StudentList(_message.Message):
         assignments: _abc.Iterable[Global___GridColumn] | None = ...,
         assignment: Global___GridColumn | None = ...,
         left_out_ids: _abc.Iterable[_builtins.str] | None = ...,
+        behind: Global___BehindLimits | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "average_score", b"average_score", "average_total", b"average_total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "average_score", b"average_score", "average_total", b"average_total", "behind", b"behind"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "assignments", b"assignments", "average_score", b"average_score", "average_total", b"average_total", "class_size", b"class_size", "left_out_ids", b"left_out_ids", "rows", b"rows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "assignments", b"assignments", "average_score", b"average_score", "average_total", b"average_total", "behind", b"behind", "class_size", b"class_size", "left_out_ids", b"left_out_ids", "rows", b"rows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__average_score: _TypeAlias = _typing.Literal["average_score"]  # noqa: Y015
     _WhichOneofArgType__average_score: _TypeAlias = _typing.Literal["_average_score", b"_average_score"]  # noqa: Y015

@@ -1819,6 +1819,7 @@ class StudentList:
     assignments: tuple[GridColumn, ...] = ()
     assignment: GridColumn | None = None
     left_out_ids: tuple[str, ...] = ()
+    behind: BehindLimits | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

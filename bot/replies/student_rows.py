@@ -9,7 +9,7 @@ from bot.arguments.selection import STATES
 from bot.client import Concern, ConcernKind, StudentList, StudentRow, StudentWork
 from bot.core import phrases
 from bot.core.blocks import Badge, Row
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _, ngettext, percentage
 from bot.replies import button
 
 TITLES_SHOWN = 3
@@ -97,7 +97,22 @@ def _reason(concern: Concern, student: StudentRow, found: StudentList) -> str:
             return absences(student)
 
 
-def left_out_work(found: StudentList) -> list[str]:
+def behind_notes(found: StudentList) -> list[str]:
+    """Says what counted as falling behind, if the list was selected by that."""
+    if not (limits := found.behind):
+        return []
+    rule = ngettext(
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
+        "without activity.",
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} days "
+        "without activity.",
+        limits.quiet_days,
+        percent=percentage(limits.below_percent or 0),
+    )
+    return [rule, *_left_out_work(found)]
+
+
+def _left_out_work(found: StudentList) -> list[str]:
     titles = _titles(found.left_out_ids, len(found.left_out_ids), found)
     return (
         [_("Not counted, because few students have handed it in: {titles}", titles=titles)] if titles else []

@@ -82,10 +82,13 @@ def missing_work(progress: Progress) -> list[str]:
         maximum = progress.maximum + sum(part.maximum for part in progress.missing)
         total = f"{out_of(score, maximum)} ({_percent_of(score, maximum)})"
     titles = phrases.item_labels([part.assignment_id for part in progress.missing])
-    return [
+    lines = [
         _("Missing work, not counted yet: {assignments}", assignments=titles),
         _("Total if it stays missing: {total}", total=total),
     ]
+    if not all(part.missing for part in progress.missing):
+        lines.append(_("The student's own figures leave out a missed exam until you release 0 points."))
+    return lines
 
 
 def total_details(progress: Progress) -> list[Content]:

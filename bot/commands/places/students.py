@@ -81,9 +81,10 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
         for student in found.rows
     ]
     is_everybody = rows and len(rows) == found.class_size
+    about_totals = [] if found.average_total is None else [_("Totals count only graded work")]
     return StudentTable(
         ngettext("{count} student", "{count} students", len(rows)) if is_everybody else headline(found),
-        [*student_rows.averages(found), *student_rows.left_out_work(found)],
+        [*student_rows.averages(found), *about_totals, *student_rows.behind_notes(found)],
         list(columns),
         rows,
         applied.conditions,

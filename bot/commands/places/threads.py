@@ -37,6 +37,7 @@ from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
+from bot.replies import button
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 MEMBERS = STUDENTS | STAFF
@@ -182,6 +183,8 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
     rows = await threads.command_buttons(chat, thread)
     buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
+    if is_staff and query and query.student:
+        buttons.append(button(_("Page of {name}", name=query.pseudonym), "progress", query.student))
     entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
         thread_lists.title_of(thread),

@@ -14,12 +14,12 @@ from bot.commands.students import router
 from bot.commands.students.students import in_table
 from bot.core.blocks import Listing
 from bot.core.command import STAFF, Option
-from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows
 from bot.replies.people_lists import nobody_matches
 from bot.replies.student_exports import list_buttons
-from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
+from protos.limits import QUIET_DAYS
 
 
 class BehindArgs(TypedDict):
@@ -37,7 +37,9 @@ class BehindArgs(TypedDict):
     STAFF,
     SECTION,
     Option(
-        "below", N_("Below which percentage is a total low? 60 by default."), parse=assignment_rules.percent
+        "below",
+        N_("Below which percentage is a total low? By default 60, or less if many are below that."),
+        parse=assignment_rules.percent,
     ),
     arguments.number_option(
         "quiet", N_("How many days without activity are too many? 14 by default."), 1, DAYS_MAX
@@ -49,20 +51,11 @@ class BehindArgs(TypedDict):
 )
 @by_section("behind")
 async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
-    below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
-    limits = BehindLimits(below_percent=below, quiet_days=values["quiet"] or QUIET_DAYS)
+    limits = BehindLimits(below_percent=values["below"], quiet_days=values["quiet"] or QUIET_DAYS)
     words = values["search"] or ""
     selection = Selection(behind=limits, words=words)
     found = await chat.lms.select_students(selection)
-    rule = ngettext(
-        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
-        "without activity.",
-        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} days "
-        "without activity.",
-        limits.quiet_days,
-        percent=percentage(below),
-    )
-    notes = [rule, *student_rows.left_out_work(found)]
+    notes = student_rows.behind_notes(found)
     if not found.rows and not words:
         return card(_("Nobody is falling behind."), *notes, buttons=[button(_("Gradebook"), "gradebook")])
     options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]

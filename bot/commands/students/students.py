@@ -64,7 +64,7 @@ async def _list(chat: Chat, values: StudentsArgs) -> Reply:
         *student_rows.averages(found),
         *shown.name_search(search, *_in_button(chat, typed)),
         Listing([_row(student, found, chosen.selection) for student in shown.items]),
-        *student_rows.left_out_work(found),
+        *student_rows.behind_notes(found),
         buttons=actions or [button(_("Students"), "students")],
     )
     return in_table(reply, typed_conditions(values))

@@ -1,6 +1,7 @@
 """What a student's course total consists of, what it leaves out, and which scores they need for a goal.
 
 The answers use only what the student can read: released grades, and the points and dates of assignments.
+Only the missing work differs for staff: it includes missed exams.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.gradebook.cell_states import Cells
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
 from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.letters import letter_for
@@ -29,7 +31,9 @@ def explain_total(
     """Fills only the missing work, and the answer to a question about the total. `released` has the student's
     grades, by assignment number."""
     parts = _parts(totals, student, released, search)
-    missing = [part for part in parts if part.missing and part.maximum and not part.HasField("earned")]
+    ungraded = [part for part in parts if part.maximum and _number(part.assignment_id) not in released]
+    exams = _missed_exams(ungraded, student, search)
+    missing = [part for part in ungraded if part.missing or _number(part.assignment_id) in exams]
     zeros = {_number(part.assignment_id): Result(0, 0, part.maximum, excused=False) for part in missing}
     has_question = totals.groups and search.filter.HasField("total_question")
     return lms.Progress(
@@ -38,6 +42,15 @@ def explain_total(
         parts=parts if has_question else (),
         needed=_needed(totals, parts, released, search.filter.total_question) if has_question else None,
     )
+
+
+def _missed_exams(parts: Sequence[lms.TotalPart], student: str, search: Search) -> set[int]:
+    """A student gets none, since that would tell of unreleased results."""
+    if search.own:
+        return set()
+    numbers = {_number(part.assignment_id) for part in parts}
+    exams = [row for row in Assignment.select().where(Assignment.on_paper) if row.number in numbers]
+    return {row.number for row in Cells(exams, [student], search).missing(student)} if exams else set()
 
 
 def _parts(

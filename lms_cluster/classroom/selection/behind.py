@@ -18,6 +18,8 @@ FEW_PERCENT = 30
 """What less than this share of the class has done singles nobody out."""
 MUCH_MISSING_PERCENT = 20
 """From this share of the past work, missing work is a reason by itself."""
+ORDINARY_PERCENT, ORDINARY_COUNT = 20, 5
+"""If more students than both are below LOW_TOTAL_PERCENT, such a total is ordinary in their class."""
 
 
 def _are_few(count: int, everybody: int) -> bool:
@@ -27,13 +29,14 @@ def _are_few(count: int, everybody: int) -> bool:
 class Concerns:
     def __init__(self, records: Records, limits: lms.BehindLimits) -> None:
         self._records, self._cells = records, records.cells
-        low_percent = limits.below_percent if limits.HasField("below_percent") else LOW_TOTAL_PERCENT
-        self._low_total, self._quiet_days = 100 * low_percent, limits.quiet_days or QUIET_DAYS
         turnouts = self._cells.turnouts(list(self._cells.past_work.values()))
         self.left_out = [
             number for number, (done, overdue) in turnouts.items() if _are_few(done, done + overdue)
         ]
         """The numbers of the assignments that nearly nobody has done."""
+        low_percent = limits.below_percent if limits.HasField("below_percent") else self._low_for_class()
+        self._low_total, self._quiet_days = 100 * low_percent, limits.quiet_days or QUIET_DAYS
+        self.limits = lms.BehindLimits(below_percent=low_percent, quiet_days=self._quiet_days)
 
     def is_behind(self, student: str) -> bool:
         missing, total = self._missing(student), self._records.total_percent(student)
@@ -83,18 +86,37 @@ class Concerns:
         return lms.CONCERN_KIND_MISSED_EXAM
 
     def _has_low_total(self, student: str) -> bool:
-        """Zeros for work that is left out must not be the cause."""
-        if not self._is_low(self._records.total_percent(student)):
-            return False
-        skipped = {row.number for row in self._cells.missing(student) if row.number in self.left_out}
-        results = self._cells.results(student)
-        if skipped.isdisjoint(results):
-            return True
-        others = {number: result for number, result in results.items() if number not in skipped}
-        return self._is_low(percent_of(self._records.total_with(student, others)))
-
-    def _is_low(self, total: int | None) -> bool:
+        total = self._compared_total(self._records, student)
         return total is not None and total < self._low_total
+
+    def _compared_total(self, records: Records, student: str) -> int | None:
+        """Zeros for work that is left out must not lower it."""
+        total, cells = records.total_percent(student), records.cells
+        if total is None or not self.left_out:
+            return total
+        skipped = {row.number for row in cells.missing(student) if row.number in self.left_out}
+        results = cells.results(student)
+        if skipped.isdisjoint(results):
+            return total
+        others = {number: result for number, result in results.items() if number not in skipped}
+        without_zeros = percent_of(records.total_with(student, others))
+        return None if without_zeros is None else max(total, without_zeros)
+
+    def _low_for_class(self) -> int:
+        """Returns the usual percentage, or two thirds of the class's median if many are below the usual."""
+        listed = self._records
+        others = sorted(set(values(class_list(listed.past_term))).difference(listed.students))
+        totals = sorted(
+            total
+            for records in (listed, Records(others, listed.search, listed.past_term))
+            for student in records.students
+            if (total := self._compared_total(records, student)) is not None
+        )
+        low_count = sum(total < 100 * LOW_TOTAL_PERCENT for total in totals)
+        if low_count <= max(ORDINARY_COUNT, ORDINARY_PERCENT * len(totals) // 100):
+            return LOW_TOTAL_PERCENT
+        median_percent = totals[len(totals) // 2] // 100
+        return min(LOW_TOTAL_PERCENT, 2 * median_percent // 3)
 
     def _is_inactive(self, student: str) -> bool:
         return self._records.inactive_days(student) >= self._quiet_days and self._is_class_active

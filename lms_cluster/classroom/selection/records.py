@@ -7,13 +7,13 @@ from functools import cached_property
 
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import extended_dates
+from lms_cluster.classroom.gradebook.cell_states import BEYOND_GRID, Cells
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.selection.activity import Activity, activity_of
-from lms_cluster.classroom.selection.cell_states import BEYOND_GRID, Cells
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 

@@ -44,6 +44,7 @@ def _student_list(search: Search) -> lms.StudentList:
         assignments=map(column_of, records.assignments),
         assignment=column_of(records.named) if records.named else None,
         left_out_ids=map(ids.ASSIGNMENT.id, concerns.left_out) if concerns else (),
+        behind=concerns.limits if concerns else None,
     )
     names = shown_names(records.students)
     named_max = MISSING_NAMED_MAX if len(records.students) > 1 else None

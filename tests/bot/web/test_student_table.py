@@ -149,3 +149,26 @@ async def test_a_student_has_their_work_and_attendance_in_the_page_and_in_the_ch
     for words in ("4 / 20", "to grade", "extended until", "absent: 1", "Falling behind: total 20%"):
         assert words in text_of(card)
     assert primary["data"] in [button["data"] for button in buttons_of(card)]
+
+
+async def test_the_table_says_what_a_total_counts_and_which_is_low(room, course) -> None:
+    grace = await room.open("grace")
+    assert (await table(grace))["notes"][-1] == "Totals count only graded work"
+    assert "a total below 60%" in (await table(grace, behind="yes"))["notes"][-1]
+
+
+async def test_only_a_named_private_thread_leads_staff_to_the_page_of_its_student(room) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+
+    async def links(reader: Page, thread: str) -> dict[str, str]:
+        buttons = (await result(reader, "thread", thread=thread))["buttons"]
+        return {button["label"]: button["data"] for button in buttons if "progress" in button["data"]}
+
+    for audience, expected in (
+        ("instructors", {"Page of Ada": "progress:ada"}),
+        ("staff", {}),
+        ("class", {}),
+    ):
+        started = await result(ada, "start_thread", text=f"A question for the {audience}.", audience=audience)
+        assert await links(grace, started["thread"]) == expected
+        assert not await links(ada, started["thread"])

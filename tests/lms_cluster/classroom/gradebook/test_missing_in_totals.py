@@ -9,6 +9,7 @@ import pytest
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.gradebook.test_total_questions import ask, give, random_course
+from tests.lms_cluster.classroom.selection.reading import selected
 from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
 from tests.lms_cluster.course import Course, at
 
@@ -56,7 +57,12 @@ def test_all_views_agree_on_the_missing_work(course: Course, has_weights: bool) 
         group = {"name": "All", "weight": 100, "assignment_ids": tasks}
         course.accepted("grace", set_grade_weights={"groups": [group]})
     course.now_ms += 2 * DAY_MS
-    assert missing(course) == missing(course, "grace") == [absent]
+    assert missing(course) == [absent], "Bob's draft must not show"
+    (selected_row,) = selected(course, usernames=["ann"]).rows
+    assert missing(course, "grace") == selected_row.missing_ids == [absent, on_paper]
+    if has_weights:
+        assert progress(course).total_with_missing.percent_hundredths == 2500
+        assert progress(course, "grace").total_with_missing.percent_hundredths == 1667
     listed = course.get("ann", lms.KIND_ASSIGNMENT).items
     assert [item.id for item in listed if item.assignment.duty == lms.DUTY_MISSING] == [absent]
     (row,) = course.get("grace", lms.KIND_GRADE_GRID, filter={"people": ["ann"]}).items[0].grade_grid.rows

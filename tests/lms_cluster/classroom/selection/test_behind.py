@@ -157,3 +157,10 @@ def test_a_single_row_names_all_missing_work(course: Course) -> None:
     tasks = [homework(course, []) for _ in range(MISSING_NAMED_MAX + 1)]
     assert selected(course, usernames=["ann"]).rows[0].missing_ids == tasks
     assert selected(course).rows[0].missing_ids == tasks[:-1]
+
+
+def test_a_total_that_is_ordinary_in_the_class_singles_nobody_out(course: Course) -> None:
+    homework(course, CLASS, ann=3, bob=9, cleo=10, dan=11, eve=11, finn=11)
+    assert behind(course) == behind(course, usernames=["ann", "bob"]) == [("ann", "low_total")]
+    assert selected(course, behind={}).behind.below_percent == 36
+    assert len(selected(course, behind={"below_percent": 60}).rows) == len(CLASS)
