@@ -36,6 +36,7 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, Text, code, italic, lines, quote
 from bot.replies import PAGE_ITEMS, button, card, in_rows, paginate
+from bot.replies.unfenced_code import prose_and_code
 from protos.shared import fences
 
 Buttons = tuple[tuple[Button, ...], ...]
@@ -70,15 +71,13 @@ def reply_call(role: Role, thread_id: str) -> str:
 def typed_text(text: str) -> Text:
     """A post, with its blocks of code. Nothing else in it is markup."""
     blocks = (each for each in fences.typed_blocks(text) if "\n" in text[each.start : each.end])
-    return lines(
-        *(
-            quote(part.strip("\n"))
-            if isinstance(part, str)
-            else code(part.body.removesuffix("\n"), part.info)
-            for part in fences.split(text, blocks)
-            if not isinstance(part, str) or part.strip()
-        )
-    )
+    parts: list[Text] = []
+    for part in fences.split(text, blocks):
+        if isinstance(part, str):
+            parts.extend(prose_and_code(part))
+        else:
+            parts.append(code(part.body.removesuffix("\n"), part.info))
+    return lines(*parts)
 
 
 def author_of(post: ThreadPost) -> str:
