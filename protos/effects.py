@@ -34,6 +34,10 @@ LISTED: Mapping[str, str] = {
     ),
     "KEEPS_ATTENDANCE_GRADES": "These grades were entered by hand, and stay as they are: {students}.",
     "GRADES_ATTENDANCE": "Students who get a new draft grade: {count}.",
+    "EXCUSES_ATTENDANCE": (
+        "Of these, excused instead of graded: {count}. No attendance was taken for their section, or they "
+        "were excused from every meeting."
+    ),
     "REPLACES_PAPER": "{student} has a paper already. That one loses its student, and keeps its marks.",
     "TAKES_PAPER_BACK": (
         "{student} may have seen the paper and its grade, and loses both. Release the grade again for the "

@@ -44,6 +44,10 @@ async def find_register(chat: Chat, words: str) -> Register:
     )
 
 
+async def is_unused_poll_share(chat: Chat, percent: str) -> bool:
+    return percent in {"", "0"} and await chat.lms.latest_poll() is None
+
+
 async def _choices(chat: Chat, values: object) -> list[Choice]:
     return [Choice(register.id, register_name(register)) for register in await chat.lms.registers()]
 

@@ -255,6 +255,8 @@ class Arg:
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
     is_prominent: bool = False
     """The form for a new item shows this option without "More options"."""
+    is_unused: Callable[[Conversation[Any], str], Awaitable[bool]] | None = None
+    """Whether the course has no use yet for the field with this value. Then it is under "More options"."""
     preset: str = ""
     """The value with which its field begins."""
     inherited: Callable[[Conversation[Any]], Awaitable[str]] | None = None

@@ -318,13 +318,17 @@ class Forms:
             choices = [*choices, Choice(value, value if error else reference(value))]
         rows = (present.rows if present else {}).get(arg.name, arg.declared_input.rows)
         by_row = rejected.rows if rejected else {}
+        is_rare = not (_is_basic(arg, present) or value or stored or error or arg.name in given)
+        if arg.is_unused and not (is_rare or error):
+            with suppress(LmsError):
+                is_rare = await arg.is_unused(self._conversation, value)
         return Field(
             name=arg.name,
             label=str(arg.label),
             kind=kind,
             hint=_hint(arg, kind, stored),
             required=arg.required,
-            is_rare=not (_is_basic(arg, present) or value or stored or error or arg.name in given),
+            is_rare=is_rare,
             value="" if arg.files else value,
             present="" if arg.files else stored,
             none=arg.none_word,

@@ -74,7 +74,9 @@ async def name_of(conversation: ChatConversation, command: Command, words: Mappi
     """Returns a name such as "Regrade request for Retry lab", with references for the titles."""
     if subject := await subject_of(conversation, command, words):
         return _("Grade for {work}", work=subject) if command.grades else capitalize(subject)
-    word = words.get(command.args[0].name, "") if command.args else ""
+    # A choice that forms may leave out, such as the only register, is no part of the name either.
+    has_item = command.args and not command.args[0].needs_choice
+    word = words.get(command.args[0].name, "") if has_item else ""
     item = item_label(word)
     if command.recipient and (name := command.recipient(words, item if item != word else "")):
         return name

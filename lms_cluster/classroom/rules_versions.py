@@ -169,7 +169,8 @@ FAQ_MODERATION_VERSION: Final = 14
 LATE_STEPS_VERSION: Final = 14
 """A late penalty can have steps, and the course a default. An empty policy means no penalty."""
 REGISTERS_VERSION: Final = 14
-"""Attendance has registers, and a meeting can be entered for an earlier day."""
+"""Attendance has registers, and a meeting can be entered for an earlier day. Excusing students is an
+effect of grading it."""
 POLL_KEYS_VERSION: Final = 14
 """A poll follows the corrected key of its quiz."""
 UNREAD_PARTS_VERSION: Final = 14

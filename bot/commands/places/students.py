@@ -114,7 +114,7 @@ def _columns(found: StudentList) -> dict[StudentColumn, Callable[[StudentRow], s
         StudentColumn(_("Total"), "total"): _total,
         StudentColumn(_("Missing work"), "missing"): lambda student: str(student.missing or ""),
         StudentColumn(_("Attendance"), "attendance"): _attendance,
-        StudentColumn(_("Last active"), "inactive_days"): student_rows.last_active,
+        StudentColumn(_("Last active or present"), "inactive_days"): student_rows.last_active,
     }
     return {column: cell_of for column, cell_of in columns.items() if any(map(cell_of, found.rows))}
 

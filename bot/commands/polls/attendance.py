@@ -142,9 +142,9 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
     day = f"day={lecture.id}"
     # An empty list has this button too. Otherwise the first tick would move the rows.
     if lecture.present and not lecture.counts:
-        buttons = [button(_("Count this lecture"), "attendance", day, "counts=yes").quiet]
+        buttons = [button(_("Count this meeting"), "attendance", day, "counts=yes").quiet]
     else:
-        buttons = [button(_("Do not count this lecture"), "attendance", day, "counts=no").quiet]
+        buttons = [button(_("Do not count this meeting"), "attendance", day, "counts=no").quiet]
     if not chat.incoming.draws_blocks:
         buttons.append(menu_button("takeattendance", f"list={lecture.id}"))
     for register in await chat.lms.registers():

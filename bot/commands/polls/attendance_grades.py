@@ -8,7 +8,13 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
+from bot.arguments.registers import (
+    ASKED_REGISTER,
+    FIRST_ID,
+    find_register,
+    is_unused_poll_share,
+    register_name,
+)
 from bot.chat import Chat
 from bot.client import AttendanceColumn, Register
 from bot.commands.polls import router
@@ -33,7 +39,7 @@ async def _register(chat: Chat, values: InRegister) -> Register:
     if not any(
         lecture.counts and lecture.register_id == register.id for lecture in await chat.lms.lectures()
     ):
-        raise BadValue(_("No lecture counts for attendance yet. Use /takeattendance, or open a poll."))
+        raise BadValue(_("No meeting counts for attendance yet. Use /takeattendance, or open a poll."))
     return register
 
 
@@ -88,6 +94,9 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         )
     free = column.free_absences if values["free"] is None else values["free"]
     percent = column.polls_percent if values["answered"] is None else values["answered"]
+    required_polls = None
+    if not await is_unused_poll_share(chat, str(percent)):
+        required_polls = percentage(percent) if percent else _("at least one")
     return card(
         _("Put the attendance so far into the gradebook?"),
         facts(
@@ -97,7 +106,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
             ),
             (_("Points"), points),
             (_("Absences that cost nothing"), str(free)),
-            (_("Polls to answer in each lecture"), percentage(percent) if percent else "1"),
+            (_("Polls to answer in each meeting"), required_polls),
             (
                 _("Credit for right answers"),
                 percentage(register.right_percent) if register.right_percent else None,
@@ -131,12 +140,13 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     Option(
         "answered",
         N_(
-            "Which share of a lecture's polls must a student answer? For example 75%. With 0%, one is enough."
+            "Which share of a meeting's polls must a student answer? For example 75%. With 0%, one is enough."
         ),
         assignment_rules.percent,
-        label=N_("Polls to answer in each lecture (%)"),
+        label=N_("Polls to answer in each meeting (%)"),
         known=_percent_of_column,
         is_prominent=True,
+        is_unused=is_unused_poll_share,
     ),
     confirm=_preview,
     label=N_("Put into the gradebook"),

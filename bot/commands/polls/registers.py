@@ -7,7 +7,13 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
+from bot.arguments.registers import (
+    ASKED_REGISTER,
+    FIRST_ID,
+    find_register,
+    is_unused_poll_share,
+    register_name,
+)
 from bot.chat import Chat
 from bot.client import Register
 from bot.commands.polls import router
@@ -41,6 +47,7 @@ _RIGHT = Option(
         "It applies to the polls that you ask from a quiz from now on. Students are told that they count."
     ),
     is_prominent=True,
+    is_unused=is_unused_poll_share,
 )
 
 

@@ -44,7 +44,7 @@ async def record_of(chat: Chat, student: str, thread_part: Part) -> Record:
         summary = facts(
             (_("Total with drafts"), None if figures.total is None else exact_percent(figures.total)),
             (_("Section"), ", ".join(figures.sections)),
-            (_("Last active"), student_rows.last_active(figures)),
+            (_("Last active or present"), student_rows.last_active(figures)),
             (_("Falling behind"), "; ".join(reasons)),
         )
         work = await _work_rows(chat, student, figures.missing_ids)
