@@ -897,7 +897,7 @@ class _CellStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_CellState.V
     CELL_STATE_GRADED: _CellState.ValueType  # 256
     """It has a score."""
     CELL_STATE_MISSED_EXAM: _CellState.ValueType  # 512
-    """Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
+    """Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
 
 class CellState(_CellState, metaclass=_CellStateEnumTypeWrapper):
     """Each is a bit."""
@@ -919,7 +919,7 @@ CELL_STATE_OUTSTANDING: CellState.ValueType  # 128
 CELL_STATE_GRADED: CellState.ValueType  # 256
 """It has a score."""
 CELL_STATE_MISSED_EXAM: CellState.ValueType  # 512
-"""Only for staff: an exam on paper is over and outstanding, although half of the class has a result."""
+"""Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
 Global___CellState: _TypeAlias = CellState  # noqa: Y015
 
 class _ConcernKind:
@@ -3550,7 +3550,7 @@ class NewPoll(_message.Message):
     in_group: _builtins.bool
     """For a group chat: it notifies nobody, closes no other poll, gives no attendance, and stays open for the term."""
     register_id: _builtins.str
-    """Empty: the register of these students' poll in the last hour, or else the first whose `by_section` fits the poll, or else K1."""
+    """Empty: the register of these students' poll or new list in the last hour, or else the first whose `by_section` fits the poll, or else K1."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -3740,7 +3740,7 @@ Global___NewRegister: _TypeAlias = NewRegister  # noqa: Y015
 
 @_typing.final
 class Lecture(_message.Message):
-    """A meeting of the class or of one section. A list or a poll begins it, and the polls of the next ten hours belong to it."""
+    """A meeting of the class or of one section. If a list begins it, the polls of that day belong to it; if a poll does, those of the next ten hours."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -6467,7 +6467,9 @@ class Progress(_message.Message):
 
     @_builtins.property
     def missing(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalPart]:
-        """Missing work that `total`, or else `points_max`, leaves out because it has no released grade. Only in a request for one student."""
+        """Missing work that `total`, or else `points_max`, leaves out because it has no released grade. Only in a request for one student.
+        Staff also get the exams with CELL_STATE_MISSED_EXAM. Their TotalPart.missing is false, as it is for the student.
+        """
 
     @_builtins.property
     def total_with_missing(self) -> Global___CourseTotal:
@@ -10475,7 +10477,7 @@ class BehindLimits(_message.Message):
     BELOW_PERCENT_FIELD_NUMBER: _builtins.int
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     below_percent: _builtins.int
-    """A total below this whole percentage is low. Absent: 60."""
+    """A total below this whole percentage is low. Absent: 60, or less in a class where such totals are ordinary."""
     quiet_days: _builtins.int
     """So many days without activity are too many. 0: 14."""
     def __init__(
@@ -10507,6 +10509,7 @@ class StudentList(_message.Message):
     ASSIGNMENTS_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_FIELD_NUMBER: _builtins.int
     LEFT_OUT_IDS_FIELD_NUMBER: _builtins.int
+    BEHIND_FIELD_NUMBER: _builtins.int
     class_size: _builtins.int
     """The number of students in the class, or in `Filter.sections`. 1 for a student."""
     average_total: _builtins.int
@@ -10526,6 +10529,10 @@ class StudentList(_message.Message):
     def left_out_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With Selection.behind: the work that is no reason, because nearly nobody has done it."""
 
+    @_builtins.property
+    def behind(self) -> Global___BehindLimits:
+        """With Selection.behind: the limits that were applied."""
+
     def __init__(
         self,
         *,
@@ -10536,10 +10543,11 @@ class StudentList(_message.Message):
         assignments: _abc.Iterable[Global___GridColumn] | None = ...,
         assignment: Global___GridColumn | None = ...,
         left_out_ids: _abc.Iterable[_builtins.str] | None = ...,
+        behind: Global___BehindLimits | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "average_score", b"average_score", "average_total", b"average_total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "average_score", b"average_score", "average_total", b"average_total", "behind", b"behind"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "assignments", b"assignments", "average_score", b"average_score", "average_total", b"average_total", "class_size", b"class_size", "left_out_ids", b"left_out_ids", "rows", b"rows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_average_score", b"_average_score", "_average_total", b"_average_total", "assignment", b"assignment", "assignments", b"assignments", "average_score", b"average_score", "average_total", b"average_total", "behind", b"behind", "class_size", b"class_size", "left_out_ids", b"left_out_ids", "rows", b"rows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__average_score: _TypeAlias = _typing.Literal["average_score"]  # noqa: Y015
     _WhichOneofArgType__average_score: _TypeAlias = _typing.Literal["_average_score", b"_average_score"]  # noqa: Y015
@@ -10577,14 +10585,15 @@ class StudentRow(_message.Message):
     """The course total; if there is none, the share of the points of all grades. Absent without a grade."""
     letter: _builtins.str
     missing: _builtins.int
-    """The number of assignments with CELL_STATE_MISSING or CELL_STATE_MISSED_EXAM, and the first ten of them."""
+    """The number of assignments with CELL_STATE_MISSING or CELL_STATE_MISSED_EXAM, and their ids: the first ten, or all in a list of one row."""
     present: _builtins.int
     absences: _builtins.int
     """Without the excused ones."""
     attendance: _builtins.int
     """`present` as a percentage of both. Absent if both are 0."""
     inactive_days: _builtins.int
-    """The days, in UTC, since the latest sign-in, own submission, answer in a quiz, attendance or first opening of a material.
+    """The days, in UTC, since the latest own submission, answer in a quiz, attendance, first opening of a material,
+    or sign-in whose session is still open.
     Questions and posts do not count, and there is no time of day, because either could show who wrote anonymously.
     """
     was_active: _builtins.bool
@@ -13791,6 +13800,7 @@ class Filter(_message.Message):
     LOST_TIME_FIELD_NUMBER: _builtins.int
     COMMENT_ID_FIELD_NUMBER: _builtins.int
     student: _builtins.str
+    """For threads: those in which this student has written under their name, or which staff have begun with them."""
     assignment_id: _builtins.str
     """For materials: those that are named like a solution of this assignment."""
     words: _builtins.str

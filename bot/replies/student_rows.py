@@ -9,7 +9,7 @@ from bot.arguments.selection import STATES
 from bot.client import Concern, ConcernKind, StudentList, StudentRow, StudentWork
 from bot.core import phrases
 from bot.core.blocks import Badge, Row
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _, ngettext, percentage
 from bot.replies import button
 
 TITLES_SHOWN = 3
@@ -33,6 +33,15 @@ def activity(student: StudentRow) -> str:
     if not student.inactive_days:
         return _("active today")
     return ngettext("no activity for {count} day", "no activity for {count} days", student.inactive_days)
+
+
+def last_active(student: StudentRow) -> str:
+    """For a column or a fact whose label says what it is. Empty if no activity is recorded."""
+    if not student.was_active:
+        return ""
+    if not student.inactive_days:
+        return _("today")
+    return ngettext("{count} day ago", "{count} days ago", student.inactive_days)
 
 
 def absences(student: StudentRow) -> str:
@@ -88,7 +97,22 @@ def _reason(concern: Concern, student: StudentRow, found: StudentList) -> str:
             return absences(student)
 
 
-def left_out_work(found: StudentList) -> list[str]:
+def behind_notes(found: StudentList) -> list[str]:
+    """Says what counted as falling behind, if the list was selected by that."""
+    if not (limits := found.behind):
+        return []
+    rule = ngettext(
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
+        "without activity.",
+        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} days "
+        "without activity.",
+        limits.quiet_days,
+        percent=percentage(limits.below_percent or 0),
+    )
+    return [rule, *_left_out_work(found)]
+
+
+def _left_out_work(found: StudentList) -> list[str]:
     titles = _titles(found.left_out_ids, len(found.left_out_ids), found)
     return (
         [_("Not counted, because few students have handed it in: {titles}", titles=titles)] if titles else []

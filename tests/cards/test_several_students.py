@@ -31,6 +31,9 @@ async def test_commas_divide_names_but_not_a_family_name_from_its_first_name() -
             ("ada,linus", "\nAda, Linus\n"),
             ("Ann Lee, Mei Chen, ada", "\nAda, Mei Chen, Ann Lee\n"),
             ("ada, Lee, Ann", "\nAda, Ann Lee\n"),
+            ("ada and linus", "\nAda, Linus\n"),
+            ("Ann Lee, Mei Chen, and ada", "\nAda, Mei Chen, Ann Lee\n"),
+            ("Lee, Ann und ada & Mei Chen", "\nAda, Mei Chen, Ann Lee\n"),
         ):
             for line in (
                 f"/extend Diary {typed} 2026-11-20 12:00",
@@ -42,6 +45,14 @@ async def test_commas_divide_names_but_not_a_family_name_from_its_first_name() -
                 assert (" students" in card) == ("," in expected), line
                 assert course.button("grace", "confirm:")
         assert "\nAda, Linus, Mei Wu\n" in await said(course, "grace: /excuse A7 ada, Mei, linus | [Mei Wu]")
+
+
+async def test_and_can_be_in_the_name_of_a_section() -> None:
+    async with mid_term() as course:
+        moved = await said(course, "grace: /move ada and linus Bits and Bytes | [Confirm]")
+        assert "Moved 2 students to Bits and Bytes" in moved
+        assert "Bits and Bytes" in await said(course, "grace: /extend Diary Bits and Bytes 2026-11-20 12:00")
+        assert course.button("grace", "confirm:")
 
 
 async def test_an_extension_names_team_members_shortens_no_date_and_grants_requests() -> None:
@@ -73,6 +84,19 @@ async def test_an_excuse_says_what_it_replaces_and_is_a_draft() -> None:
         assert not any(grade.released for grade in grades)
 
 
+async def test_the_overviews_message_is_for_the_own_section_as_it_was_at_the_press() -> None:
+    async with mid_term() as course:
+        await course.play("grace: /newassignment Sketch 5 +2d Draw. | [Confirm]")
+        grace = client_of(course, "grace")
+        await grace.set_sections("the-section", ["tess", "ada", "linus"], ["Hall"])
+        sketch = next(work.id for work in await grace.assignments() if work.title == "Sketch")
+        assert "\nAda, Linus\n" in await said(
+            course, f"tess: /message outstanding={sketch} | It is due soon."
+        )
+        await course.play(f"ada: /submit {sketch} Mine. | [Hand in]")
+        assert "Sent to 2 students" in await said(course, "tess: [Send]")
+
+
 def test_a_kept_list_is_only_for_its_owner_and_ends_with_an_erasure() -> None:
     lists, students = KeptLists(), [f"student{number:03}" for number in range(500)]
     key = lists.word_for("grace", students)
@@ -92,6 +116,10 @@ async def test_a_message_loses_no_word_to_its_recipients() -> None:
             ("ada Hello, Linus waits", "ada", "Hello, Linus waits"),
             ("Dora: Dahl is on my list", "dora", "Dahl is on my list"),
             ("Ada, Dora Dahl Come at 10:15", "ada,dora", "Come at 10:15"),
+            ("ada and linus Come and see Dora", "ada,linus", "Come and see Dora"),
+            ("Ada and Dora Dahl: and Linus?", "ada,dora", "and Linus?"),
+            ("ada and bring the book", "ada", "and bring the book"),
+            ("ada You and Linus are next", "ada", "You and Linus are next"),
         ):
             await course.play(f"grace: /message {typed}")
             assert course.store.load("grace").dialog.words == {"students": students, "text": text}

@@ -9,6 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.grade_groups import EXAMPLE, group_rows, groups_text, parse_groups
 from bot.arguments.letter_scales import exact_percent
+from bot.arguments.people import names_of_students, unknown_student
 from bot.arguments.rule_rows import rule_rows
 from bot.arguments.titles import with_ids
 from bot.arguments.total_rules import Names, parse_rules, rule_text
@@ -40,6 +41,14 @@ from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import out_of, total_and_letter, total_percent
 from bot.replies.rule_lines import applied_rules, rule_row, set_by_hand
 from protos.limits import QUESTION_CHARACTERS_MAX
+
+
+async def progress_of(chat: Chat, words: str) -> Progress:
+    """`words`: a user name. Raises BadValue."""
+    if found := await chat.lms.progress(words):
+        return found[0]
+    names = names_of_students([user for user in await chat.lms.users() if not user.disabled])
+    raise unknown_student(names, words)
 
 
 def standing(progress: Progress) -> str:
@@ -74,10 +83,13 @@ def missing_work(progress: Progress) -> list[str]:
         maximum = progress.maximum + sum(part.maximum for part in progress.missing)
         total = f"{out_of(score, maximum)} ({_percent_of(score, maximum)})"
     titles = phrases.item_labels([part.assignment_id for part in progress.missing])
-    return [
+    lines = [
         _("Missing work, not counted yet: {assignments}", assignments=titles),
         _("Total if it stays missing: {total}", total=total),
     ]
+    if not all(part.missing for part in progress.missing):
+        lines.append(_("The student's own figures leave out a missed exam until you release 0 points."))
+    return lines
 
 
 def total_details(progress: Progress) -> list[Content]:

@@ -142,9 +142,9 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
     day = f"day={lecture.id}"
     # An empty list has this button too. Otherwise the first tick would move the rows.
     if lecture.present and not lecture.counts:
-        buttons = [button(_("Count this lecture"), "attendance", day, "counts=yes").quiet]
+        buttons = [button(_("Count this meeting"), "attendance", day, "counts=yes").quiet]
     else:
-        buttons = [button(_("Do not count this lecture"), "attendance", day, "counts=no").quiet]
+        buttons = [button(_("Do not count this meeting"), "attendance", day, "counts=no").quiet]
     if not chat.incoming.draws_blocks:
         buttons.append(menu_button("takeattendance", f"list={lecture.id}"))
     for register in await chat.lms.registers():
@@ -260,9 +260,12 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
 
 
 async def _correct(chat: Chat, lecture_id: str, student: str, presence: Presence) -> Reply:
-    """Without a lecture, it is for the student's latest one that counts."""
+    """Without a lecture, it is for the student's latest one that counts, but never for a visit."""
     name = await people.student_name(chat, student)
-    lectures = [await chat.lms.lecture(lecture_id)] if lecture_id else await chat.lms.lectures(student)
+    if lecture_id:
+        lectures = [await chat.lms.lecture(lecture_id)]
+    else:
+        lectures = [lecture for lecture in await chat.lms.lectures(student) if not lecture.attendees[0].guest]
     if not lectures:
         raise BadValue(_("{student} has had no meeting yet. Begin one with /takeattendance.", student=name))
     lecture = ([each for each in lectures if each.counts] or lectures)[-1]

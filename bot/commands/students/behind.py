@@ -12,15 +12,16 @@ from bot.arguments.selection import DAYS_MAX
 from bot.chat import Chat
 from bot.client import BehindLimits, Selection
 from bot.commands.students import router
+from bot.commands.students.students import in_table
 from bot.core.blocks import Listing
 from bot.core.command import STAFF, Option
-from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.i18n import N_, _, ngettext
 from bot.core.meanings import Meaning, Sort, Unit
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows
 from bot.replies.people_lists import nobody_matches
-from bot.replies.student_actions import action_buttons
-from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
+from bot.replies.student_exports import list_buttons
+from protos.limits import QUIET_DAYS
 
 
 class BehindArgs(TypedDict):
@@ -38,7 +39,9 @@ class BehindArgs(TypedDict):
     STAFF,
     SECTION,
     Option(
-        "below", N_("Below which percentage is a total low? 60 by default."), parse=assignment_rules.percent
+        "below",
+        N_("Below which percentage is a total low? By default 60, or less if many are below that."),
+        parse=assignment_rules.percent,
     ),
     replace(
         arguments.number_option(
@@ -53,19 +56,11 @@ class BehindArgs(TypedDict):
 )
 @by_section("behind")
 async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
-    below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
-    limits = BehindLimits(below_percent=below, quiet_days=values["quiet"] or QUIET_DAYS)
+    limits = BehindLimits(below_percent=values["below"], quiet_days=values["quiet"] or QUIET_DAYS)
     words = values["search"] or ""
-    found = await chat.lms.select_students(Selection(behind=limits, words=words))
-    rule = ngettext(
-        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} day "
-        "without activity.",
-        "Looked for a missed exam, a total below {percent} with drafts, much missing work, and {count} days "
-        "without activity.",
-        limits.quiet_days,
-        percent=percentage(below),
-    )
-    notes = [rule, *student_rows.left_out_work(found)]
+    selection = Selection(behind=limits, words=words)
+    found = await chat.lms.select_students(selection)
+    notes = student_rows.behind_notes(found)
     if not found.rows and not words:
         return card(_("Nobody is falling behind."), *notes, buttons=[button(_("Gradebook"), "gradebook")])
     options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
@@ -73,7 +68,7 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
     headline = ngettext(
         "{count} student may be falling behind", "{count} students may be falling behind", shown.total
     )
-    return shown.card(
+    reply = shown.card(
         headline if found.rows else nobody_matches(words),
         *shown.name_search(words, *options),
         Listing(
@@ -83,5 +78,7 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
             ]
         ),
         *notes,
-        buttons=action_buttons(chat, [student.username for student in found.rows]),
+        buttons=list_buttons(chat, [student.username for student in found.rows], selection),
     )
+    # The table has only the usual limits.
+    return reply if options else in_table(reply, {"behind": "yes", "search": words})

@@ -44,8 +44,10 @@ def _student_list(search: Search) -> lms.StudentList:
         assignments=map(column_of, records.assignments),
         assignment=column_of(records.named) if records.named else None,
         left_out_ids=map(ids.ASSIGNMENT.id, concerns.left_out) if concerns else (),
+        behind=concerns.limits if concerns else None,
     )
     names = shown_names(records.students)
+    named_max = MISSING_NAMED_MAX if len(records.students) > 1 else None
     for student in records.students:
         missing, attendance = records.cells.missing(student), records.attendance(student)
         result.rows.add(
@@ -55,7 +57,7 @@ def _student_list(search: Search) -> lms.StudentList:
             total=records.total_percent(student),
             letter=records.total(student).letter,
             missing=len(missing),
-            missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:MISSING_NAMED_MAX]],
+            missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:named_max]],
             present=attendance.present,
             absences=attendance.absent,
             attendance=records.attendance_percent(student),

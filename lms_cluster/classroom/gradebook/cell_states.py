@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from lms_cluster.classroom.context import Search
@@ -15,8 +15,19 @@ from lms_cluster.classroom.standing.missing_work import Duties, optional_assignm
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion
 from storage.state.models.polls import AttendanceGrading
-from storage.state.sets import values
+from storage.state.models.submissions import Submission
+from storage.state.sets import grouped, values
+
+BEYOND_GRID = (
+    lms.CELL_STATE_GRADED | lms.CELL_STATE_OUTSTANDING | lms.CELL_STATE_MISSED_EXAM | lms.CELL_STATE_HANDED_IN
+)
+"""The states that a GridCell never has."""
+ABSENT_PERCENT, ABSENT_COUNT = 10, 5
+"""If more students than both have no result in an exam, its grading may still be going on."""
+_shared_result = lru_cache(maxsize=4096)(Result)
+"""Many students have the same result, and a look-up is faster than a new tuple."""
 
 
 class Turnout(NamedTuple):
@@ -24,6 +35,17 @@ class Turnout(NamedTuple):
 
     done: int
     overdue: int
+
+
+def _has_all_results(exam: int, turnout: Turnout) -> bool:
+    """Whether the students without a result have probably missed the exam, and are not waiting for one."""
+    done, overdue = turnout
+    if done < overdue:
+        return False
+    if overdue <= max(ABSENT_COUNT, ABSENT_PERCENT * (done + overdue) // 100):
+        return True
+    grades = GradeVersion.select().join(Submission).where(Submission.assignment == exam)
+    return bool(grades.where(GradeVersion.released_ms.is_null(False), ~GradeVersion.excused).exists())
 
 
 class Cells:
@@ -34,8 +56,12 @@ class Cells:
         self.assignments, self._students, self._search = assignments, students, search
         self.attempts = load_cells(best, students, with_drafts=not search.own)
         self.grades = {key: counting(own, best=best[key[0]]) for key, own in self.attempts.items()}
-        # Attempts are in ascending order, and only the first can be a recorded one.
-        self._settled = {key for key, own in self.attempts.items() if own[-1].is_settled}
+        self._outstanding = {number: set(students) for number in best}
+        """By assignment: the students who have neither work nor points nor an excuse."""
+        for (number, student), own in self.attempts.items():
+            # Only the first attempt can be a recorded one.
+            if own[-1].is_settled:
+                self._outstanding[number].discard(student)
         self._maximums = {row.number: row.maximum for row in assignments}
         self._dates = Extensions(best, search.principal.username if search.own else None)
         self.shown_dates = self._dates.seen_by(search.principal)
@@ -45,7 +71,7 @@ class Cells:
     def results(self, student: str) -> dict[int, Result]:
         """Returns the grades that count, by assignment number."""
         return {
-            number: Result(grade.earned, grade.deducted, maximum, grade.excused, grade.for_student)
+            number: _shared_result(grade.earned, grade.deducted, maximum, grade.excused, grade.for_student)
             for number, maximum in self._maximums.items()
             if (grade := self.grades.get((number, student)))
         }
@@ -82,9 +108,9 @@ class Cells:
         states, attempts = self.grid_states(assignment, student), self.attempts[key]
         if not states & (lms.CELL_STATE_EMPTY | lms.CELL_STATE_EXCUSED):
             states |= lms.CELL_STATE_GRADED
-        if key not in self._settled:
+        if student in self._outstanding[assignment.number]:
             states |= lms.CELL_STATE_OUTSTANDING
-            if self._is_overdue(assignment, student) and assignment.number in self._written_exams:
+            if assignment.number in self._written_exams and self._is_overdue(assignment, student):
                 states |= lms.CELL_STATE_MISSED_EXAM
         elif attempts[-1].attempt or not attempts[-1].excused:
             states |= lms.CELL_STATE_HANDED_IN
@@ -102,11 +128,16 @@ class Cells:
 
     def missing(self, student: str) -> list[Assignment]:
         """Returns the missing work and the missed exams."""
-        return [
-            row
+        return self._missing_by_student.get(student, [])
+
+    @cached_property
+    def _missing_by_student(self) -> dict[str, list[Assignment]]:
+        return grouped(
+            (student, row)
             for number, row in self.past_work.items()
-            if (number, student) not in self._settled and self._has_no_time(row, student)
-        ]
+            for student in self._outstanding[number]
+            if self._has_no_time(row, student)
+        )
 
     def turnouts(self, assignments: Sequence[Assignment]) -> dict[int, Turnout]:
         """Counts the whole class, so that what is said of a student does not depend on who else is listed."""
@@ -114,23 +145,26 @@ class Cells:
             return {}
         everybody = values(class_list(assignments[0].past_term))
         others = set(everybody).difference(self._students)
-        settled = self._settled | Duties(assignments, others, with_drafts=True).settled
+        settled = Duties(assignments, others, with_drafts=True).settled
         turnouts = {}
-        for number, row in ((row.number, row) for row in assignments):
-            without_work = [student for student in everybody if (number, student) not in settled]
+        for row in assignments:
+            number = row.number
+            without_work = [student for student in others if (number, student) not in settled]
+            without_work += self._outstanding[number]
             overdue = sum(self._has_no_time(row, student) for student in without_work)
             turnouts[number] = Turnout(len(everybody) - len(without_work), overdue)
         return turnouts
 
     @cached_property
     def _written_exams(self) -> set[int]:
-        """The exams on paper for which half of the class has a result. Until then, the others may only be
-        waiting for theirs. A student gets none, since that would tell them about drafts."""
+        """The exams on paper whose results are in. A student gets none, since that would tell of drafts."""
         if self._search.own:
             return set()
         for_attendance = set(values(AttendanceGrading.select(AttendanceGrading.assignment)))
         exams = [row for row in self._required.values() if row.on_paper and row.number not in for_attendance]
-        return {number for number, turnout in self.turnouts(exams).items() if turnout.done >= turnout.overdue}
+        return {
+            number for number, turnout in self.turnouts(exams).items() if _has_all_results(number, turnout)
+        }
 
     def _is_late(self, work: CellAttempt, assignment: Assignment, student: str) -> bool:
         """Nobody's date is before the assignment's, which is faster to compare."""
@@ -140,7 +174,7 @@ class Cells:
 
     def _is_overdue(self, assignment: Assignment, student: str) -> bool:
         number = assignment.number
-        is_owed = number in self._required and (number, student) not in self._settled
+        is_owed = number in self._required and student in self._outstanding[number]
         return is_owed and self._has_no_time(assignment, student)
 
     def _has_no_time(self, assignment: Assignment, student: str) -> bool:
