@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from random import Random
 
+from bot.core.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.course_words import CourseWords, NameKind
 from bot.understanding.examples.courses import MadeUpCourse
@@ -16,18 +17,32 @@ from bot.understanding.examples.slots import commands, slots_of_placeholders
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, family
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tags import OLD, Span
+from bot.understanding.values.readers import meaning_of
 from protos.shared.languages import GERMAN, language_of
 
 COURSES = 300
 FOLLOWS = "> "
 SIZE_EXPONENT = 0.75
 """An intent with 16 times as many examples gets 8 times as many messages."""
+EXAMPLES_COUNTED = range(30, 4000)
+DAILY_WORK = {
+    **dict.fromkeys(("extend", "grade", "announce", "message", "students", "excuse", "takeattendance"), 2.5),
+    **dict.fromkeys(("changeassignment", "newassignment", "release", "move", "poll", "preparepoll"), 2),
+    **dict.fromkeys(("stats", "attendance", "progress", "grades", "regrade", "changequiz", "missing"), 1.4),
+}
+"""People ask for these most often and with the most values, so they get so many times their messages."""
 _GERMAN_SIGN = re.compile(
     r"[äöüß]|\b(?:aufgabe|dozent|bis|und|der|das|auf|bei|von|ist|nicht|nein|ich|zeig|punkte|bitte|wer|wie|mit)\b",
     re.IGNORECASE,
 )
 _LONG_WORD = re.compile(r"[^\W\d_]{4,}")
 _SMALL_WORD = re.compile(r"\b(?:the|an?|is|are) ")
+SHORT_WORDS_MAX = 13
+"""A longer request gets no reason and no second request."""
+VALUE_WORDS_MAX = 5
+"""A longer value is a text."""
+_STOPS = (".", "?", "!")
+_STUDENTS = frozenset({"student", "students", "submission"})
 _OFTEN_CORRECTED = frozenset({"assignment", "student", "section", "due", "at"})
 
 
@@ -41,6 +56,10 @@ class Part:
     """The command of a correction."""
 
     @property
+    def text(self) -> str:
+        return "".join(piece.text for piece in self.pieces)
+
+    @property
     def tags_key(self) -> str:
         return f"/{self.corrects}" if self.corrects else self.intent
 
@@ -52,7 +71,7 @@ class Message:
 
     @property
     def text(self) -> str:
-        return "".join(piece.text for part in self.parts for piece in part.pieces)
+        return "".join(part.text for part in self.parts)
 
 
 @cache
@@ -69,7 +88,7 @@ class Messages:
     def __init__(self, intents: Mapping[str, Intent], random: Random) -> None:
         self._random = random
         self._intents = [intent for intent in intents.values() if intent.examples]
-        self._weights = [len(intent.examples) ** SIZE_EXPONENT for intent in self._intents]
+        self._weights = [_weight(intent) for intent in self._intents]
         self._courses = [MadeUpCourse(random) for _number in range(COURSES)]
         self._examples = {intent.name: self._in_turn(intent.examples) for intent in self._intents}
 
@@ -79,6 +98,7 @@ class Messages:
         example = next(self._examples[intent.name])
         expansion = Expansion(course, self._random, is_german(example))
         parts = self._varied(intent, self._part(intent, example, expansion), expansion, is_staff)
+        parts[-1] = self._punctuated(parts[-1])
         last_command = parts[0].corrects
         if not last_command and (family(intent.name) == CORRECTION or self._chance(0.5)):
             is_repeated = intent.templates and not _refers_back(parts[0]) and self._chance(0.15)
@@ -113,24 +133,52 @@ class Messages:
 
     def _varied(self, intent: Intent, part: Part, expansion: Expansion, is_staff: bool) -> list[Part]:
         """Sometimes makes a correction or a negation of the request, or adds a second one or politeness."""
-        if part.corrects or not intent.templates:
+        if not intent.templates:
             return [part]
-        if self._chance(0.05) and (correction := self._correction(intent, part, expansion)):
-            return [correction]
+        if not part.corrects and self._chance(0.05):
+            part = self._correction(intent, part, expansion) or part
+        if part.corrects:
+            return [self._explained(intent, part, expansion, is_staff)]
         if is_staff and _can_be_negated(intent, part) and self._chance(0.02):
             negation = expansion.pieces("{negation} ", {})
             return [Part(NONE, [*negation, *(Piece(piece.text) for piece in part.pieces)])]
         has_text = _has_text(intent, part)
-        if not has_text and self._chance(0.08):
-            return [part, *self._second_request(expansion, part, is_staff)]
+        if not has_text and self._chance(0.13 if is_staff else 0.06):
+            second = self._second_request(expansion, part, is_staff)
+            opening = expansion.pieces("{opening} ", {}) if self._chance(0.15) else []
+            return [replace(part, pieces=[*opening, *part.pieces]), *second]
         if _passes_message_on(intent) and family(intent.name) != QUESTION:
             return [part]
-        pieces = list(part.pieces)
+        pieces = list(self._explained(intent, part, expansion, is_staff).pieces)
         if self._chance(0.15):
             pieces[:0] = expansion.pieces("{opening} ", {})
         if not has_text and self._chance(0.15):
             pieces += expansion.pieces("{closing}", {})
         return [replace(part, pieces=pieces)]
+
+    def _explained(self, intent: Intent, part: Part, expansion: Expansion, is_staff: bool) -> Part:
+        """Sometimes adds why the person asks. That holds no value, despite its names and dates."""
+        if len(part.text.split()) > SHORT_WORDS_MAX or not self._chance(0.12 if is_staff else 0.05):
+            return part
+        reason = "{staff_circumstance}" if is_staff else "{student_circumstance}"
+        takes_text = _passes_message_on(intent) or (intent.saves and bool(_texts_of(intent)))
+        if not takes_text and (part.corrects or self._chance(0.6)):
+            if is_staff and intent.saves and any(_arg_of(piece) in _STUDENTS for piece in part.pieces):
+                reason = "{circumstance_of_student}"
+            link = "" if part.text.endswith(_STOPS) else "(,|,|.| -|;)"
+            return replace(part, pieces=[*part.pieces, *expansion.pieces(f"{link} [aside: {reason}]", {})])
+        if part.corrects:
+            return part
+        return replace(part, pieces=[*expansion.pieces(f"[aside: {reason}](.|.|,| -) ", {}), *part.pieces])
+
+    def _punctuated(self, part: Part) -> Part:
+        """A stop is no part of the value before it, unless that is a text."""
+        if not part.text[-1:].isalnum() or not self._chance(0.25):
+            return part
+        *others, last = part.pieces
+        if last.tag and len(last.text.split()) > VALUE_WORDS_MAX:
+            return replace(part, pieces=[*others, Piece(f"{last.text}.", last.tag)])
+        return replace(part, pieces=[*part.pieces, Piece(self._random.choice("..?"))])
 
     def _second_request(self, expansion: Expansion, first: Part, is_staff: bool) -> list[Part]:
         intent = self._request(is_staff)
@@ -139,10 +187,9 @@ class Messages:
         if example.startswith(FOLLOWS) or (is_staff and family(intent.name) == QUESTION):
             return []
         second = self._part(intent, example, expansion)
-        texts = ["".join(piece.text for piece in part.pieces) for part in (first, second)]
-        if not all(2 < len(text.split()) < 18 for text in texts):
+        if not (1 < len(first.text.split()) <= SHORT_WORDS_MAX and 2 < len(second.text.split()) < 22):
             return []
-        link = " {next_sentence} " if texts[0].endswith((".", "?", "!")) else "{next_request} "
+        link = " {next_sentence} " if first.text.endswith(_STOPS) else "{next_request} "
         return [replace(second, pieces=[*expansion.pieces(link, {}), *second.pieces])]
 
     def _correction(self, intent: Intent, part: Part, expansion: Expansion) -> Part | None:
@@ -193,6 +240,16 @@ class Messages:
         return word[:at] + self._random.choice(wrong) + word[at + 2 :]
 
 
+def _weight(intent: Intent) -> float:
+    size = min(max(len(intent.examples), EXAMPLES_COUNTED.start), EXAMPLES_COUNTED.stop)
+    return float(size**SIZE_EXPONENT) * DAILY_WORK.get(family(intent.name), 1)
+
+
+def _texts_of(intent: Intent) -> set[str]:
+    args = commands()[intent.templates[0].command].args
+    return {arg.name for arg in args if arg.rest and meaning_of(arg).sort is Sort.TEXT}
+
+
 def _arg_of(piece: Piece) -> str:
     return Span(piece.tag, 0, 0).arg
 
@@ -207,8 +264,7 @@ def _passes_message_on(intent: Intent) -> bool:
 
 def _has_text(intent: Intent, part: Part) -> bool:
     """Whether words after the request could belong to its text."""
-    texts = {arg.name for arg in commands()[intent.templates[0].command].args if arg.rest}
-    return _passes_message_on(intent) or any(piece.tag in texts for piece in part.pieces[-1:])
+    return _passes_message_on(intent) or any(piece.tag in _texts_of(intent) for piece in part.pieces[-1:])
 
 
 def _can_be_negated(intent: Intent, part: Part) -> bool:

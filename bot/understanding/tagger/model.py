@@ -100,11 +100,15 @@ def likeliest_runs(scores: Floats, begins: Floats) -> list[tuple[int, int, int]]
     return [(tag, 0, end), *reversed(runs)]
 
 
+def read_labels(path: Path) -> Labels:
+    with np.load(path) as stored:
+        return Labels(**json.loads(stored["labels"].tobytes()))
+
+
 class Tagger:
     def __init__(self, path: Path) -> None:
         self._encoder = Encoder(*read_encoder(path))
-        with np.load(path) as stored:
-            self.labels = Labels(**json.loads(stored["labels"].tobytes()))
+        self.labels = read_labels(path)
 
     def read(self, text: str, situation: Situation) -> Tagged:
         """The text must not be blank."""

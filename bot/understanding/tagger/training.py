@@ -22,22 +22,22 @@ from torch.nn.utils.rnn import pad_sequence
 from transformers import BertConfig, BertModel
 
 from bot.understanding.distress.model import load_distress_model
-from bot.understanding.encoder import HEADS, LAYERS, TOKENS_MAX, stored_encoder, stored_text
+from bot.understanding.encoder import HEADS, LAYERS, TOKENS_MAX, read_encoder, stored_encoder, stored_text
 from bot.understanding.examples.messages import Message, is_for
 from bot.understanding.examples.slots import commands
 from bot.understanding.intents import CORRECTION, family, intents
 from bot.understanding.tagger.inputs import WORD_FEATURES, Inputs, inputs_for, spelling
-from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT, Labels
+from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT, Labels, read_labels
 from bot.understanding.tags import EXCEPT, OLD, UNUSED
 from protos.shared.words import split
 
 ENCODER = "ibm-granite/granite-embedding-107m-multilingual"
 WIDTH = 384
-GROUP, GROUPS_IN_STEP = 16, 2
+GROUP, GROUPS_IN_STEP = 24, 3
 """A group has messages of one length, which need no padding. A step has several lengths."""
-SORTED_TOGETHER = 2048
+SORTED_TOGETHER = 2400
 ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 2e-4, 5e-4, 3e-3
-WARM_UP_STEPS = 100
+WARM_UP_STEPS = 40
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.25
 """Of one word's tag, beside the intent of its request."""
@@ -102,15 +102,19 @@ def small_tokenizer(messages: Sequence[Message]) -> tuple[Tokenizer, list[int]]:
     return Tokenizer.from_str(json.dumps(described)), pieces
 
 
-def _shared_rows(labels: Labels) -> torch.Tensor:
+def _outputs(labels: Labels) -> list[set[str]]:
     """An output's weights are the sum of rows that it shares with related outputs. So "submission.student"
     learns from "student", and a variant from its intent."""
-    outputs = [
+    return [
         {"begins request"},
         {"begins span"},
         *({f"intent {name}", f"family {family(name)}"} for name in labels.intents),
         *({f"tag {tag}", *re.split(r"\.|(?==)", tag)} for tag in labels.tags),
     ]
+
+
+def _shared_rows(labels: Labels) -> torch.Tensor:
+    outputs = _outputs(labels)
     rows = sorted(set().union(*outputs))
     return torch.tensor(
         [[(row in names) / len(names) ** 0.5 for row in rows] for names in outputs]
@@ -146,6 +150,25 @@ class Network(torch.nn.Module):
             torch.nn.init.zeros_(values)
         self._sums = _shared_rows(labels)
         self.rows = torch.nn.Parameter(torch.zeros(self._sums.shape[1], WIDTH + 1))
+        self._inherited = torch.zeros(self._sums.shape[0], WIDTH + 1)
+
+    @torch.no_grad()
+    def inherit(self, path: Path, labels: Labels) -> None:
+        """Starts from a trained tagger, which may have had other commands, intents and tags."""
+        weights = {name: torch.from_numpy(values) for name, values in read_encoder(path)[1].items()}
+        for name, values in self.bert.named_parameters():
+            if values.requires_grad:
+                values.copy_(weights[name])
+        earlier, features = read_labels(path), weights["features.weight"]
+        self.features.bias.copy_(weights["features.bias"])
+        self.features.weight[:, :WORD_FEATURES] = features[:, :WORD_FEATURES]
+        for name in labels.commands.keys() & earlier.commands.keys():
+            column = features[:, WORD_FEATURES + earlier.commands[name]]
+            self.features.weight[:, WORD_FEATURES + labels.commands[name]] = column
+        classifier = torch.column_stack([weights["classifier.weight"], weights["classifier.bias"]])
+        rows = dict(zip(map(frozenset, _outputs(earlier)), classifier, strict=True))
+        for at, output in enumerate(_outputs(labels)):
+            self._inherited[at] = rows.get(frozenset(output), 0)
 
     def forward(self, group: Sequence[Inputs]) -> torch.Tensor:
         """The outputs for the words of all messages, one after the other."""
@@ -155,12 +178,12 @@ class Network(torch.nn.Module):
         embedded = torch.nn.functional.dropout(embedded, 0.1, self.training)
         states = self.bert(inputs_embeds=embedded, attention_mask=ids >= 0).last_hidden_state
         places = [row * ids.shape[1] + at for row, each in enumerate(group) for at in each.first_pieces]
-        classifier = self._sums @ self.rows
+        classifier = self._inherited + self._sums @ self.rows
         outputs: torch.Tensor = states.flatten(0, 1)[places] @ classifier[:, :-1].T + classifier[:, -1]
         return outputs
 
     def save(self, path: Path, tokenizer: Tokenizer, labels: Labels) -> None:
-        classifier = self._sums @ self.rows.detach()
+        classifier = self._inherited + self._sums @ self.rows.detach()
         weights = {
             name.removeprefix("bert."): each for name, each in self.state_dict().items() if name != "rows"
         }
@@ -226,11 +249,13 @@ def groups(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels) ->
         yield from random.sample(found, len(found))
 
 
-def train(messages: Sequence[Message], path: Path) -> None:
+def train(messages: Sequence[Message], path: Path, earlier: Path | None = None) -> None:
     torch.manual_seed(0)
     torch.set_flush_denormal(True)
     labels, (tokenizer, pieces) = labels_of(messages), small_tokenizer(messages)
     network, loss = Network(pieces, labels).train(), Loss(labels)
+    if earlier:
+        network.inherit(earlier, labels)
     rates = [
         {"params": [each for each in network.bert.parameters() if each.requires_grad], "lr": ENCODER_RATE},
         {"params": network.features.parameters(), "lr": FEATURES_RATE},
@@ -239,7 +264,7 @@ def train(messages: Sequence[Message], path: Path) -> None:
     optimiser = torch.optim.AdamW(rates, betas=(0.9, 0.99), fused=True)
     steps = len(messages) // (GROUP * GROUPS_IN_STEP)
     schedule = torch.optim.lr_scheduler.LambdaLR(
-        optimiser, lambda step: min((step + 1) / WARM_UP_STEPS, 1, 1.4 * (1 - step / steps))
+        optimiser, lambda step: min((step + 1) / WARM_UP_STEPS, 1, 1.2 * (1 - step / steps))
     )
     remaining, recent, began = groups(messages, tokenizer, labels), [], time.monotonic()
     for step in range(1, steps + 1):
