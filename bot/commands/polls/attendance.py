@@ -16,6 +16,7 @@ from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption
 from bot.core.i18n import N_, _
+from bot.core.listed_people import note_list
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
 from bot.core.richtext import Content
@@ -43,6 +44,8 @@ class AttendanceList:
     summary: Sequence[Content]
     rows: Sequence[Row]
     buttons: Sequence[Button] = ()
+    singled_out: Sequence[Attendee] = ()
+    """Whom "them" means below a meeting: those who were asked for, or else the absent."""
 
 
 def meeting_name(chat: Chat, lecture: Lecture) -> str:
@@ -136,9 +139,13 @@ async def of_term(chat: Chat) -> AttendanceList:
     )
 
 
-async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> AttendanceList:
+async def of_lecture(
+    chat: Chat, lecture_id: str, words: str = "", only: Presence | None = None
+) -> AttendanceList:
     lecture = await chat.lms.lecture(lecture_id)
     attendees = in_name_order(lecture.attendees, lambda each: (each.student_name, each.student), words)
+    attendees = [seat for seat in attendees if only in {None, seat.presence}]
+    conditions = [_("Conditions: {conditions}", conditions=PRESENCE_WORDS[only])] if only else []
     day = f"day={lecture.id}"
     # An empty list has this button too. Otherwise the first tick would move the rows.
     if lecture.present and not lecture.counts:
@@ -153,9 +160,10 @@ async def of_lecture(chat: Chat, lecture_id: str, words: str = "") -> Attendance
             buttons.append(button(move, "attendance", day, f"move={register.id}").quiet)
     return AttendanceList(
         f"{_('Attendance')}: {meeting_name(chat, lecture)}",
-        [turnout(lecture)],
+        [turnout(lecture), *conditions],
         [_row(chat, each.student_name, lecture, each) for each in attendees],
         buttons,
+        [seat for seat in attendees if seat.presence is (only or Presence.ABSENT)],
     )
 
 
@@ -207,6 +215,7 @@ class AttendanceArgs(TypedDict):
     counts: bool | None
     move: str | None
     page: int | None
+    only: Presence | None
 
 
 def _presence(word: str) -> Presence:
@@ -224,6 +233,7 @@ def _presence(word: str) -> Presence:
     ButtonOption("counts", arguments.yes_or_no),
     ButtonOption("move", arguments.item_id("K")),
     PAGE,
+    ButtonOption("only", _presence),
     aside=True,
     label=N_("Attendance"),
 )
@@ -243,20 +253,23 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
         receipt = await chat.lms.move_lecture(chat.request_id, lecture, values["move"])
         moved = await chat.lms.lecture(lecture)
         return saved_card(receipt, f"{meeting_name(chat, moved)}: {turnout(moved)}", buttons=_update(moved))
+    only = values["only"] if lecture and not student else None
     if student or chat.role is Role.STUDENT:
         found = await of_student(chat, student)
     else:
-        found = await (of_lecture(chat, lecture) if lecture else of_term(chat))
+        found = await (of_lecture(chat, lecture, only=only) if lecture else of_term(chat))
+    note_list(found.singled_out)
     page = paginate(
         found.rows,
         values["page"],
         "attendance",
         *filter(None, [f"student={student}" if student else lecture and f"day={lecture}"]),
+        *([f"only={only.value}"] if only else []),
     )
     shown = card(
         found.title, *found.summary, Listing(page.items), *page.place, buttons=found.buttons, pager=page.pager
     )
-    return shown.at("attendance", item)
+    return shown if only else shown.at("attendance", item)
 
 
 async def _correct(chat: Chat, lecture_id: str, student: str, presence: Presence) -> Reply:
