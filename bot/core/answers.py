@@ -41,6 +41,16 @@ def with_sent_files(conversation: ChatConversation, command: Command, dialog: Di
     return dialog, "\n".join(filter(None, [*problems, surplus]))
 
 
+def _is_ready_for_card(command: Command, dialog: Dialog) -> bool:
+    """Whether one message has brought a text with files, or a sentence all but a text that the card takes."""
+    text = steps.text_arg(command)
+    if text is None or command.collects or not command.always_confirms:
+        return False
+    is_complete = all(arg.name in dialog.words for arg in command.args if arg.required)
+    is_whole_sentence = bool(dialog.intent) and is_complete and text.grows_on_card
+    return is_whole_sentence or (bool(dialog.files) and text.name in dialog.words)
+
+
 class AnswerHandler:
     def __init__(self, conversation: ChatConversation, runner: DialogRunner, secrets: dict[str, str]) -> None:
         self._commands = conversation.registry.commands
@@ -167,12 +177,7 @@ class AnswerHandler:
         elif self._incoming.from_form and (files := steps.files_arg(command)):
             only_names_item = command.present and not (self._incoming.form_present or files.unasked)
             dialog = replace(dialog, files_done=bool(dialog.files) or not (files.required or only_names_item))
-        elif (
-            command.always_confirms
-            and dialog.files
-            and not command.collects
-            and steps.has_text(command, dialog)
-        ):
+        elif _is_ready_for_card(command, dialog):
             # The card takes more files. A script answers the question for them.
             dialog = replace(dialog, files_done=dialog.files_done or not self._incoming.may_be_program)
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))

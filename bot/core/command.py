@@ -168,7 +168,7 @@ class Arg:
     rest: bool = False
     """Takes the rest of the line."""
     grows_on_card: bool = False
-    """A text for a person. A sentence that is typed below the card is added to it."""
+    """A sentence that is typed below the card is added to this text."""
     takes_all: Callable[[str], object] | None = None
     """Whether the rest of a line must not be divided into this value and a text, as "3 off for style"."""
     goes_on: Callable[[str, str], bool] | None = None

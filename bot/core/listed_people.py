@@ -18,15 +18,17 @@ class Listed:
     items: Sequence[object]
     read_all: ReadAll | None = None
     """Set if `items` are only one page."""
+    names_people: bool = True
+    """False if the reply's buttons may name them instead, because it shows the whole list."""
 
 
 LISTED: ContextVar[list[Listed] | None] = ContextVar("listed", default=None)
 """The lists that were made since the last reply."""
 
 
-def note_list(items: Sequence[object], read_all: ReadAll | None = None) -> None:
+def note_list(items: Sequence[object], read_all: ReadAll | None = None, *, names_people: bool = True) -> None:
     if (found := LISTED.get()) is not None:
-        found.append(Listed(items, _in_this_context(read_all) if read_all else None))
+        found.append(Listed(items, _in_this_context(read_all) if read_all else None, names_people))
 
 
 def _in_this_context(read: ReadAll) -> ReadAll:

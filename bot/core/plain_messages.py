@@ -319,6 +319,9 @@ class PlainMessages:
                 await self.answers.handle(dialog, line)
             else:
                 await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
+        elif not (asked or decides or command.collects) and _changes_nothing(dialog, best):
+            why = _("I could not tell what to change. Send only the new value, or confirm or cancel.")
+            await self.runner.show_again(dialog, why)
         else:
             await self._follow_during(dialog, line, only_changes(best, dialog))
 
@@ -399,8 +402,10 @@ class PlainMessages:
 
     def _continued_text(self, command: Command, reading: Reading, line: str) -> Arg | None:
         """The text on the card that the line adds to. Only a question mark sends it to the tutor instead."""
-        is_same = reading.sense is Sense.COMMAND and reading.command == command.name
-        is_other = not is_same and reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}
+        if reading.sense is Sense.COMMAND:
+            is_other = reading.command != command.name and reading.probability >= SURE
+        else:
+            is_other = reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}
         if is_other or self._incoming.ends_with_question_mark or word_count(line) <= 2:
             return None
         return next((arg for arg in command.args if arg.grows_on_card), None)
@@ -562,6 +567,11 @@ def _changes_values(dialog: Dialog, reading: Reading) -> bool:
     if reading.more_rows or (dialog.batch and not dialog.asking):
         return True
     return bool(reading.words) and dialog.asking not in reading.words
+
+
+def _changes_nothing(dialog: Dialog, reading: Reading) -> bool:
+    changes = only_changes(reading, dialog)
+    return reading.sense is Sense.ANSWER and not (reading.words and _changes_values(dialog, changes))
 
 
 def _surely_cancels(reading: Reading) -> bool:

@@ -18,7 +18,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import ADMINISTRATORS, STAFF, BadValue, Command
 from bot.core.errors import LmsError
 from bot.core.last_message import DISTRESS_INTENT, RecentValues
-from bot.core.listed_people import LISTED, ReadAll, people_of
+from bot.core.listed_people import LISTED, Listed, ReadAll, people_of
 from bot.core.messages import Button, Reply
 from bot.core.references import referenced_ids
 from bot.core.registry import Registry
@@ -89,10 +89,19 @@ class Memories:
     def note_unasked(self, chat: str, token: str, sight: Sight) -> None:
         self._memories[chat] = replace(self.of(chat, token), unasked=sight, unasked_at=self._clock())
 
-    def note_place(self, conversation: ChatConversation, name: str, request: object, result: object) -> None:
+    def note_place(
+        self,
+        conversation: ChatConversation,
+        name: str,
+        request: object,
+        result: object,
+        lists: Sequence[Listed] = (),
+    ) -> None:
         """Takes the query of a place. A page repeats that when the course changes."""
         chat, token, place = conversation.incoming.chat, conversation.state.token, (name, request)
         memory, sight = self.of(chat, token), _of_place(conversation.registry, name, request, result)
+        if whole := [each for each in lists if each.names_people and not each.read_all]:
+            sight = replace(sight, listed=people_of(whole[-1].items, hides_names=conversation.hides_names))
         address = "/".join(filter(None, (name, getattr(request, "item", ""))))
         if memory.asked.opens == address:
             self._memories[chat] = replace(memory, asked=replace(memory.asked, opens=""), place=place)
@@ -123,11 +132,12 @@ def after_reply(chat: ChatConversation, running: Dialog, reply: Reply) -> Sight:
     lists = LISTED.get() or []
     listed = people_of((item for each in lists for item in each.items), hides_names=chat.hides_names)
     read_all = lists[-1].read_all if listed and _sees_class(chat) else None
+    is_known = listed or before.listed is not None or any(each.names_people for each in lists)
     lists.clear()
     return Sight(
         before.calls + new.calls,
         before.ids + new.ids,
-        (*(before.listed or ()), *listed) or None,
+        (*(before.listed or ()), *listed) if is_known else None,
         read_all,
         request,
         reply.saved,
@@ -156,7 +166,10 @@ def _of_place(registry: Registry, name: str, request: object, result: object) ->
     item, reading = getattr(request, "item", ""), None
     if name in registry.commands:
         words = _words_of(registry, f"{name}:{item}") if item else {}
-        reading = Reading(Sense.COMMAND, 1.0, command=name, words=words)
+        words |= {each.name: each.value for each in getattr(request, "conditions", ()) if each.value}
+        # A follow-up must keep every filter.
+        if all(map(registry.commands[name].arg, words)):
+            reading = Reading(Sense.COMMAND, 1.0, command=name, words=words)
     # A part of a list must not pass for all its people.
     is_part = getattr(result, "has_more", False) or getattr(request, "part", 0)
     ids = tuple(filter(_ID.fullmatch, strings_in(request)))
@@ -199,7 +212,10 @@ def _things_in(chat: ChatConversation, sight: Sight) -> Things:
         things[_PERSON] = list(dict.fromkeys(sight.listed))
     if request := sight.request:
         command = registry.commands[request.command]
-        things |= _by_kind(name for row in request.rows for name in _named(chat, command, row))
+        subjects = _by_kind(name for row in request.rows for name in _named(chat, command, row))
+        if not sight.is_saved and set(subjects.get(_PERSON, ())) & set(sight.listed or ()):
+            del subjects[_PERSON]  # they were a condition of the list: "which of them are late?"
+        things |= subjects
     return things
 
 

@@ -64,3 +64,13 @@ async def rehearse(
             if rejected is not None:
                 rejected.append(bad)
     return previews
+
+
+async def only_reads(run: Callable[[], Awaitable[object]]) -> bool:
+    """Whether `run` gets to its end without a write. Raises its errors, because a write may follow them."""
+    with using(REHEARSING, True), using(CONSENT, Consent()), collecting_previews():
+        try:
+            await run()
+        except (EndOfRehearsal, EffectsChanged):
+            return False
+    return True

@@ -148,7 +148,7 @@ def paginate(
     items: Sequence[T], page: int | None, command: str, *words: str, size: int = PAGE_ITEMS
 ) -> ListPage[T]:
     """One page of the items that `/command word word` lists. Too high a number gives the last page."""
-    note_list(items)
+    note_list(items, names_people=len(items) > size)
     pages = _count_pages(len(items), size)
     number = min(page or 1, pages)
     return _list_page(items[(number - 1) * size : number * size], len(items), number, pages, command, *words)
@@ -181,7 +181,7 @@ async def read_page(
     if number > pages:
         number = pages
         window = await fetch(part(number))
-    note_list(window.items, read_all if pages > 1 else None)
+    note_list(window.items, read_all if pages > 1 else None, names_people=pages > 1)
     return _list_page(window.items, window.total, number, pages, command, *words)
 
 

@@ -15,10 +15,10 @@ from bot.core.dialog import FOLLOW_UP, values
 from bot.core.i18n import N_, _
 from bot.core.inputs import Kind
 from bot.core.messages import Reply
-from bot.core.rehearsal import ReadOnlyChat, rehearse
+from bot.core.rehearsal import ReadOnlyChat, only_reads
 from bot.core.richtext import Content, quote
 from bot.replies import card
-from bot.understanding.intents import Intent, intents
+from bot.understanding.intents import Intent, family, intents
 
 TEXT_CHARACTERS_MAX = 2_000
 _LABELS = {"part": N_("Part"), "names": N_("Names"), "points": N_("Points"), "mute": N_("Notifications")}
@@ -34,12 +34,26 @@ async def card_for(chat: Chat, dialog: Dialog) -> Reply | None:
     fixed = intent.templates[0].fixed_words if intent else {}
     is_as_implied = all(dialog.words.get(arg, word) == word for arg, word in fixed.items())
     if intent and intent.saves:
-        return await plain_card(chat, dialog, intent if is_as_implied else None)
+        return await plain_card(chat, dialog, intent if is_as_implied else _variant_for(dialog))
     if chat.registry.commands[dialog.command].begun_by_question:
         may_save = not is_as_implied
     else:
         may_save = not (intent and dialog.words == fixed) and await _may_save(chat, dialog)
     return await plain_card(chat, dialog, None) if may_save else None
+
+
+def _variant_for(dialog: Dialog) -> Intent | None:
+    """A variant of the intent whose label is true of the dialog's words, or else the general one."""
+    general = family(dialog.intent)
+    fitting = {
+        name: len(template.fixed_words)
+        for name, intent in intents().items()
+        if intent.saves and family(name) == general
+        for template in intent.templates[:1]
+        if template.command == dialog.command and template.fixed_words.items() <= dialog.words.items()
+        if template.fixed_words or name == general
+    }
+    return intents().get(max(fitting, key=fitting.__getitem__, default=""))
 
 
 async def _may_save(chat: Chat, dialog: Dialog) -> bool:
@@ -59,7 +73,7 @@ async def _may_save(chat: Chat, dialog: Dialog) -> bool:
     if command.only_shows:
         return not command.only_shows(chat, given)
     reading: Any = ReadOnlyChat(chat)
-    return bool(saving and await rehearse(lambda: command.run(reading, given)))
+    return bool(saving) and not await only_reads(lambda: command.run(reading, given))
 
 
 async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply:
@@ -69,6 +83,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
     subjects: list[Content] = []
     labelled: list[FactPair] = []
     texts: list[Content] = []
+    has_several_lists = sum(bool(arg.people) for arg in command.args) > 1  # who is present, and who absent
     for arg in command.args:
         word = dialog.words.get(arg.name)
         is_asked = dialog.asks_on_card and arg.name == dialog.asking
@@ -77,7 +92,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
             continue
         if arg.rest and not arg.people:
             texts.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
-        elif not arg.named and (arg.people or _is_item(word)):
+        elif not (arg.named or (has_several_lists and arg.label)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))
         else:
             labelled.append((_label(arg), await _shown(chat, command, dialog, arg)))

@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command
+from bot.core.inputs import Kind
 from bot.core.meanings import Sort
 from bot.core.messages import Role
 from bot.core.understanding import Reading, Sense
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, intents
 from bot.understanding.message import Message
-from bot.understanding.tags import GENERAL_TAGS, Span
+from bot.understanding.tags import GENERAL_TAGS, NEW, Span
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words
+from protos.shared.scripts import word_count
+from protos.shared.words import split
 
 LIKELY = 0.5
+SENTENCE_WORDS_MIN = 3
 STUDENTS = "students"
 LISTS_OF_STUDENTS = {STUDENTS: {}, "outstanding": {"state": "outstanding"}, "behind": {"behind": "yes"}}
 """For each command, the conditions with which /students lists the same people."""
@@ -45,17 +49,35 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
         FLOOR if may_be_text else STAFF_FLOOR
     )
     spans = message.tagged.spans(guess.request, f"/{command.name}")
-    if not (corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))):
-        return None
+    is_at_card = not (dialog.confirmed or asked or command.collects)
+    is_meant = corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))
+    if not (is_meant or (is_at_card and _may_correct_card(command, guess, spans))):
+        return _without_values(command, guess) if is_at_card else None
     if dialog.confirmed and (narrowed := await _narrowed(dialog, message, guess, spans)):
         return narrowed
     spans = _for_question(command, asked, spans) if asked else spans
+    reading = await _changed(dialog, intent, message, guess, spans)
+    if reading is None or reading.sense is Sense.UNCLEAR:
+        return reading or (_without_values(command, guess) if is_at_card else None)
+    changed = {name for name, word in reading.words.items() if word != dialog.words.get(name)}
+    if corrects and command.collects and changed:  # a draft takes any answer for a part of the work
+        reading = replace(reading, sense=Sense.WRONG_ITEM)
+    has_other_target = any(arg.name in changed and _names_something(arg) for arg in command.args)
+    is_second_request = has_other_target and not (is_meant or guess.family == CORRECTION)
+    return None if is_second_request else reading
+
+
+async def _changed(
+    dialog: Dialog, intent: Intent, message: Message, guess: Guess, spans: Sequence[Span]
+) -> Reading | None:
+    """All words of the dialog after the message. A removed one is empty."""
+    command = message.chat.registry.commands[dialog.command]
     known = {name: word for name, word in dialog.words.items() if name != dialog.asking}
     reading = await replace(message, known_words=known).with_values(
         Reading(Sense.ANSWER, 1.0, intent.name, command.page_title, command.name),
         guess,
         Template(command.name, {}),
-        spans,
+        [_within_text(command, known, message.text, span) for span in spans],
     )
     if reading.sense is Sense.UNCLEAR:
         return reading
@@ -64,10 +86,34 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     else:  # "no, the other one"
         removed = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
     words = {**reading.words, **removed}
-    # A draft takes any answer for a part of the work.
-    sense = Sense.WRONG_ITEM if corrects and command.collects and words != known else Sense.ANSWER
-    answer = Reading(sense, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
+    answer = Reading(Sense.ANSWER, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
     return answer if spans or (removed and not reading.unused) else None
+
+
+def _may_correct_card(command: Command, guess: Guess, spans: Sequence[Span]) -> bool:
+    """Whether the message has values, and is likeliest a correction, or the same request without a text."""
+    if guess.intent.name == CORRECTION:
+        return bool(spans)
+    args = [arg for span in spans if (arg := command.arg(span.arg))]
+    is_repeated = guess.starts_command and guess.intent.templates[0].command == command.name
+    return guess.is_staff and is_repeated and bool(args) and not any(map(_is_text, args))
+
+
+def _without_values(command: Command, guess: Guess) -> Reading | None:
+    """The core asks what to change, unless the message may go on with the card's text."""
+    may_be_text = any(arg.grows_on_card for arg in command.args) and not (guess.is_staff and guess.is_sure)
+    return Reading(Sense.ANSWER, 1.0) if guess.intent.name == CORRECTION and not may_be_text else None
+
+
+def _within_text(command: Command, known: Mapping[str, str], text: str, span: Span) -> Span:
+    """One word replaces a sentence only in quotes or after a colon. Otherwise it may replace a word of it."""
+    arg = command.arg(span.tag)
+    if arg is None or arg.kind is not Kind.TEXT or not _is_text(arg):
+        return span
+    is_set_off = any(word.text in {":", '"'} for word in split(text[: span.start + 1])[-2:])
+    is_sentence = word_count(known.get(arg.name, "")) >= SENTENCE_WORDS_MIN
+    is_one_word = word_count(text[span.start : span.end]) <= 1
+    return replace(span, tag=NEW) if is_sentence and is_one_word and not is_set_off else span
 
 
 def _intent_of(dialog: Dialog) -> Intent | None:

@@ -21,7 +21,7 @@ SECONDS_MAX = 5.0
 
 @dataclass(frozen=True, slots=True)
 class Course:
-    """Students get only assignments and materials, so that their messages cost two reads."""
+    """Students get no people and no sections."""
 
     assignments: Sequence[Assignment] = ()
     materials: Sequence[Material] = ()
@@ -62,8 +62,11 @@ async def read_course(chat: Chat) -> Course:
     try:
         async with asyncio.timeout(SECONDS_MAX):
             # Together, they share one round of messages between the nodes.
-            assignments, materials, for_staff = await asyncio.gather(
-                chat.lms.assignments(counts=False), chat.lms.materials(), _names_for_staff(chat)
+            assignments, materials, weights, (users, sections) = await asyncio.gather(
+                chat.lms.assignments(counts=False),
+                chat.lms.materials(),
+                unless_failed(chat.lms.grade_weights()),
+                _names_for_staff(chat),
             )
     except (LmsError, TimeoutError) as error:
         log.info("a message is read without the names of the course: %s", type(error).__name__)
@@ -71,15 +74,14 @@ async def read_course(chat: Chat) -> Course:
     return Course(
         [each for each in assignments if not each.withdrawn],
         [each for each in materials if not each.withdrawn],
-        *for_staff,
+        users,
+        sections,
+        [group.name for group in weights.groups] if weights else [],
     )
 
 
-async def _names_for_staff(chat: Chat) -> tuple[list[User], list[str], list[str]]:
+async def _names_for_staff(chat: Chat) -> tuple[list[User], list[str]]:
     if chat.role in {Role.STUDENT, Role.GROUP}:
-        return [], [], []
-    users, sections, weights = await asyncio.gather(
-        chat.lms.users(), unless_failed(chat.lms.sections()), unless_failed(chat.lms.grade_weights())
-    )
-    groups = [group.name for group in weights.groups] if weights else []
-    return users, [section.id for section in sections or ()], groups
+        return [], []
+    users, sections = await asyncio.gather(chat.lms.users(), unless_failed(chat.lms.sections()))
+    return users, [section.id for section in sections or ()]

@@ -16,6 +16,7 @@ from bot.core.understanding import Reading, Recent, Sense
 from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
+from bot.understanding.pronouns import with_fitting_people
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import Span
 from bot.understanding.unused import WordCheck, quoted
@@ -102,7 +103,8 @@ class Message:
         """Adds the values and the unused words. The result is unclear if it would do more than was asked."""
         intent, command = intents()[reading.intent], self.chat.registry.commands[template.command]
         place = range(guess.request.start, guess.request.end)
-        source = Source(self.chat, self.course, self.text, self.recent, self.known_words, place)
+        recent = with_fitting_people(self.recent, command, self.text, spans)
+        source = Source(self.chat, self.course, self.text, recent, self.known_words, place)
         filled = await fill(source, template, spans)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
         if template.passes_message_on or any(arg.secret for arg in command.args):

@@ -9,11 +9,13 @@ from bot.client import LmsError
 from bot.core.chat_state import Dialog
 from bot.core.date_phrases import is_date
 from bot.core.formulas import is_formula
+from bot.core.stated_passwords import names_password
+from bot.core.understanding import Reading, Sense
 from bot.understanding.course_words import Likeness
 from bot.understanding.foreign_questions import has_question_word
 from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess
 from bot.understanding.intents import CORRECTION
-from bot.understanding.message import Message
+from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.wording import everyday_words, frequent_words, is_known, resembles_wording
 from protos.limits import PASSWORD_CHARACTERS_MIN
 from protos.shared.languages import ENGLISH, GERMAN, OTHER, language_of
@@ -35,10 +37,7 @@ _NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+|\w+:[\d.]+(?:,\w+:[\d.]+)+")
 async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
     if _is_expected_formula(message, dialog) or _is_value(message):
         return False
-    is_about_password = whole.probability_of(SECRET, "password", "login") >= SECRET_MIN
-    if _has_form_of_password(message.text) or (
-        is_about_password and whole.probability_of(SECRET) >= PERSONAL_MIN
-    ):
+    if _has_form_of_password(message.text) or tells_password(whole):
         return True
     if not message.chat.may_get_unseen_password:
         return False
@@ -48,6 +47,20 @@ async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> 
     )
     is_request = whole.is_sure and has_wording and (dialog is not None or whole.family != CORRECTION)
     return not is_request and await _may_be_passphrase(message)
+
+
+def tells_password(guess: Guess) -> bool:
+    is_about_password = guess.probability_of(SECRET, "password", "login") >= SECRET_MIN
+    return is_about_password and guess.probability_of(SECRET) >= PERSONAL_MIN
+
+
+def leaves_password(message: Message, whole: Guess, reading: Reading) -> bool:
+    """Whether the unused words, which are stored, may have one: "reset Ada's password to …"."""
+    meant = reading.others if reading.sense is Sense.UNCLEAR else (reading, *reading.later_parts)
+    unused = [word for each in meant for words in each.unused for word in words.split()]
+    if not (unused and names_password(message.text)):
+        return False
+    return whole.probability_of(SECRET) >= OFFERED_MIN or any(map(_has_form_of_password, unused))
 
 
 def may_be_secret(message: Message, dialog: Dialog | None) -> bool:

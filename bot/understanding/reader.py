@@ -13,6 +13,7 @@ from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
 from bot.core.i18n import _
+from bot.core.meanings import Sort
 from bot.core.messages import Reply, Role
 from bot.core.stated_passwords import states_password
 from bot.core.understanding import Reading, Sense
@@ -23,10 +24,17 @@ from bot.understanding.course import read_course
 from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, Guess
 from bot.understanding.intents import CORRECTION, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
-from bot.understanding.passwords import is_password, is_unlearned, may_be_secret
+from bot.understanding.passwords import (
+    is_password,
+    is_unlearned,
+    leaves_password,
+    may_be_secret,
+    tells_password,
+)
 from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
+from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
 
@@ -65,7 +73,8 @@ class Reader:
         if not may_be_secret(message, open_dialog):
             allowed.discard(SECRET)
         whole = Guess(tagged.whole(allowed), is_staff)
-        if await is_password(message, whole, open_dialog):
+        parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
+        if any(map(tells_password, parts)) or await is_password(message, whole, open_dialog):
             return Reading(Sense.SECRET, 1.0)
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
         if dialog and may_correct and (correction := await correction_of(dialog, message, whole)):
@@ -73,8 +82,8 @@ class Reader:
         if _LATE_ANSWER.fullmatch(line):
             return None
         whole = _adjusted(message, whole)
-        parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
-        return await _new_request(message, whole, parts if len(parts) > 1 else [], open_dialog)
+        reading = await _new_request(message, whole, parts if len(parts) > 1 else [], open_dialog)
+        return Reading(Sense.SECRET, 1.0) if reading and leaves_password(message, whole, reading) else reading
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:
         return await cards.card_for(chat, dialog)
@@ -115,6 +124,8 @@ async def _new_request(
         return studying
     elif _is_clear(message, whole, dialog):
         reading, offers = await message.reading(whole), await message.offers(whole, besides=whole.intent.name)
+    elif dialog is None and (name := _leading_with_values(message, whole)):
+        reading, offers = await message.reading(whole, name), await message.offers(whole, besides=name)
     else:
         return await _unsure(message, whole, parts)
     if reading and reading.sense is Sense.UNCLEAR and reading.others:
@@ -145,6 +156,17 @@ def _is_clear(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
         # Weak signs of distress make a request less sure, and would be stored with a question for the tutor.
         return whole.is_likely_command
     return whole.starts_command and not _asks_about_missing_work(message, whole)
+
+
+def _leading_with_values(message: Message, whole: Guess) -> str:
+    """An unsure command is begun if the message surely has a value for it. Any words could be a text."""
+    intent = whole.leading_command
+    if intent is None:
+        return ""
+    command = message.chat.registry.commands[intent.templates[0].command]
+    spans = message.tagged.spans(whole.request, intent.name)
+    args = (command.arg(span.arg) for span in spans if span.probability >= FLOOR)
+    return intent.name if any(arg and meaning_of(arg).sort is not Sort.TEXT for arg in args) else ""
 
 
 def _asks_about_missing_work(message: Message, whole: Guess) -> bool:

@@ -10,11 +10,14 @@ from typing import Any
 
 import pytest
 
+from bot.commands.places.student_filters import StudentFilter, TypedCondition
 from bot.commands.places.views import PlaceRequest
 from bot.core.action_runner import ActionCall, run_action
 from bot.core.chat_state import Dialog
+from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
+from bot.core.listed_people import LISTED, Listed
 from bot.core.messages import Button, Incoming, Reply
 from bot.core.richtext import plain
 from bot.core.understanding import Reading, Recent, Sense
@@ -63,6 +66,14 @@ class Lecturer(Person):
         await self.mean(None)
         return self.course.registry.understanding.recent
 
+    async def open(self, place: str, request: object) -> None:
+        course = self.course
+        chat = ChatConversation(course.registry, course.place, Incoming("web", self.chat, ""), self.state)
+        lists: list[Listed] = []
+        with using(LISTED, lists):
+            outcome = await run_action(chat, ActionCall(course.registry.actions[place], request))
+        course.engine.memories.note_place(chat, place, request, outcome.reply.result, lists)
+
     async def points(self) -> dict[str, float]:
         grades = await self.course.classroom.client.as_user(self.state.token).grades("A2")
         return {grade.student: grade.points for grade in grades}
@@ -97,7 +108,7 @@ async def test_a_list_is_remembered_until_the_sign_out(staff: Lecturer) -> None:
     assert await staff.recent() == Recent()
 
 
-@pytest.mark.parametrize("command", ["/students", "/progress"])
+@pytest.mark.parametrize("command", ["/students", "/progress", "/gradebook"])
 async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
@@ -106,20 +117,35 @@ async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))
-    assert len(staff.state.dialog.words["students"].split(",")) == int(shown.split()[0])
+    assert len(staff.state.dialog.words["students"].split(",")) == 11
 
 
 async def test_a_notification_and_a_place_can_be_referred_to(staff: Lecturer, course: Course) -> None:
     await course.engine.send(staff.chat, Reply(plain("New work"), ((Button("Open", "submissions:S5"),),)))
     assert (await staff.recent()).items == ("S5",)
-    chat = ChatConversation(course.registry, course.place, Incoming("web", staff.chat, ""), staff.state)
-    place = PlaceRequest("carmen")
-    outcome = await run_action(chat, ActionCall(course.registry.actions["progress"], place))
-    course.engine.memories.note_place(chat, "progress", place, outcome.reply.result)
+    await staff.open("progress", PlaceRequest("carmen"))
     assert (await staff.recent()).people == ("carmen",)
     assert "Bilal" in await staff.correct(student="bilal")
-    course.engine.memories.note_place(chat, "progress", place, outcome.reply.result)  # a refresh
+    await staff.open("progress", PlaceRequest("carmen"))  # a refresh
     assert (await staff.recent()).people == ("bilal",)
+
+
+async def test_a_follow_up_keeps_the_filters_of_the_open_table(staff: Lecturer) -> None:
+    conditions = TypedCondition("assignment", "A1"), TypedCondition("state", "outstanding")
+    await staff.open("students", StudentFilter(conditions))
+    assert sorted((await staff.recent()).people) == ["emeka", "freya", "mei", "tavita"]
+    await staff.correct(names="amara,mei")
+    assert (await staff.recent()).people == ("mei",)
+
+
+async def test_them_means_the_absent_unless_others_were_asked_for(staff: Lecturer) -> None:
+    await staff.say("/takeattendance amara bilal carmen dmitri emeka freya")
+    await staff.say("/attendance day=D1")
+    assert (await staff.recent()).people == ("mei", "tavita")
+    assert "Tavita" not in await staff.say("/attendance day=D1 only=present")
+    assert len((await staff.recent()).people) == 6
+    await staff.open("attendance", PlaceRequest("D1"))
+    assert (await staff.recent()).people == ("mei", "tavita")
 
 
 async def test_nothing_leads_to_a_hidden_name(staff: Lecturer, course: Course) -> None:
@@ -268,3 +294,17 @@ async def test_the_values_decide_on_the_card_if_the_intent_only_reads(
     assert all(map(staff.course.registry.commands[command].arg, words))
     await staff.mean(request(command, words, intent=intent))
     assert (staff.state.dialog is not None, staff.course.saved) == (saves, [])
+
+
+async def test_an_outage_during_the_rehearsal_skips_no_card(staff: Lecturer, course: Course) -> None:
+    command, outages = course.registry.commands["extratime"], [LmsError("UNAVAILABLE", "NO_QUORUM", "")]
+
+    async def fail_once(chat: Any, values: Any) -> Reply:
+        if outages:
+            raise outages.pop()
+        return await command.run(chat, values)
+
+    course.registry.commands["extratime"] = replace(command, run=fail_once)
+    await staff.mean(request("extratime", {"student": "bilal", "factor": "2"}))
+    assert course.saved == []
+    assert "[Confirm]" in await staff.press("Try again")

@@ -20,6 +20,9 @@ pytestmark = pytest.mark.slow
 
 UNUSED = "these words: "
 MISSING = ("students.outstanding", "who has not handed in [assignment: hw1]")
+EXTENSION = ("extend", "give [student: bilal] until [due: 20 nov] for [assignment: hw2]")
+Intents = str | dict[str, float]
+"""A sure one, or several with their probabilities."""
 
 
 @dataclass
@@ -30,13 +33,14 @@ class Marked:
     parts: list[Request] = field(default_factory=list)
     marks: list[Span] = field(default_factory=list)
 
-    def add(self, intent: str, marked: str) -> None:
+    def add(self, intent: Intents, marked: str) -> None:
         start = len(self.text)
         for tag, value, plain in re.findall(r"\[(\S+): (.*?)\]|([^\[]+)", marked):
             if tag:
                 self.marks.append(Span(tag, len(self.text), len(self.text + value)))
             self.text += value or plain
-        self.parts.append(Request(start, len(self.text), [(intent, 1.0)]))
+        ranked = [(intent, 1.0)] if isinstance(intent, str) else list(intent.items())
+        self.parts.append(Request(start, len(self.text), ranked))
 
     @property
     def inputs(self) -> SimpleNamespace:
@@ -53,7 +57,7 @@ class Marked:
         return [span for span in self.marks if request.start <= span.start < request.end]
 
 
-async def say(person: Person, *requests: tuple[str, str]) -> str:
+async def say(person: Person, *requests: tuple[Intents, str]) -> str:
     marked = Marked()
     for intent, text in requests:
         marked.add(intent, text)
@@ -137,3 +141,68 @@ async def test_a_change_without_its_value_asks_for_that(staff: Person) -> None:
         await say(staff, request)
         assert staff.state.dialog.asking == asked
         await staff.say("/cancel")
+
+
+async def test_a_reference_must_fit_the_number_of_those_shown(staff: Person) -> None:
+    for words, asked in ("her", "students"), ("these three", "students"), ("these four", ""), ("them", ""):
+        await say(staff, MISSING)
+        await say(staff, ("excuse", f"excuse [students=that: {words}] from [assignment: hw1]"))
+        assert staff.state.dialog.asking == asked
+        await staff.say("/cancel")
+
+
+async def test_a_card_takes_an_unsure_correction_but_no_second_request(staff: Person) -> None:
+    await say(staff, EXTENSION)
+    assert "21 Nov" in await say(staff, ({"correction": 0.3, NONE: 0.2}, "[due: 21 nov] suits him better"))
+    assert "22 Nov" in await say(staff, ("extend", "extend it until [due: 22 nov]"))
+    words = staff.state.dialog.words
+    assert "could not tell what to change" in await say(staff, ("correction", "make it Thursday"))
+    assert "cancel first" in await say(staff, ("extend", "give [student: carmen] until [due: 23 nov]"))
+    assert staff.state.dialog.words == words
+
+
+async def test_one_word_replaces_a_sentence_only_if_it_is_set_off(staff: Person) -> None:
+    await staff.say("/announce We begin at 4pm today.")
+    for correction, text in (
+        ("send it [text: to] [section: Lab B]", "We begin at 4pm today."),
+        ("sorry, [text: 5pm]", "We begin at 5pm today."),
+        ("just write: [text: Cancelled]", "Cancelled"),
+    ):
+        await say(staff, ("correction", correction))
+        assert staff.state.dialog.words["text"] == text
+
+
+async def test_the_card_of_a_new_assignment_comes_at_once_and_takes_instructions(staff: Person) -> None:
+    request = ("newassignment", "add [title: Locks], [points: 15] points, due [due: 23 nov]")
+    assert "[Confirm]" in await say(staff, request)
+    await say(staff, ({"upload": 0.6, NONE: 0.4}, "Upload two pages."))
+    assert staff.state.dialog.words["instructions"] == "Upload two pages."
+
+
+async def test_an_unsure_command_begins_if_it_leads_and_has_a_value(staff: Person) -> None:
+    leading, text = {NONE: 0.7, "excuse": 0.2}, "spare [students: bilal] [assignment: hw2]"
+    assert "What do you mean?" in await say(staff, ({"excuse": 0.3, "extend": 0.2}, text))
+    assert "What do you mean?" in await say(staff, (leading, "spare me the details"))
+    assert "Excuse Bilal" in await say(staff, (leading, text))
+
+
+async def test_a_card_says_what_its_values_do(staff: Person) -> None:
+    for request, beginning in (
+        (("change_settings.mute", "mute [mute=grades: grades]"), "Change your settings?"),
+        (
+            ("change_settings.mute", "mute [mute=none: nothing] [quiet=22-7: by day]"),
+            "Turn notifications on?",
+        ),
+        (("takeattendance", "[present: bilal] came"), "Take attendance? Present: Bilal"),
+    ):
+        assert (await say(staff, request)).startswith(beginning)
+        await staff.say("/cancel")
+
+
+async def test_a_password_beside_a_request_is_not_kept(course: Course) -> None:
+    admin = await course.sign_in("admin")
+    for requests in (
+        [("resetpassword", "reset the password of [username: bilal] to Tr0ub4dor&3")],
+        [("users", "list the users"), ("secret", " and let me in with Tr0ub4dor&3")],
+    ):
+        assert "ub4dor" not in await say(admin, *requests) + repr(admin.state)

@@ -20,8 +20,10 @@ from bot.client import LmsError
 from bot.core.action_runner import ActionCall, ActionOutcome, run_action
 from bot.core.actions import Action
 from bot.core.chat_state import ChatState
+from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
+from bot.core.listed_people import LISTED, Listed
 from bot.core.messages import FileRef, Incoming
 from bot.state.history import Json
 
@@ -50,17 +52,18 @@ class ActionRoutes:
         body = await body_of(self._with_limit(request, action))
         chat = _admitted(request, action, body)
         call = self._call(action, body)
+        lists: list[Listed] = []
         try:
             if action.is_field:
                 outcome = await self._save_field(request, chat.state, call, body)
             else:
                 chat.incoming = replace(chat.incoming, files=self._uploads(call, chat.username))
                 async with asyncio.timeout(ANSWER_SECONDS):
-                    outcome = await (
-                        self._write(request, call, body, chat.incoming.files)
-                        if action.writes
-                        else run_action(chat, call)
-                    )
+                    if action.writes:
+                        outcome = await self._write(request, call, body, chat.incoming.files)
+                    else:
+                        with using(LISTED, lists):
+                            outcome = await run_action(chat, call)
         except TimeoutError:
             if action.writes:
                 return json_response({}, 202)
@@ -72,7 +75,9 @@ class ActionRoutes:
         require_owner(body, chat.incoming.chat, self._adapter.store.load(chat.incoming.chat))
         is_place = action.name in self._adapter.registry.commands or action.name in _OTHER_PLACES
         if is_place and not (action.writes or outcome.reply.refused):
-            self._adapter.engine.memories.note_place(chat, action.name, call.request, outcome.reply.result)
+            self._adapter.engine.memories.note_place(
+                chat, action.name, call.request, outcome.reply.result, lists
+            )
         is_foreign = self._adapter.timelines.is_foreign(page_cursor(request))
         return json_response(_shown(outcome) | ({"reset": True} if is_foreign else {}))
 

@@ -99,6 +99,8 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
     shown = _publication_card(chat, content, values["files"], doubts=doubts)
+    if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
+        shown = shown.with_line(_("To add instructions, send text or files now."))
     return Card(shown, default_penalty.encoded(default))
 
 
@@ -109,7 +111,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     MAY_ASSIGN,
     *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg, **default_penalty.args()),
     IN_WEEK,
-    ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True),
+    ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True, grows_on_card=True),
     OptionalFiles(
         "files",
         N_("What are the instructions? Send text, files or both, then choose Done."),

@@ -10,6 +10,7 @@ from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
 from bot.core.command import STAFF, STUDENTS
 from bot.core.i18n import _
+from bot.core.listed_people import note_list
 from bot.core.messages import Role
 
 
@@ -20,6 +21,7 @@ async def attendance(chat: Chat, request: PlaceRequest) -> PlaceView:
         found = await of_lecture(chat, item, request.words)
     else:
         found = await (of_student(chat, item) if item or chat.role is Role.STUDENT else of_term(chat))
+    note_list(found.singled_out)
     return PlaceView(
         found.title,
         details() if is_lecture else details(*found.summary),

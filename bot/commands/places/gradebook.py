@@ -30,6 +30,7 @@ from bot.core.actions import SignedInt
 from bot.core.command import INSTRUCTORS, MAY_RELEASE, STAFF
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
+from bot.core.listed_people import note_list
 from bot.core.messages import Button
 from bot.replies import button
 from bot.replies.grade_lines import out_of, total_and_letter
@@ -95,6 +96,7 @@ async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
     with only_sections(applied.sections):
         reading = chat.lms.grade_grid(request.row_count, applied.selection, assignment_id)
         grid, sections = await asyncio.gather(reading, section_choices(chat, applied.sections))
+    note_list(grid.students)
     return GridView(
         grid.columns,
         [*map(_scores, grid.rows)],

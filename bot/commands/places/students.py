@@ -23,6 +23,7 @@ from bot.core import phrases
 from bot.core.command import STAFF
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _, ngettext
+from bot.core.listed_people import note_list
 from bot.core.messages import Button
 from bot.replies import button, student_rows
 from bot.replies.student_exports import list_buttons
@@ -69,6 +70,7 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
             section_choices(chat, applied.sections),
             class_buttons(chat),
         )
+    note_list(found.rows)
     columns, reminder = _columns(found), past_term_reminder(chat)
     namesakes = Counter(student.name for student in found.rows)
     rows = [
