@@ -8,10 +8,36 @@ from pathlib import Path
 from random import Random
 from zlib import crc32
 
-from bot.understanding.examples.messages import Messages
+from bot.core.understanding import StudyKind
+from bot.understanding.examples.messages import Message, Messages
 from bot.understanding.intents import intents
+from bot.understanding.study_kinds.examples import Writer
 from bot.understanding.tagger.model import FILE
 from bot.understanding.tagger.training import train
+
+STUDY_SHARE = 0.04
+_NOT_ONLY_FOR_TUTOR = (
+    StudyKind.OTHER,
+    StudyKind.OUTLINE,
+    StudyKind.PRACTICE,
+    StudyKind.TROUBLE,
+    StudyKind.HANDING_IN,
+)
+
+
+def training_messages(count: int, seed: int) -> list[Message]:
+    """Some come from the examples of the kinds of study, since "I got 8, right?" is not about grades."""
+    random = Random(seed)  # noqa: S311
+    messages, study = Messages(intents(), random), iter(Writer(random).example, None)
+    for_tutor = (each.text for each in study if each.text and each.kind not in _NOT_ONLY_FOR_TUTOR)
+    gc.disable()  # it would go through all messages again and again
+    made = [
+        messages.question(next(for_tutor)) if random.random() < STUDY_SHARE else messages.message()
+        for _number in range(count)
+    ]
+    gc.freeze()
+    gc.enable()
+    return made
 
 
 def main() -> None:
@@ -24,12 +50,7 @@ def main() -> None:
     options = parser.parse_args()
     print(f"Making {options.messages} messages from the examples.", flush=True)
     seed = crc32(options.start.read_bytes()) if options.start else 0
-    messages = Messages(intents(), Random(seed))  # noqa: S311
-    gc.disable()  # it would go through all messages again and again
-    made = [messages.message() for _number in range(options.messages)]
-    gc.freeze()
-    gc.enable()
-    train(made, options.output, options.start)
+    train(training_messages(options.messages, seed), options.output, options.start)
 
 
 if __name__ == "__main__":

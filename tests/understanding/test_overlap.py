@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import json
+import re
 from functools import cache
 from pathlib import Path
 
@@ -18,6 +19,8 @@ pytestmark = pytest.mark.slow
 FOLDER = Path(__file__).parent
 OWN_WORDING = 8
 """A sentence of so many words seldom resembles an example by chance."""
+_TYPED = re.compile(r"/|\w+=")
+"""A command, or the values that a test expects."""
 USUAL_WORDINGS = FOLDER / "trained" / "in_tests.txt"
 
 
@@ -66,7 +69,7 @@ def test_no_example_copies_a_long_sentence_of_a_test() -> None:
         if isinstance(node, ast.Constant) and isinstance(node.value, str)
     }
     texts -= set(USUAL_WORDINGS.read_text(encoding="utf-8").splitlines())
-    sentences = (each for each in texts if not each.startswith("/") and len(words(each)) >= OWN_WORDING)
+    sentences = (each for each in texts if not _TYPED.match(each) and len(words(each)) >= OWN_WORDING)
     copies = {each: example for each in sentences for example in of_commands().copied_by(each)}
     assert not copies, f"remove the example; if it is the older one, list the sentence in {USUAL_WORDINGS}"
 

@@ -17,7 +17,6 @@ FOREIGN_SHARE = 0.04
 """So often a name is not in the course. It is still the value, and the command says that it is unknown."""
 _KINDS = {
     "sections": NameKind.SECTION,
-    "teams": NameKind.TEAM,
     "groups": NameKind.GROUP,
     "weeks": NameKind.WEEK,
     "assignments": NameKind.ASSIGNMENT,
@@ -57,7 +56,7 @@ class MadeUpCourse:
         names = {kind: [_forms(entry)[0] for entry in self._lists[key]] for key, kind in _KINDS.items()}
         people = [*map(" ".join, self._people), *self._usernames]
         self.words_for_staff = CourseWords({**names, NameKind.PERSON: people})
-        self.words_for_students = CourseWords({**names, NameKind.SECTION: (), NameKind.TEAM: ()})
+        self.words_for_students = CourseWords({**names, NameKind.SECTION: (), NameKind.GROUP: ()})
 
     def new_person(self) -> tuple[str, str]:
         return self._random.choice(_names("given")), self._random.choice(_names("family"))

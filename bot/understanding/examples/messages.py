@@ -43,7 +43,7 @@ VALUE_WORDS_MAX = 5
 """A longer value is a text."""
 _STOPS = (".", "?", "!")
 _STUDENTS = frozenset({"student", "students", "submission"})
-_OFTEN_CORRECTED = frozenset({"assignment", "student", "section", "due", "at"})
+_OFTEN_CORRECTED = frozenset({"assignment", "student", "section", "due"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,6 +110,13 @@ class Messages:
         if family(intent.name) in {QUESTION, NONE} and self._chance(0.4):
             return self._with_terms_as_titles(message)
         return message
+
+    def question(self, text: str) -> Message:
+        """A student's text for the tutor, which does not come from the examples."""
+        last_command = self._request(is_staff=False).templates[0].command if self._chance(0.3) else ""
+        situation = Situation(self._random.choice(self._courses).words_for_students, False, last_command)
+        message = Message([Part(QUESTION, [Piece(text)])], situation)
+        return self._with_terms_as_titles(message) if self._chance(0.4) else message
 
     def _chance(self, share: float) -> bool:
         return self._random.random() < share

@@ -37,6 +37,9 @@ class Inputs:
     first_pieces: list[int]
     ids: list[int]
     features: Floats
+    shapes: list[str]
+    """For each word, the kind of name or number that it is, or else the word."""
+    situation: Situation
 
 
 def spelling(text: str, word: Word) -> str:
@@ -54,7 +57,7 @@ def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: 
     features[:, _IS_STAFF] = situation.is_staff
     if situation.last_command in commands:
         features[:, WORD_FEATURES + commands[situation.last_command]] = 1
-    is_quoted = False
+    is_quoted, shapes = False, []
     for at, (word, matches) in enumerate(zip(words, situation.course_words.matches(words), strict=True)):
         rows, typed = features[starts[at] : starts[at + 1]], text[word.start : word.end]
         is_quoted ^= word.text == '"'
@@ -66,7 +69,17 @@ def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: 
         for kind, likeness in matches.items():
             first = _NAMES + kind * len(Likeness)
             rows[:, first : first + likeness + 1] = 1
-    return Inputs(words, starts[:-1], ids, features)
+        shapes.append(_shape(word.text, matches))
+    return Inputs(words, starts[:-1], ids, features, shapes, situation)
+
+
+def _shape(word: str, matches: Mapping[NameKind, Likeness]) -> str:
+    """A short word such as "the" is in many titles."""
+    least = Likeness.WORD if len(word) > 3 else Likeness.PHRASE
+    kinds = [kind for kind, likeness in matches.items() if likeness >= least]
+    if kinds:
+        return min(kinds, key=lambda kind: (-matches[kind], kind is NameKind.WEEK, kind)).name
+    return "0" if word[0].isdigit() else word
 
 
 def _read_words(text: str, tokenizer: Tokenizer) -> tuple[list[Word], list[list[int]]]:

@@ -8,6 +8,7 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
+from functools import cache
 from itertools import pairwise
 from pathlib import Path
 from random import Random
@@ -28,6 +29,8 @@ from bot.understanding.examples.slots import commands
 from bot.understanding.intents import CORRECTION, family, intents
 from bot.understanding.tagger.inputs import WORD_FEATURES, Inputs, inputs_for, spelling
 from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT, Labels, read_labels
+from bot.understanding.tagger.phrase_training import PhraseCase, train_phrases
+from bot.understanding.tagger.phrases import features_of
 from bot.understanding.tags import EXCEPT, OLD, UNUSED
 from protos.shared.words import split
 
@@ -192,6 +195,16 @@ class Network(torch.nn.Module):
         np.savez(path, allow_pickle=False, labels=stored_text(json.dumps(asdict(labels))), **arrays)
 
 
+@cache
+def _allowed(is_staff: bool, follows_request: bool) -> torch.Tensor:
+    return torch.tensor(
+        [
+            is_for(intent, is_staff=is_staff) and (follows_request or family(name) != CORRECTION)
+            for name, intent in intents().items()
+        ]
+    )
+
+
 class Loss:
     """As in the chat, only the intents of the writer's role compete, and only the tags of the intent."""
 
@@ -201,16 +214,6 @@ class Loss:
         self._tag_masks = {
             key: torch.full([len(labels.tags)], _EXCLUDED).index_fill(0, torch.tensor(tags), 0)
             for key, tags in labels.tags_of.items()
-        }
-        self._allowed = {
-            (is_staff, follows): torch.tensor(
-                [
-                    is_for(intents()[name], is_staff=is_staff) and (follows or family(name) != CORRECTION)
-                    for name in labels.intents
-                ]
-            )
-            for is_staff in (False, True)
-            for follows in (False, True)
         }
 
     def of(self, outputs: torch.Tensor, group: Sequence[Case]) -> torch.Tensor:
@@ -233,7 +236,7 @@ class Loss:
         parts = [(case.message, *counted) for case in group for counted in Counter(case.parts).items()]
         means = torch.stack([each.mean(0) for each in scores.split([count for *_part, count in parts])])
         situations = (message.situation for message, _number, _count in parts)
-        allowed = torch.stack([self._allowed[each.is_staff, bool(each.last_command)] for each in situations])
+        allowed = torch.stack([_allowed(each.is_staff, bool(each.last_command)) for each in situations])
         targets = SMOOTHING * allowed / allowed.sum(1, keepdim=True)
         for row, (message, number, _count) in enumerate(parts):
             targets[row, self._labels.intents.index(message.parts[number].intent)] += 1 - SMOOTHING
@@ -247,6 +250,16 @@ def groups(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels) ->
         cases.sort(key=lambda each: len(each.inputs.ids))
         found = [cases[at : at + GROUP] for at in range(0, len(cases), GROUP)]
         yield from random.sample(found, len(found))
+
+
+def phrase_cases(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels) -> Iterator[PhraseCase]:
+    for message in messages:
+        case, start = case_of(message, tokenizer, labels), 0
+        allowed = _allowed(message.situation.is_staff, bool(message.situation.last_command))
+        for number, count in Counter(case.parts).items():
+            intent = labels.intents.index(message.parts[number].intent)
+            yield PhraseCase(*features_of(case.inputs, start, start + count), intent, allowed)
+            start += count
 
 
 def train(messages: Sequence[Message], path: Path, earlier: Path | None = None) -> None:
