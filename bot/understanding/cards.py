@@ -38,7 +38,7 @@ async def card_for(chat: Chat, dialog: Dialog) -> Reply | None:
     if chat.registry.commands[dialog.command].begun_by_question:
         may_save = not is_as_implied
     else:
-        may_save = not (intent and dialog.words == fixed) and await _may_save(chat, dialog)
+        may_save = await _may_save(chat, dialog)
     return await plain_card(chat, dialog, None) if may_save else None
 
 
@@ -57,6 +57,7 @@ def _variant_for(dialog: Dialog) -> Intent | None:
 
 
 async def _may_save(chat: Chat, dialog: Dialog) -> bool:
+    """True in doubt. A command that cannot be rehearsed to its end declares `only_shows`."""
     command = chat.registry.commands[dialog.command]
     uses = [
         (intent.saves, template.fixed_words)
@@ -64,6 +65,8 @@ async def _may_save(chat: Chat, dialog: Dialog) -> bool:
         for template in intent.templates
         if template.command == command.name and (chat.role in intent.roles or chat.roles & intent.roles)
     ]
+    if (False, dialog.words) in uses:
+        return False
     saving = [fixed for saves, fixed in uses if saves]
     if dialog.intent == FOLLOW_UP and len(saving) == len(uses):
         return True

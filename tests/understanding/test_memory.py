@@ -108,7 +108,7 @@ async def test_a_list_is_remembered_until_the_sign_out(staff: Lecturer) -> None:
     assert await staff.recent() == Recent()
 
 
-@pytest.mark.parametrize("command", ["/students", "/progress", "/gradebook"])
+@pytest.mark.parametrize("command", ["/students", "/progress"])
 async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
@@ -117,7 +117,7 @@ async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))
-    assert len(staff.state.dialog.words["students"].split(",")) == 11
+    assert len(staff.state.dialog.words["students"].split(",")) == int(shown.split()[0])
 
 
 async def test_a_notification_and_a_place_can_be_referred_to(staff: Lecturer, course: Course) -> None:
@@ -283,6 +283,7 @@ async def test_a_later_request_ends_with_the_session(staff: Lecturer) -> None:
         ("pending", "pending", {"assignment": "A2", "divide": "evenly"}, True),
         ("notarrived", "invite", {"action": "new"}, True),
         ("pending", "pending", {"assignment": "A2"}, False),
+        ("assignments", "assignments", {"assignment": "A1"}, False),
         ("questions", "questions", {"question": "Q1"}, False),
         ("materials", "materials", {"which": "M1"}, False),
         ("gradebook.export", "gradebook", {"form": "csv"}, False),

@@ -108,6 +108,7 @@ class AssignmentsArgs(TypedDict):
     ),
     aside=True,
     label=N_("Assignments"),
+    only_shows=lambda chat, values: values["subscribe"] is None,
 )
 async def list_assignments(chat: Chat, values: AssignmentsArgs) -> Reply:
     if values["subscribe"] is not None:

@@ -215,6 +215,7 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
     confirms=N_("Asks for confirmation before it changes or tries tests."),
     lists=("assignments",),
     label=N_("Tests"),
+    only_shows=lambda chat, values: _action(values) not in {SET, TRY, ACCEPT, RERUN, REMOVE},
 )
 async def manage_tests(chat: Chat, values: TestsArgs) -> Reply:  # noqa: PLR0911 -- one for each action
     action, assignment_id = _action(values), values["assignment"]

@@ -395,6 +395,7 @@ class PendingArgs(TypedDict):
     NAME_SEARCH,
     aside=True,
     label=N_("To grade"),
+    only_shows=lambda chat, values: not values["divide"],
 )
 @by_section("pending", unless=("divide",))
 async def pending(chat: Chat, values: PendingArgs) -> Reply:

@@ -90,6 +90,7 @@ async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
     confirms=N_("Asks before it publishes or deletes."),
     lists=("scheduled",),
     label=N_("Scheduled"),
+    only_shows=lambda chat, values: values["change"] is None,
 )
 async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
     id_, change = values["item"], values["change"]

@@ -93,6 +93,7 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
     confirms=N_("Asks first if it finds hidden text or solutions that it cannot remove."),
     confirm_label=N_("Add anyway"),
     label=N_("Weeks"),
+    only_shows=lambda chat, values: not (values["title"] or values["files"]),
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["title"]:

@@ -152,6 +152,7 @@ class PollsArgs(TypedDict):
     PAGE,
     aside=True,
     label=N_("Polls"),
+    only_shows=lambda chat, values: values["step"] in {None, "projector"},
 )
 async def polls(chat: Chat, values: PollsArgs) -> Reply:
     poll_id, step = values["poll"], values["step"]
