@@ -95,7 +95,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
             continue
         if arg.rest and not arg.people:
             texts.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
-        elif not (arg.named or (has_several_lists and arg.label)) and (arg.people or _is_item(word)):
+        elif not (arg.named or (has_several_lists and arg.rest)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))
         else:
             labelled.append((_label(arg), await _shown(chat, command, dialog, arg)))

@@ -193,7 +193,10 @@ async def test_a_card_says_what_its_values_do(staff: Person) -> None:
             ("change_settings.mute", "mute [mute=none: nothing] [quiet=22-7: by day]"),
             "Turn notifications on?",
         ),
-        (("takeattendance", "[present: bilal] came to [section=all: class]"), "Take attendance? Present: Bilal"),
+        (
+            ("takeattendance", "[present: bilal] came to [section=all: class]"),
+            "Take attendance? Who was present: Bilal",
+        ),
     ):
         assert (await say(staff, request)).startswith(beginning)
         await staff.say("/cancel")
