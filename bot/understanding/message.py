@@ -111,7 +111,7 @@ class Message:
             arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
         )
         check = WordCheck(self.text, self.course.words, intent, takes_text)
-        lost = [*filled.unused, *filled.not_excluded]
+        spans, lost = filled.spans, [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))
         if not intent.saves:

@@ -32,7 +32,7 @@ WORDS_MAX = 200
 """Further words are shown without a check."""
 PEOPLE = frozenset({NameKind.PERSON, NameKind.SECTION, NameKind.TEAM})
 _WORK = frozenset({NameKind.ASSIGNMENT, NameKind.QUIZ})
-_NEGATIONS = words_of("""
+NEGATIONS = words_of("""
     not never dont doesnt didnt isnt arent wasnt werent hasnt havent wont shouldnt no nobody without except
     excluding unless nicht nie kein keine keinen niemand niemandem ohne ausser
 """)
@@ -70,7 +70,7 @@ class WordCheck:
             after_value = max((other.end for other in spans if other.end <= start), default=0)
             for word in reversed(self._words(range(after_value, start))[-2:]):
                 start = word.start if word.text.isalpha() else start
-                if word.text in _NEGATIONS | _MARKS:
+                if word.text in NEGATIONS | _MARKS:
                     break
         return range(start, span.end)
 
@@ -93,9 +93,9 @@ class WordCheck:
             before = run[max(at - 1, 0)]
             begins_before = before.end == word.start or Likeness.PHRASE in matches[max(at - 1, 0)].values()
             phrase = {each.text for each in run[max(at - 1, 0) : at + 2]} - {word.text}
-            if word.text in _NEGATIONS:
+            if word.text in NEGATIONS:
                 is_interjection = word.text == "no" and (word.start == 0 or len(run) == 1)
-                alike = {word.text} if self.intent.saves else _NEGATIONS
+                alike = {word.text} if self.intent.saves else NEGATIONS
                 if not (ends_at_exception or is_interjection or self._implies(alike, phrase)):
                     return word
             elif word.text in _UNITS:

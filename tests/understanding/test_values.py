@@ -25,13 +25,15 @@ from bot.understanding.examples.slots import commands, slots_of_placeholders
 from bot.understanding.intents import Intent, Template, intents
 from bot.understanding.tags import GENERAL_TAGS, REFERENCES, Span
 from bot.understanding.values import Source, fill
+from bot.understanding.values.names import items_like, people_nicknamed, series_like
 from bot.understanding.values.readers import READERS, meaning_of
+from protos.shared.names import Item
 from tests.understanding.course import Course
 
 pytestmark = pytest.mark.asyncio
 
 CANNOT_BE_TYPED = {"sort.count", "inactive.word=never"}
-"""/students has no option for these, so they are reported as unused."""
+"""/students has no option for these. The first becomes a list of names, and the second is shown as unused."""
 SETUP = (
     '/sections "Tuesday Lab" add=amara,bilal',
     '/sections "Thursday Lab" add=carmen,dmitri',
@@ -120,7 +122,46 @@ DATES = [
     due("this Friday", "2026-11-06 23:59"),
     due("the end of next week", "2026-11-15 23:59"),
     due("23.11. 16 Uhr", "2026-11-23 16:00"),
-    due("Friday at 5", "friday at 5"),
+    *(
+        due(said, "2026-11-13 17:00")
+        for said in (
+            "Friday at 5",
+            "Friday at 5.",
+            "Fri 5:00",
+            "fri @5",
+            "Friday 1700",
+            "Freitag 17h",
+            "Friday 17.00",
+            "COB Friday",
+            "five pm Friday",
+            "13Nov, 17:00.",
+            "Friday (13 Nov) 5 p.m. sharp",
+            "due Friday 5pm for",
+            "a week from Friday at five",
+            "Friday of next week 5pm",
+            "Freitag in einer Woche, 17 Uhr",
+        )
+    ),
+    due("Friday at 9", "2026-11-13 09:00"),
+    due("Friday 05:30", "2026-11-13 05:30"),
+    due("Freitag 5 Uhr", "2026-11-13 05:00"),
+    due("Friday 11:59", "2026-11-13 23:59"),
+    due("Friday night at 11", "2026-11-13 23:00"),
+    due("Friday night at 1", "friday night at 1"),
+    due("Friday or Monday", "friday or monday"),
+    due("today at 9", "2026-11-03 21:00"),
+    due("tomorrow evening", "2026-11-04 18:00"),
+    due("morgen früh", "2026-11-04 09:00"),
+    due("the 16th, same time.", "2026-11-16 18:00"),
+    due("16.", "2026-11-16 23:59"),
+    due("Friday this week", "2026-11-06 23:59"),
+    due("end of November", "2026-11-30 23:59"),
+    due("12/4", "2026-12-04 23:59"),
+    due("12/1", "12/1"),
+    due("by two days.", "2026-11-12 18:00"),
+    due("a week later", "2026-11-17 18:00"),
+    Case("settings", "[quiet.from: ten] to [quiet.until: 8 am]", "quiet=22:00-08:00"),
+    Case("settings", "[zone: Spain]", "zone=Spain"),
     due("Friday 5pm EST", "friday at 5pm EST"),
     due("thuesday", "thuesday"),
     Case(
@@ -167,6 +208,18 @@ NUMBERS = [
     Case("students", "[below.same: 60]", "above=60%", earlier="above=50%"),
 ]
 TARGETS = [
+    Case(
+        "students",
+        "[sort=highest: top] [sort.count: two] on [assignment: A1]",
+        "assignment=A1 sort=highest names='amara, bilal'",
+    ),
+    Case(
+        "students",
+        "[sort=lowest: bottom]",
+        "sort=lowest names='carmen, bilal'",
+        earlier="assignment=A1 sort=highest names='amara, bilal'",
+    ),
+    Case("attendance", "[day.register: lectures] of [student: Bilal]", "student=bilal"),
     Case(
         "extend",
         "[student: Amara], [student: Dmitri], [student: Bilal] [due: a day] [assignment: A2]",
@@ -248,6 +301,68 @@ TEXTS_AND_ROWS = [
     Case("settings mute=all", "[mute=grades: marks] [mute=polls: polls]", "mute=grades,polls"),
     Case("poll", "[choices.range: 1 to 3]", "choices='1\n2\n3'"),
 ]
+SLIGHTLY_OFF = [
+    *(
+        Case("extend", marked, "student=dmitri")
+        for marked in (
+            "[student: Dmitri.]",
+            "[student: to Dmitri]",
+            "[student: Dmitri] [student: S.]",
+            "[student: Dmitry]",
+            "[student: Dmitty]",
+            "[student: Dmitri] is ill, help [student=that: him]",
+        )
+    ),
+    Case(
+        "extend",
+        "[student: Amara] is ill, help [student=that: her]",
+        "student=amara",
+        shown="bilal",
+        unused="her",
+    ),
+    Case("extend", "[student: Amara] and [student=that: him]", "student=amara,bilal", shown="bilal"),
+    Case("extend", "[student: Amara and Zed]", "student=amara,Zed"),
+    Case("extend", "[student: Amara Bilal]", "student=amara,bilal"),
+    Case("extend", "[student: Amara Sokolov]", "student='Amara Sokolov'"),
+    Case("extend", "[student: not Amara]", "student='not Amara'"),
+    Case("extend", "[student: Amara's team]", 'student="Amara\'s team"'),
+    Case("resetpassword", "[username: Dmitty]", "username=Dmitty"),
+    Case("announce", "[section: Tuesday] [section: Lab]", "section='Tuesday Lab'"),
+    Case("announce", "[section: Dienstagsgruppe]", "section='Tuesday Lab'"),
+    Case("stats", "[assignment: five logs] [assignment: prac]", "assignment=A3"),
+    Case("stats", "[assignment: homework] 2", "assignment=A2"),
+    Case("stats", "[assignment: quizzes 1 and 2]", "assignment=A4 | assignment=A5"),
+    Case("stats", "at [assignment: Model UN], so [assignment: hw2]", "assignment=A2", unused="Model UN"),
+    Case("stats", "how did Five logs go", "assignment=A3"),
+    Case("stats", "how did Five logs and hw1 go", ""),
+    Case("stats", "statistics", "", shown="A1"),
+    Case("extend", "[student=that: them]", "assignment=A1 student=amara,bilal", shown="amara bilal A1"),
+    Case("extend", "[student: Amara] for the essay", "assignment=A6 student=amara", shown="A1"),
+    Case("extend", "[student: Amara] for the quiz", "student=amara", shown="A1"),
+    Case("extend", "[student: Amara]", "student=amara", shown="A1 A2"),
+    Case("extend", "[assignment: A2] [due: 20 Nov], same time", "assignment=A2 due='2026-11-20 18:00'"),
+    Case("extend", "until 20 [due: Nov] at 5 pm so she rests", "due='2026-11-20 17:00'"),
+    Case("grade", "[submission: S4] [points: a 14,5.]", "submission=S4 points=14,5"),
+    Case("grade", "[submission: S4] [points: 14] out of [points: 20]", "submission=S4 points=14/20"),
+    Case("grade", "[submission: S4] [points: 50] %", "submission=S4 points=10"),
+    Case(
+        "grade",
+        "hw1 [submission.student: Amara] [points: 9] Bilal [points: 6,5 Carmen 5]",
+        "submission=S1 points=9 | submission=S2 points=6,5 | submission=S3 points=5",
+    ),
+    Case("students", "below [below.letter: a 70]", "below=70"),
+    Case("students", "at least [absences.over: two]", "absences=2"),
+    Case("students", "[absences: more than two]", "absences=3"),
+    Case("students", "not more than [atmost: 12]", "atmost=12"),
+    Case("students", "at or above [atleast: 12]", "atleast=12"),
+    Case(
+        "poll",
+        "[choices: sand], [choices: silt] [choices: loam] or [choices: clay]",
+        "choices='sand\nsilt loam\nclay'",
+    ),
+    Case("poll", "[choices: red] [choices: green] or [choices: blue]", "choices='red\ngreen\nblue'"),
+    Case("poll", "[choices: Yes], [choices: No, and A bit.]", "choices='Yes\nNo\nA bit'"),
+]
 
 
 def _words(line: str) -> dict[str, str]:
@@ -286,8 +401,8 @@ async def _source(course: Course, username: str, setup: Sequence[str] = ()) -> S
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "cases",
-    [NAMES, DATES, NUMBERS, TARGETS, TEXTS_AND_ROWS],
-    ids=["names", "dates", "numbers", "targets", "texts"],
+    [NAMES, DATES, NUMBERS, TARGETS, TEXTS_AND_ROWS, SLIGHTLY_OFF],
+    ids=["names", "dates", "numbers", "targets", "texts", "slightly off"],
 )
 async def test_marked_sentences_give_their_words(course: Course, cases: list[Case]) -> None:
     source, expansion, wrong = await _source(course, "okonkwo", SETUP), _expansion(), []
@@ -307,6 +422,42 @@ async def test_marked_sentences_give_their_words(course: Course, cases: list[Cas
         if (filled.rows, left) != (rows, [case.unused, case.not_excluded]):
             wrong.append(f"{case.marked}: {filled.rows} {left}")
     assert not wrong, "\n".join(wrong)
+
+
+async def test_short_forms_of_titles_and_names() -> None:
+    listed = ("Problem Set 3", "Viewing Journal 1", "Viewing Journal 2: Faust", "SQL II", "Marktanalyse")
+    titles = {f"A{number}": title for number, title in enumerate(listed, 1)}
+    items = [Item(*each) for each in titles.items()]
+    meant = {
+        "ps3": "A1",
+        "Blatt 3": "A1",
+        "vj1": "A2",
+        "the Faust one": "A3",
+        "sql 2": "A4",
+        "Analyse": "A5",
+        "vj3": "",
+    }
+    assert {typed: " ".join(items_like(typed, items)) for typed in meant} == meant
+    assert series_like("all journals", titles) == ["A2", "A3"]
+    people = {"o": "Oliver Pryce", "t": "Thomas Lee", "m": "Michael Ng"}
+    meant = {"Ollie": "o", "Tom": "t", "Mike Ng": "m", "Mike Lee": "", "Olga": ""}
+    assert {typed: " ".join(people_nicknamed(typed, people)) for typed in meant} == meant
+
+
+@pytest.mark.slow
+async def test_work_without_a_name_is_the_latest(course: Course) -> None:
+    source, template = await _source(course, "amara"), Template("submissions", {"about": "arrived"})
+    kinds = {
+        "my homework": "homework",
+        "my [assignment: quiz]": "quiz",
+        "[assignment=that: it]": "any",
+        "everything": None,
+        "my Paxos homework": None,
+    }
+    for marked, kind in kinds.items():
+        text, spans = _tagged(_expansion().pieces(f"did {marked} arrive", {}))
+        filled = await fill(replace(source, text=text), template, spans)
+        assert (filled.rows[0].get("latest"), filled.unused) == (kind, ()), marked
 
 
 def _messages() -> Iterator[tuple[Intent, str, list[Span]]]:

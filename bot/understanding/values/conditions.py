@@ -2,12 +2,44 @@
 
 from __future__ import annotations
 
+import re
+from dataclasses import replace
+
 from bot.client import Assignment, Selection
 from bot.commands.gradebook.goals import read_goal
 from bot.core.phrases import plain_points
-from bot.understanding.values.number_words import in_figures, read_number, read_percent, written
+from bot.understanding.tags import Span
+from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written
 from bot.understanding.values.numbers import SHARES, as_grade
 from bot.understanding.values.slot import Slot
+
+_COMPARISONS = (
+    (
+        r"(?:at least|mindestens|wenigstens|>=|≥) ?#|#(?: \w+)? (?:or more|oder mehr)|#\+",
+        {"above": "atleast", "absences.over": "absences", "missing.over": "missing"},
+    ),
+    (
+        r"(?:more than|\bover|above|mehr als|ueber|>) ?#",
+        {"atleast": "above", "absences": "absences.over", "missing": "missing.over"},
+    ),
+    (r"(?:at most|hoechstens|<=|≤) ?#|#(?: \w+)? (?:or less|or fewer|oder weniger)", {"below": "atmost"}),
+    (r"(?:less than|fewer than|under|below|weniger als|unter|<) ?#", {"atmost": "below"}),
+)
+"""The words around a number, which is "#", and the tags that they correct."""
+
+
+def with_comparison(text: str, span: Span) -> Span:
+    """The words at a limit say whether it is included. Its side is the tagger's, which sees negations."""
+    own = re.sub(r"\d[\d.,/%]*", "#", in_figures(text[span.start : span.end]))
+    before = in_figures(text[: span.start][-30:])
+    if before.split()[-2:-1] in (["or"], ["oder"]):  # "at or above"
+        return span
+    words = f"{before} {own}{text[span.end :][:30].lower()}"
+    tags = next((tags for pattern, tags in _COMPARISONS if re.search(pattern, words)), {})
+    for wrong, right in tags.items():
+        if wrong in {span.tag, span.part} and not span.fixed:
+            return replace(span, tag=span.tag.removesuffix(wrong) + right)
+    return span
 
 
 def _assignment(slot: Slot) -> Assignment | None:
@@ -18,13 +50,14 @@ async def read_limit(slot: Slot) -> list[str]:
     word = slot.one("word") or as_grade(slot.one("letter"))
     if word == "average":
         return await _average(slot)
+    score = read_score(word)
     if word and word not in SHARES:
         scale = (await slot.chat.lms.course_rules()).letters
         goal = read_goal(word, scale).value
-        return [
-            f"{plain_points(each.from_hundredths)}%" for each in scale.letters if each.name == goal
-        ] or slot.give_up()
-    typed, assignment = SHARES.get(word) or slot.one(), _assignment(slot)
+        limits = [f"{plain_points(each.from_hundredths)}%" for each in scale.letters if each.name == goal]
+        if limits or not score:
+            return limits or slot.give_up()
+    typed, assignment = SHARES.get(word) or score or slot.one(), _assignment(slot)
     if (percent := read_percent(typed)) is not None:
         return [f"{written(percent)}%"]
     points, _slash, whole = map(read_number, in_figures(typed).partition("/"))

@@ -17,7 +17,7 @@ from bot.core.inputs import Kind
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
-from bot.understanding.values.number_words import read_period
+from bot.understanding.values.number_words import in_figures, read_period
 from bot.understanding.values.slot import Slot
 
 _DAY = timedelta(days=1)
@@ -132,18 +132,29 @@ def _past(slot: Slot, said: LooseDate) -> str:
     return f"{day} {said.plain_time(at if ':' in at else '')} {said.zone}".strip()
 
 
+def _time_of(slot: Slot, said: LooseDate, kept: datetime | None) -> str:
+    """Without a time of its own, the date has that of `kept`."""
+    calendar, usual = slot.chat.calendar, slot.arg.declared_input.time
+    earliest = calendar.now().astimezone(calendar.zone).time() if said.day in {"today", "heute"} else time.min
+    # An earlier time also stays if its day was refused.
+    default = calendar.on_clock(kept).split()[1] if kept else LooseDate.of(slot.earlier).plain_time(usual)
+    return said.with_likely_time(usual, earliest).plain_time(default)
+
+
 async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
     """A correction of the day keeps the time, and one of the time keeps the day."""
     calendar, today = slot.chat.calendar, _today(slot)
     now, on_card = calendar.now(), _moment(slot, slot.earlier)
-    is_open = said.is_weekday or not said.day or said.plain_day(today, back=False) != said.day
+    is_open = (
+        said.is_weekday or said.keeps_time or not said.day or said.plain_day(today, back=False) != said.day
+    )
     stored = await _stored(slot) if is_open and not slot.meaning.counts_from_now else None
     anchor = await _anchor(slot) if is_open else None
     start = max(now, stored or anchor or now)
-    usual_time = slot.arg.declared_input.time
-    if usual_time and not said.time and said.part_of_day in {"morning", "früh"}:
-        said = replace(said, time=usual_time)
-    at = said.plain_time(calendar.on_clock(on_card).split()[1] if on_card else usual_time)
+    if said.keeps_time and said.day in {"next week", "nächste woche"}:
+        weekday = day_of(on_card or stored or now, calendar).weekday()
+        said = replace(said, day=str(today + (7 - today.weekday() + weekday) * _DAY))
+    at = _time_of(slot, said, on_card or ((stored or anchor) if said.keeps_time else None))
     # "The 20th" is the one that is nearest to the present date.
     day = said.plain_day(today, back=False, start=max(today, day_of(on_card or start, calendar) - 14 * _DAY))
     if not day and slot.earlier and not on_card:
@@ -211,7 +222,7 @@ async def read_time_of_day(slot: Slot) -> list[str]:
 async def read_hours(slot: Slot) -> list[str]:
     """An end that is not said stays as it is. "From 10 to 7" begins in the evening."""
     begin, _dash, end = (slot.one() or await slot.current()).partition("-")
-    first, last = slot.one("from"), slot.one("until") or end
+    first, last = in_figures(slot.one("from")), slot.one("until") or end
     at, until = read_time(first), read_time(last)
     if at and re.fullmatch(r"[1-9]\d?(?::\d\d)?", first) and (until or time()) <= at < time(13):
         first = f"{(at.hour + 12) % 24}:{at.minute:02}"
@@ -229,9 +240,7 @@ async def read_zone(slot: Slot) -> list[str]:
     typed = slot.one()
     if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
         return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
-    found = (
-        []
-        if slot.arg.takes(typed) or len(typed) < 4
-        else names_like(typed, {name: city for city, name in _cities().items()})
-    )
+    # Spain is not Port of Spain.
+    cities = {name: city for city, name in _cities().items() if city[0].lower() == typed[:1].lower()}
+    found = [] if slot.arg.takes(typed) or len(typed) < 4 else names_like(typed, cities)
     return found if len(found) == 1 else [typed]

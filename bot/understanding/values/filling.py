@@ -14,8 +14,12 @@ from bot.core.meanings import Meaning, Sort
 from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
+from bot.understanding.values.edges import with_fitted_edges
+from bot.understanding.values.implied import add_latest_work, named_assignment, shown_assignment
+from bot.understanding.values.people import keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
+from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
 from protos.limits import CHOSEN_STUDENTS_MAX
 
@@ -33,11 +37,15 @@ class Filled:
     """The spans that gave no value."""
     not_excluded: tuple[Span, ...] = ()
     """The `except` spans that were not subtracted. The rows may include what they name."""
+    spans: tuple[Span, ...] = ()
+    """All spans, with the edges at which they were read."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
     """Saves nothing. The command asks for what is missing or unclear."""
     command = source.chat.registry.commands[template.command]
+    spans = with_fitted_edges(source, command, spans)
+    spans += named_assignment(source, template, spans)
     originals = {
         replace(span, tag=tag): span
         for span in sorted(spans, key=lambda span: span.start)
@@ -50,14 +58,17 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     start = {name: word for name, word in template.words.items() if not word.startswith("{")}
     if not source.words and (message := message_of(job)):
         start |= {name: message for name, word in template.words.items() if word == MESSAGE}
-    rows = await _read_rows(job, start | dict(source.words))
+    rows = await _read_rows(job, await shown_assignment(job) | start | dict(source.words))
     for row in rows:
+        add_latest_work(job, row)
+        await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
     return Filled(
         tuple(_together(job, rows)),
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),
         tuple(span for span in job.unused if span.arg == EXCEPT),
+        tuple(spans),
     )
 
 
@@ -105,9 +116,9 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
 
     found = []
     for clause in clauses([span for span in job.spans if span.arg in meanings], meanings):
-        rows = [dict(start)]
+        rows, meant = [dict(start)], without_strays(job, clause)
         for arg in sorted(_sayable(job), key=order):
-            spans = [span for span in clause if span.arg == arg.name]
+            spans = [span for span in meant if span.arg == arg.name]
             slots = [Slot(job, arg, meanings[arg.name], spans, row) for row in rows]
             rows = [row for slot in slots for row in await _rows_with(slot)]
             if len(rows) > ROWS_MAX:

@@ -18,7 +18,7 @@ from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, E
 from bot.understanding.values.dates import days_meant
 from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
-from bot.understanding.values.slot import Slot, records
+from bot.understanding.values.slot import Slot, Source, records
 from bot.understanding.values.weeks import week_number
 from protos.shared.name_search import called
 from protos.shared.names import Item, is_of_kind
@@ -37,6 +37,9 @@ async def read_items(slot: Slot) -> list[str]:
     spans = slot.take("", "position", *DESCRIPTIONS)
     if not spans:
         return await _without_excluded(slot, [slot.earlier]) if slot.earlier else []
+    if not slot.arg.required and all(span.part == "register" for span in spans):
+        registers = {entry.text for entry in await entries(slot, letters)}
+        return [slot.earlier] if len(registers) < 2 else slot.give_up()  # "the lectures" are not one meeting
     groups = [[span for (span,) in record.values()] for record in records(spans)]
     parts = [span.part for span in spans]
     shared = [span for span in spans if span.part in DESCRIPTIONS and parts.count(span.part) == 1]
@@ -88,7 +91,8 @@ async def _described(slot: Slot) -> list[str]:
 
 async def _plain_word(slot: Slot, span: Span) -> str | None:
     """The value, if it needs no list. An unknown id counts: the command then says so."""
-    if span.fixed == "all" and not slot.job.tagged(EXCEPT) and not _kinds_in(slot.typed(span)) - GENERAL:
+    is_limited = slot.job.tagged(EXCEPT) or _kinds_in(slot.typed(span)) - GENERAL
+    if span.fixed == "all" and not (is_limited or (slot.arg.required and _series(slot, span))):
         return next(filter(slot.arg.takes, (ALL, "all")), None if slot.arg.required else "")
     if span.fixed:
         return None if span.part or span.fixed in REFERENCES else span.fixed
@@ -160,10 +164,24 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     return ids
 
 
+def _with_noun(slot: Slot, span: Span) -> str:
+    """ "Lab 2" for the "2" of "labs 1 and 2", and of "no, 2" below a card for Lab 1."""
+    typed = slot.typed(span)
+    if not typed.isdecimal():
+        return typed
+    before = [each.title for each in slot.course.assignments if each.id == slot.earlier]
+    before += (slot.typed(each) for each in slot.job.spans if each.tag == span.tag and each.end < span.end)
+    nouns = [found[0] for words in before if (found := re.match(r"\D+(?=\d)", words))]
+    return "".join(nouns[-1:]) + typed
+
+
 def _called(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
-    typed, texts = slot.typed(span), {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found}
+    typed, texts = (
+        _with_noun(slot, span),
+        {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found},
+    )
     letters = "M" if span.part == "material" else slot.meaning.letters
-    ids = [each for each in titled(slot, typed, letters) if each in texts]
+    ids = [each for each in titled(slot.job.source, typed, letters) if each in texts]
     if ids or set(letters) & set("AM"):
         return ids
     if numbered := re.fullmatch(r"\D*[ #](\d+)", typed):  # "question 3"
@@ -185,8 +203,8 @@ def _of_person(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     return [] if span.fixed else names.people_like(slot.typed(span), people)
 
 
-def _items(slot: Slot) -> list[Item]:
-    now = slot.chat.calendar.now()
+def assignment_items(source: Source) -> list[Item]:
+    now = source.chat.calendar.now()
     return [
         Item(
             each.id,
@@ -196,32 +214,45 @@ def _items(slot: Slot) -> list[Item]:
             each.rules.on_paper,
             each.instructions,
         )
-        for each in slot.course.assignments
+        for each in source.course.assignments
     ]
 
 
-def titled(slot: Slot, typed: str, letters: str = "A") -> list[str]:
+def titled(source: Source, typed: str, letters: str = "A") -> list[str]:
     """The assignments or materials that the words name."""
     if arguments.is_item_id(arguments.plain_id(typed), letters):
         return [arguments.plain_id(typed)]
-    lists = {"A": _items(slot), "M": [Item(each.id, each.title) for each in slot.course.materials]}
+    lists = {
+        "A": assignment_items(source),
+        "M": [Item(each.id, each.title) for each in source.course.materials],
+    }
     return [each for letter in letters if letter in lists for each in names.items_like(typed, lists[letter])]
 
 
 async def assignments_in(slot: Slot, span: Span) -> list[str]:
     if span.fixed:
         return await _referred(slot, span, await entries(slot, "A"))
-    return titled(slot, slot.typed(span))
+    return titled(slot.job.source, _with_noun(slot, span))
 
 
 def _kinds_in(typed: str) -> set[str]:
     return {KINDS[word.text] for word in split(typed) if word.text in NOUNS}
 
 
+def _series(slot: Slot, span: Span) -> list[str]:
+    return names.series_like(slot.typed(span), {each.id: each.title for each in slot.course.assignments})
+
+
 async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     """A noun in the span narrows the reference: "the other lab", "all quizzes"."""
     kinds = _kinds_in(slot.typed(span)) - {"assignment"}
-    others = {item.id for item in _items(slot) if not all(is_of_kind(item, kind) for kind in kinds)}
+    others = {
+        item.id
+        for item in assignment_items(slot.job.source)
+        if not all(is_of_kind(item, kind) for kind in kinds)
+    }
+    if span.fixed != "that" and (series := _series(slot, span)):
+        others = {each.id for each in slot.course.assignments}.difference(series)
     ids = [entry.id for entry in found if entry.id not in others]
     earlier = [each for each in slot.earlier.split() if each in ids]
     shown = [each for each in slot.recent.items if each in ids]
@@ -271,7 +302,7 @@ async def read_item_or_default(slot: Slot) -> list[str]:
 async def _without_excluded(slot: Slot, ids: list[str]) -> list[str]:
     for span in slot.job.tagged(EXCEPT):
         found = [entry for entry in await entries(slot, slot.meaning.letters) if entry.id in ids]
-        named = titled(slot, slot.typed(span), f"A{slot.meaning.letters}")
+        named = titled(slot.job.source, slot.typed(span), f"A{slot.meaning.letters}")
         left_out = _of_person(slot, span, found) or [
             entry.id for entry in found if entry.id in named or entry.assignment in named
         ]

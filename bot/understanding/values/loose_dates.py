@@ -7,20 +7,52 @@ Unknown words stay, so that the parser refuses them.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 
-from bot.core.date_phrases import END_OF_DAY, PARTS_OF_DAY, WEEKDAY_WORDS, days_like, read_date
+from bot.core.command import BadValue
+from bot.core.date_phrases import (
+    DAY_WORDS,
+    END_OF_DAY,
+    PARTS_OF_DAY,
+    WEEKDAY_WORDS,
+    days_like,
+    is_date,
+    read_date,
+)
 from bot.core.dates import ZONE_NAME
 from bot.understanding.values.number_words import read_period
 from protos.shared.words import folded, number
 
 _DAY = timedelta(days=1)
 _WEEKDAY = "|".join(WEEKDAY_WORDS)
+_NO_MARKS = str.maketrans(",()", "   ")
 _PARTS = "|".join(PARTS_OF_DAY)
+_SAME_TIME = re.compile(r"\b(?:at |zur )?(?:the )?(?:same|usual|gleichen?|selben?) (?:time|uhrzeit|zeit)\b")
 _SPELLINGS = {
-    r"\b(?:tmrw?|tomoz)\b": "tomorrow",
-    r"['’]s\b|\bcoming |,? (?:at )?(?:the )?same time": "",
+    r"(?:(?<=[a-z])|(?<=:\d\d)|(?<=at \d|um \d)|(?<=at \d\d|um \d\d)|(?<=\d{4}))\.$": "",
+    r"\b(?:at the latest|no later than|sharp|spätestens|einschließlich|instead|please)\b": "",
+    r"@ ?": " at ",
+    r"\b(\d\d?)(?!uhr|ten|hrs|noon)([a-z]{3,})\b": r"\1 \2",
+    r"\b([a-z]{3,})(\d\d?)\b": r"\1 \2",
+    r"\b(\d\d?)(?:h| uhr )([0-5]\d)$": r"\1:\2 uhr",
+    r"\b(?!20[2-9]\d)([01]\d|2[0-3])([0-5]\d)(?: ?h| ?hrs)?$": r"\1:\2",
+    r"(?<=\d) ?h$": " uhr",
+    rf"\b({_WEEKDAY}) (\d\d?)\.(00|15|30|45|59)$": r"\1 \2:\3",
+    r"\bhalf past (\d\d?)": r"\1:30",
+    r"\b(?:12 ?noon|lunch ?time)\b": "noon",
+    r"\b(?:cob|(?:close|end) of (?:business|play))\b": "17:00",
+    r"\bfirst thing\b(?!.*morning)": "morning",
+    r"\beow\b": "end of week",
+    r"\btonite\b": "tonight",
+    r"\bafter the weekend\b": "monday",
+    r"\bthe (\d\d?)$": r"\1th",
+    r"\bof (?=next week$)(?<!end of )": "",
+    rf"\b({_WEEKDAY}) (?:of )?(?:this week|dieser? woche)": r"this \1",
+    rf"(?:this week|diese woche) ({_WEEKDAY})\b": r"this \1",
+    r"\b(?:tmrw?|tmw|tomo|tomoz)\b": "tomorrow",
+    r"['’]s\b|\bcoming ": "",
     r"\b(?:eod|end of (?:the )?day)\b": "23:59",
     r"\b(?:last night|overnight|über nacht)\b": "yesterday night",
     r"\bwk\b": "week",
@@ -33,11 +65,29 @@ _SPELLINGS = {
     rf"(?:(?<=tag)|(?<=woch))(?={_PARTS}|mittag)": " ",
 }
 _LEADING = re.compile(
-    r"^(?:(?:on|by|until|till?|to|for|from|since|before|the|am|ab|bis|seit|vom|zum|de[mnr]) )+"
+    r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|due|is"
+    r"|am|ab|auf|bis|seit|vom|zum|das|de[mnr]) )+"
 )
+_TRAILING = re.compile(r"(?: (?:at|on|by|to|for|and|um|bis|für|und|-))+$")
+_HOURS = {
+    "morning": 9,
+    "früh": 9,
+    "morgen": 9,
+    "vormittag": 9,
+    "afternoon": 15,
+    "nachmittag": 15,
+    "evening": 18,
+    "abend": 18,
+}
+_FIRST_HOUR = 8
+"""Without "am", an earlier hour is in the second half of the day."""
+_NEAR = 120 * _DAY
 _TIME = re.compile(
     r"(?<![^ ])(?:(?:at|um|by|@) )?(\d\d?(?:[:.]\d\d)? ?(?:[ap]\.?m\.?|uhr|o'?clock)|\d\d?:\d\d"
     r"|noon|midday|midnight|mittags?|mitternacht|(?<=at |um )\d\d?(?:\.\d\d)?)(?![^ ])"
+)
+_HOUR_IN_WORDS = re.compile(
+    r"(?:(?<=\bat |\bum )|(?<=half past ))[^\W\d]+|\b[^\W\d]+(?= (?:[ap]m|uhr|o'?clock)\b)"
 )
 _PART = re.compile(rf"\b(?:in the |at |am )?({_PARTS})\b")
 _DAYS_AGO = {"yesterday": 1, "gestern": 1, "vorgestern": 2, "day before yesterday": 2}
@@ -59,19 +109,29 @@ class LooseDate:
     time: str
     part_of_day: str
     zone: str
+    keeps_time: bool = False
 
     @classmethod
     def of(cls, words: str) -> LooseDate:
         zone = re.search(rf"\b(?:{ZONE_NAME})\b", words, re.IGNORECASE)
-        text = " ".join(map(_corrected, _without(zone, words).lower().replace(",", " ").split()))
+        text = " ".join(map(_corrected, _without(zone, words).lower().translate(_NO_MARKS).split()))
+        same_time = _SAME_TIME.search(text)
+        text = _HOUR_IN_WORDS.sub(
+            lambda hour: str(number(folded(hour[0])) or hour[0]), _without(same_time, text)
+        )
         for pattern, plain in _SPELLINGS.items():
-            text = re.sub(pattern, plain, text)
-        text = re.sub(r"(?<=\bat |\bum )\w+", lambda hour: str(number(folded(hour[0])) or hour[0]), text)
+            text = " ".join(re.sub(pattern, plain, text).split())
         at = _TIME.search(text)
         text = _without(at, text)
         part = _PART.search(text)
-        day = _LEADING.sub("", f"{_without(part, text)} ").strip()
-        return cls(day, at[1] if at else "", part[1] if part else "", zone[0].upper() if zone else "")
+        day = _TRAILING.sub("", _LEADING.sub("", f"{_without(part, text)} ").strip())
+        return cls(
+            day,
+            at[1] if at else "",
+            part[1] if part else "",
+            zone[0].upper() if zone else "",
+            bool(same_time),
+        )
 
     @property
     def is_weekday(self) -> bool:
@@ -86,13 +146,34 @@ class LooseDate:
         if nth := re.fullmatch(rf"((?:{_WEEKDAY}) )?(?:the |den )?(\d\d?)(?:st|nd|rd|th|\.|ten)", self.day):
             days = ((start or today) + (-count if back else count) * _DAY for count in range(63))
             return next((f"{nth[1] or ''}{day}" for day in days if day.day == int(nth[2])), self.day)
-        stretch, is_end = re.subn("^(?:end of|ende) ", "", self.day)
-        ends = read_stretch(stretch, today)
-        if ends and ends[1] - ends[0] == _DAY:  # a weekend
-            return str(ends[0] - 7 * _DAY * (ends[0] > today) if back else ends[1])
-        if ends and (is_end or back):
-            return str(ends[is_end])
-        return self.day if (shift := read_shift(self.day)) is None else str(today + shift)
+        day = (
+            _counted_from_day(self.day, today)
+            or _near_day(self.day, today, back=back)
+            or _end_of_month(self.day, today)
+            or _day_of_stretch(self.day, today, back=back)
+        )
+        if day is None and (shift := read_shift(self.day)) is not None:
+            day = today + shift
+        return str(day or self.day)
+
+    def with_likely_time(self, morning: str = "", earliest: time = time.min) -> LooseDate:
+        """Chooses a time for "at 5" and "in the evening", which the card then shows."""
+        part = self.part_of_day.removesuffix("s")
+        if not self.time and part in _HOURS:
+            usual = morning if _HOURS[part] < 12 else ""
+            return replace(self, time=usual or f"{_HOURS[part]:02}:00", part_of_day="")
+        found = re.fullmatch(r"([1-9]|1[012])(?:[:.]([0-5]\d))?(?: ?o'?clock)?", self.time)
+        if found is None or part in _HOURS:
+            return self
+        hour, minute = int(found[1]), int(found[2] or 0)
+        if part:  # the small hours of a night are on the next day
+            return replace(self, part_of_day="evening") if hour > 5 else self
+        is_late = hour < _FIRST_HOUR or (hour, minute) == (11, 59) or time(hour, minute) < earliest
+        return replace(self, time=f"{hour % 12 + 12 if is_late else hour:02}:{minute:02}")
+
+    def is_valid(self, today: date) -> bool:
+        day = self.plain_day(today, back=False) or "today"
+        return is_date(f"{day} {self.with_likely_time().plain_time()}".strip())
 
     def plain_time(self, default: str = "") -> str:
         """The night is the end of its day. For another part of the day, the parser asks for the time."""
@@ -101,6 +182,49 @@ class LooseDate:
             return f"{END_OF_DAY:%H:%M}" if is_night else self.part_of_day or default
         is_clear_hour = self.time.isdecimal() and int(self.time) >= 12
         return f"{self.part_of_day} at {self.time}{':00' * is_clear_hour}".strip()
+
+
+def _next_day(words: str, today: date) -> date | None:
+    with suppress(BadValue, ValueError, OverflowError):
+        return read_date(words, datetime.combine(today, time()), END_OF_DAY).date()
+    return None
+
+
+def _counted_from_day(words: str, today: date) -> date | None:
+    """Reads "a week from Friday" and "Freitag in zwei Wochen"."""
+    day = rf"(?P<day>{_WEEKDAY}|today|tomorrow|heute|morgen)"
+    found = re.fullmatch(rf"(?P<period>.+?) (?:from |on )?{day}", words) or re.fullmatch(
+        rf"{day} (?:in |(?=week$))(?P<period>.+)", words
+    )
+    if found is None:
+        return None
+    start, period = _next_day(found["day"], today), read_period(found["period"])
+    return start + period if start and period and not period % (7 * _DAY) else None
+
+
+def _near_day(words: str, today: date, *, back: bool) -> date | None:
+    """Reads "3/12" if only one order of day and month gives a day of these months."""
+    found = re.fullmatch(r"(\d\d?)/(\d\d?)", words)
+    if found is None:
+        return None
+    first = today - (_NEAR if back else 7 * _DAY)
+    days = {_next_day(found.expand(form), first) for form in (r"\1.\2.", r"\2.\1.")}
+    near = [day for day in days if day and day <= first + _NEAR]
+    return near[0] if len(near) == 1 else None
+
+
+def _day_of_stretch(words: str, today: date, *, back: bool) -> date | None:
+    stretch, is_end = re.subn("^(?:end of|ende) ", "", words)
+    ends = read_stretch(stretch, today)
+    if ends and ends[1] - ends[0] == _DAY:  # a weekend
+        return ends[0] - 7 * _DAY * (ends[0] > today) if back else ends[1]
+    return ends[is_end] if ends and (is_end or back) else None
+
+
+def _end_of_month(words: str, today: date) -> date | None:
+    found = re.fullmatch(r"(?:end of|ende) (\w+)", words)
+    first = _next_day(f"1 {found[1]}", today.replace(day=1)) if found and found[1] in DAY_WORDS else None
+    return first and (first + 31 * _DAY).replace(day=1) - _DAY
 
 
 def _without(found: re.Match[str] | None, text: str) -> str:

@@ -11,16 +11,20 @@ from bot.arguments.sections import sections_called
 from bot.core.date_phrases import weekday_of
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Item, Spelling, find_numbered, name_assignments
-from protos.shared.names_nouns import KINDS, QUIZZES
+from protos.shared.names_nouns import KINDS, QUIZZES, READINGS
 from protos.shared.person_names import TITLES, people_called, spellings
 from protos.shared.words import is_typo, number, ordinal, split, stem, words_of
 
 Key = TypeVar("Key")
 
 _LINKS = words_of(
-    "the my our of on for and about der die das dem den des mein meine meinen zu zum zur und von"
+    "the this that my our his her their of on for and about "
+    "der die das dem den des mein meine meinen zu zum zur und von"
 )
-_SECTION_NOUNS = words_of("section sec group gruppe uebungsgruppe sektion")
+_SECTION_NOUNS = words_of(
+    "section sec group class cohort stream lot people folks students gruppe uebungsgruppe sektion kurs leute"
+)
+_ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4, "vi": 6, "vii": 7, "viii": 8}
 _COMMON_BEGINNING_MIN = 6
 
 
@@ -30,12 +34,13 @@ def without_possessive(typed: str) -> str:
 
 def _words(text: str) -> list[str]:
     text = re.sub(r"(?<=\d)(?:st|nd|rd|th)\b|['’]s\b", "", text)
+    text = re.sub(r"(?<=\w)-(?=(?:up|in|out)s?\b)", "", text)  # "write-up" is one noun
     return [word.text for word in split(text) if word.text[0].isalnum() and word.text not in _LINKS]
 
 
 def _key(word: str) -> object:
     place = ordinal([word])
-    return place[0] if place else number(word) or KINDS.get(word) or stem(word)
+    return place[0] if place else number(word) or _ROMAN.get(word) or KINDS.get(word) or stem(word)
 
 
 def _is_same(typed: str, word: str) -> bool:
@@ -59,10 +64,49 @@ def _is_slip(typed: str, word: str) -> bool:
     return is_typo(typed, word) or (len(word) == 4 and typed[0] == word[0] and sorted(typed) == sorted(word))
 
 
-def _having(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
+def _shares_part(typed: str, word: str) -> bool:
+    """ "Analyse" and "Marktanalyse", "Sortieraufgabe" and "Sortieren", "calcs" and "calculations"."""
+    roots = (typed.removesuffix(ending) for ending in ("s", *KINDS) if typed.endswith(ending))
+    is_head = 4 < len(typed) < len(word) - 3 and word.endswith(typed)
+    return (
+        _resembles(typed, word) or is_head or any(len(root) > 3 and word.startswith(root) for root in roots)
+    )
+
+
+def _abbreviated(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
+    """Reads "rp1" for "Response Paper 1", and "tutorial 2" for "T2"."""
+    if len(words) != 2 or not words[0].isalpha() or number(words[1]) is None:
+        return []
+    found = []
+    for key, name in names.items():
+        own = _words(name)
+        label = next(("".join(own[:at]) for at, word in enumerate(own) if _is_same(words[1], word)), "")
+        shorter, longer = sorted((words[0], label), key=len)
+        if (
+            0 < len(shorter) <= 4
+            and shorter not in KINDS
+            and re.match(".*".join(map(re.escape, shorter)), longer)
+        ):
+            found.append(key)
+    return found
+
+
+def series_like(typed: str, titles: Mapping[Key, str]) -> list[Key]:
+    """The titles that share the noun of "the last journal" or "all sheets", if several do."""
+    noun = "".join(_words(typed)[-1:])
+    if len(noun) < 3 or number(noun) or noun in READINGS or KINDS.get(noun) in {"assignment", *QUIZZES}:
+        return []
+    found = _having([noun], titles, (_is_same,)) if " " in typed else []
+    return found if len(found) > 1 else []
+
+
+def _having(
+    words: Sequence[str],
+    names: Mapping[Key, str],
+    tests: Sequence[Callable[[str, str], bool]] = (_is_same, _resembles),
+) -> list[Key]:
     """The names that have all these words, as exactly as possible."""
     known = {key: _words(name) for key, name in names.items()} if words else {}
-    tests: tuple[Callable[[str, str], bool], ...] = (_is_same, _resembles)
     for fits in tests:
         found = [
             key
@@ -98,11 +142,14 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
     titles = {item.id: item.title for item in items}
     if found := called(typed, titles, Fit.ALL_WORDS):
         return found
+    typed = re.sub(r"\b(\w+?)(?:zes|s)(?= \d)", lambda plural: plural[int(plural[1].lower() in KINDS)], typed)
     words, tokens = _words(typed), split(typed)
     if numbered := next(find_numbered(typed, tokens, items, items, _SPELLING), None):
         ids = [each for each in numbered.ids if each in titles]
         with_words = _having(words, titles)
-        return [each for each in ids if each in with_words] or with_words or ids
+        return (
+            [each for each in ids if each in with_words] or with_words or ids or _abbreviated(words, titles)
+        )
     terms = [word for word in words if _noun(word) not in KINDS and word != "one"]
     if QUIZZES.intersection(map(_noun, words)):
         named_so = _having([word for word in words if word not in terms], titles)
@@ -114,10 +161,14 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
     if found := _having(words, titles) or _having(terms, titles) or called(typed, titles, Fit.PHRASE):
         return found
     # The last word can be the writer's own noun for the item: "the mutation slides".
-    noun = [word for word in words[-1:] if word in terms and word.isalpha() and len(word) > 3]
-    if noun and not _having(noun, titles) and (found := _having(terms[:-1], titles)):
+    noun = [word for word in words[-1:] if word in terms and word.isalpha() and len(word) > 2]
+    if noun and (len(terms) > 2 or not _having(noun, titles)) and (found := _having(terms[:-1], titles)):
         return found
-    return _by_kind(typed, terms, items)
+    return (
+        _by_kind(typed, terms, items)
+        or _abbreviated(words, titles)
+        or _having(words, titles, (_shares_part,))
+    )
 
 
 def _by_kind(typed: str, terms: Sequence[str], items: Sequence[Item]) -> list[str]:
@@ -147,8 +198,31 @@ def people_like(typed: str, names: Mapping[str, str]) -> list[str]:
     return [username for username, each in names.items() if words and all(has(each, word) for word in words)]
 
 
+def _sound(name: str) -> str:
+    return re.sub(r"(.)\1", r"\1", re.sub(r"(?<=[tk])h", "", name.replace("c", "k").replace("ph", "f")))
+
+
+def people_nicknamed(typed: str, names: Mapping[str, str]) -> list[str]:
+    """Those whose first name begins as the nickname does: "Ollie", "Tom", "Mike Smith"."""
+    nickname, *rest = _words(without_possessive(typed)) or [""]
+    root = re.sub(r"(?<=...)(?:ie|ey|[eiy])$", "", nickname)
+    if len(root) < 3:
+        return []
+    return [
+        username
+        for username, name in names.items()
+        if _sound("".join(_words(name)[:1])).startswith(_sound(root)) and spellings(name).issuperset(rest)
+    ]
+
+
 def sections_like(typed: str, sections: Collection[str]) -> list[str]:
     name = without_possessive(typed)
     words, names = _words(name), {each: each for each in sections}
     own = [word for word in words if not any(word == noun or is_typo(word, noun) for noun in _SECTION_NOUNS)]
-    return sections_called(name, sections) or _having(words, names) or _having(own, names)
+    own = [re.sub("s?gruppe$", "", word) for word in own]
+    return (
+        sections_called(name, sections)
+        or _having(words, names)
+        or _having(own, names)
+        or _abbreviated(own, names)
+    )

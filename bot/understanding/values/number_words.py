@@ -56,17 +56,22 @@ _SECONDS = {
     for word in words.split()
 }
 NUMBER = r"[0-9]{1,6}(?:[.,][0-9]{1,3})?"
+POINTS = r"(?:points?|pts?|marks?|punkten?|punkt|pkt|p)\b"
+_AROUND_PERIOD = re.compile(
+    r"^(?:(?:by|for|to|um|auf|plus) |\+ ?)| (?:later?|longer|extension|for|on|to|spaeter|laenger|fuer)$"
+)
 _PERIOD = re.compile(rf"(?:({NUMBER})[ -]*)?([a-z]+)\.?( and a half)?(?:,? (?:and |und )?|$)")
 
 
 def in_figures(words: str) -> str:
     """Returns "45%" for "Forty-five per cent". Other words are only folded."""
-    text = " ".join(folded(words.replace("½", ".5")).split())
+    text = " ".join(folded(re.sub(r" ?½|(?<=\d) 1/2\b", ".5", words)).split())
     text = re.sub(r"\b(?:an? |one |ein)(?=hund|couple|single)", "", text)
     text = re.sub(rf"(?:(?:{'|'.join(_TENS)})[ -])?[a-z]+", lambda found: _figure(found[0]), text)
     text = re.sub(r"(?<=\d) and a half", ".5", re.sub("anderthalb|eineinhalb", "1.5", text))
-    text = re.sub(r"(?<=\d) ?(?:out of|of|von|/) ?(?=\d)", "/", text)
-    return re.sub(r" ?(?:%|per ?cent\b|prozent\b)", "%", text)
+    text = re.sub(r"(?<=\d) (?:point|komma) (?=\d)", ".", text)
+    text = re.sub(rf"(?<=\d) ?(?:{POINTS} )?(?:out of|of|von|/) ?(?=\d)", "/", text)
+    return re.sub(r" ?(?:%|per ?cent\b|pct\b|prozent\b)", "%", text)
 
 
 def _figure(word: str) -> str:
@@ -89,13 +94,23 @@ def _as_amount(words: str) -> str:
 def read_number(words: str) -> Decimal | None:
     """Reads "2,5", "twice", "an extra", "the third" and "5 points"."""
     text = _as_amount(words)
-    if found := re.fullmatch(rf"[a-z #]*({NUMBER})[a-z .-]*", text):
+    if found := re.fullmatch(rf"[a-z #]*({NUMBER})[a-z .+-]*", text):
         try:
             return parse_decimal(found[1])
         except ValueError:
             return None
     places = [place[0] for word in text.split() if (place := ordinal([word]))]
     return Decimal(places[0]) if len(places) == 1 else None
+
+
+def read_score(words: str) -> str:
+    """Returns "17/20" for "a 17 out of 20", and "14,5" for "14,5 Punkte". Empty for other words."""
+    found = re.fullmatch(
+        rf"(?:(?:{_ONE}|gets|got|to|of|with|mit|auf) )*({NUMBER}(?:/{NUMBER}|%)?)"
+        rf"(?: ?{POINTS})?(?: (?:each|on|for|in|fuer|auf))?",
+        in_figures(words),
+    )
+    return found[1] if found else ""
 
 
 def read_position(words: str, count: int) -> int | None:
@@ -118,7 +133,7 @@ def read_percent(words: str) -> Decimal | None:
 
 def read_period(words: str) -> timedelta | None:
     """Reads "two more days", "another week", "48h" and "an hour and a half"."""
-    text, total = _as_amount(words), Decimal()
+    text, total = _as_amount(_AROUND_PERIOD.sub("", in_figures(words))), Decimal()
     if not text or _PERIOD.sub("", text):
         return None
     for figures, unit, half in _PERIOD.findall(text):

@@ -20,6 +20,7 @@ from bot.understanding.values.number_words import (
     read_number,
     read_percent,
     read_period,
+    read_score,
     written,
 )
 from bot.understanding.values.slot import Slot, records
@@ -83,9 +84,9 @@ async def read_factor(slot: Slot) -> list[str]:
 
 def as_grade(typed: str) -> str:
     """ "B+" for "b plus", and "80%" for "eighty percent"."""
-    if letter := re.fullmatch(r"([a-f])(?:[ -]?(plus|\+)|[ -]?(minus|-))?", typed, re.IGNORECASE):
+    if letter := re.fullmatch(r"(?:an? )??([a-f])(?:[ -]?(plus|\+)|[ -]?(minus|-))?", typed, re.IGNORECASE):
         return letter[1].upper() + "+" * bool(letter[2]) + "-" * bool(letter[3])
-    figures = in_figures(typed)
+    figures = read_score(typed) or in_figures(typed)
     return figures if figures[:1].isdecimal() else typed
 
 
@@ -116,6 +117,7 @@ async def read_marks(slot: Slot) -> list[str]:
     if slot.has("name"):
         return await _by_criterion(slot, assignment)
     points = in_figures(slot.one() or slot.one("number") or SHARES.get(slot.one("word"), ""))
+    points = read_score(points) or points
     if assignment and (percent := read_percent(points)) is not None:
         maximums = [100 * line.points for line in assignment.rules.rubric] or [assignment.maximum]
         points = ",".join(plain_points(round(maximum * percent / 100)) for maximum in maximums)

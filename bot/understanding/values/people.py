@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
 from bot.arguments.selection import CONDITIONS, parsed_conditions, selection_of
+from bot.chat import Chat
 from bot.core.command import BadValue
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.number_words import read_number, read_position
-from bot.understanding.values.slot import Job, Slot
+from bot.understanding.values.slot import Job, Row, Slot
+from bot.understanding.wording import frequent_words
 from protos.shared.person_names import people_fitting
 
 SELECTING = (*CONDITIONS, SECTION)
@@ -58,6 +60,8 @@ def people_in(slot: Slot, span: Span, *, or_typed: bool = False) -> list[str]:
         everybody = [each for each in _class(slot) if each in known] or assistants
         return {"me": [slot.chat.username], "all": everybody, "that": earlier or shown}.get(span.fixed, [])
     found = names.people_like(typed, known)
+    if not (found or typed.lower() in frequent_words() or (slot.arg.people and slot.arg.people.in_full)):
+        found = names.people_nicknamed(typed, known)
     return [names.without_possessive(typed)] if or_typed and len(found) != 1 else found
 
 
@@ -159,17 +163,51 @@ async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
     if job.unused or not spans or None in counts:
         return []
     slot.job.taken.update(conditions)
+    return await _meeting(slot.chat, rows, int(counts[0] or 0) if counts else None)
+
+
+async def _meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | None) -> list[str]:
+    """For each row of conditions, the first students who meet them. Nobody if one is invalid."""
     found: list[str] = []
     for row in rows:
         try:
-            chosen = await selection_of(slot.chat, parsed_conditions(row))
-            with only_sections(await chosen_sections(slot.chat, row.get(SECTION.name))):
-                found += (
-                    each.username for each in (await slot.chat.lms.select_students(chosen.selection)).rows
-                )
+            chosen = await selection_of(chat, parsed_conditions(row))
+            with only_sections(await chosen_sections(chat, row.get(SECTION.name))):
+                students = await chat.lms.select_students(chosen.selection)
         except (BadValue, BadArgument):
             return []
-    return found[: int(counts[0] or 0)] if counts else found
+        found += (each.username for each in students.rows[:count])
+    return found
+
+
+async def keep_top(job: Job, row: Row) -> None:
+    """A list has no length, so "the top three" become its names. "And in Lab B?" chooses them anew."""
+    if "sort" not in row or not job.command.arg("names"):
+        return
+
+    async def top(conditions: Mapping[str, str], count: int) -> str:
+        return ", ".join(await unless_failed(_meeting(job.source.chat, [conditions], count)) or ())
+
+    earlier, count = job.source.words, 0
+    spans = [span for span in job.spans if span.tag == TOP][:1]
+    is_other_list = spans or any(
+        row.get(name) != earlier.get(name) for name in ("assignment", "section", "sort")
+    )
+    if (
+        is_other_list
+        and "sort" in earlier
+        and (listed := earlier.get("names"))
+        and listed == row.get("names")
+    ):
+        usernames = listed.replace(",", " ").split()
+        if ", ".join(usernames) == await top({**earlier, "names": ""}, len(usernames)):
+            count = len(usernames)
+            del row["names"]
+    if spans:
+        count = int(read_number(job.source.typed(spans[0])) or 0)
+    if count and (listed := await top(row, count)):
+        row["names"] = listed
+        job.taken.update(spans)
 
 
 async def read_search(slot: Slot) -> list[str]:

@@ -31,6 +31,15 @@ class Source:
     place: range | None = None
     """The characters of this request, if the text has several."""
 
+    def typed(self, span: Span) -> str:
+        return self.text[span.start : span.end].strip()
+
+    def free_text(self, spans: Iterable[Span]) -> str:
+        """The text with "|" for each character of these spans and of other requests."""
+        free = set(self.place or range(len(self.text)))
+        free.difference_update(*(range(span.start, span.end) for span in spans))
+        return "".join(character if at in free else "|" for at, character in enumerate(self.text))
+
 
 @dataclass(slots=True)
 class Job:
@@ -116,7 +125,7 @@ class Slot:
         return next((each for each in self.course.assignments if each.id == self.subject), None)
 
     def typed(self, span: Span) -> str:
-        return self.job.source.text[span.start : span.end].strip()
+        return self.job.source.typed(span)
 
     def word(self, span: Span) -> str:
         return span.fixed or self.typed(span)

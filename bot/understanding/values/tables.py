@@ -91,7 +91,7 @@ async def read_groups(slot: Slot) -> list[str]:
             group["assignment"] = " ".join(each for each in group["assignment"].split() if each not in ids)
 
     for span in slot.job.tagged(EXCEPT):
-        ids = titled(slot, slot.typed(span))
+        ids = titled(slot.job.source, slot.typed(span))
         if groups.pop(_known(slot.typed(span), groups), None):
             slot.job.taken.add(span)
         elif len(ids) == 1:
@@ -104,7 +104,7 @@ async def read_groups(slot: Slot) -> list[str]:
         name, ids = _known(slot.typed(record.pop("name")[0]), groups), [each for (each,) in fits]
         if name not in groups and not ids:
             placed = " ".join(group["assignment"] for group in groups.values()).split()
-            ids = [each for each in titled(slot, name) if each not in placed]
+            ids = [each for each in titled(slot.job.source, name) if each not in placed]
         take_out(ids)
         group = groups.setdefault(name, dict.fromkeys(columns, "") | {"name": name})
         group |= {part: _number(slot.word(span)) for part, (span,) in record.items()}

@@ -129,7 +129,7 @@ async def read_offered(slot: Slot) -> list[str]:
 
 async def read_list(slot: Slot) -> list[str]:
     """Choices join the present ones. Other words replace them, unless they are marked as a change."""
-    separator, added = slot.meaning.separator, slot.words("", "more", "word")
+    separator, added = slot.meaning.separator, [*map(_unquoted, slot.words("", "more", "word"))]
     if len(ends := re.findall(r"\b\d\d?\b", in_figures(slot.one("range")))) == 2:
         added += map(str, range(int(ends[0]), int(ends[1]) + 1))
     else:

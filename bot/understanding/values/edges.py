@@ -1,0 +1,219 @@
+"""Moves the edges of spans to where a value begins and ends, because the tagger can be a word off.
+
+A word that leaves its span is checked like any other word without a tag.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import pairwise
+
+from bot.core.command import Command
+from bot.core.date_phrases import weekday_of
+from bot.core.inputs import Kind
+from bot.core.meanings import Sort
+from bot.understanding.tags import EXCEPT, Span
+from bot.understanding.unused import NEGATIONS
+from bot.understanding.values.conditions import with_comparison
+from bot.understanding.values.names import without_possessive
+from bot.understanding.values.number_words import NUMBER, POINTS
+from bot.understanding.values.probes import NAMES, SCORES, Probe
+from bot.understanding.values.slot import Source
+from bot.understanding.wording import frequent_words
+from protos.shared.names_nouns import KINDS
+from protos.shared.person_names import people_called
+from protos.shared.words import folded
+
+SPANS_MAX = 40
+"""With more, only punctuation is removed, because each attempt compares all names of the course."""
+WORDS_ADDED_MAX = 4
+_SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
+_CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
+_ROW = re.compile(
+    r"[\s,;]*(?:and |und )?(?P<name>[^\W\d][^\d\n,;:=]{1,40}?)(?: [-–] |[ \t:=]+)"
+    rf"(?P<score>{NUMBER}(?:/\d+| ?%)?)(?: ?{POINTS})?(?![.,]?\d)"
+)
+_MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
+_QUOTES = '"“”„'
+
+
+def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
+    probe = Probe(source, command)
+    trimmed = (_trimmed(probe, span) for span in sorted(spans, key=lambda span: span.start))
+    found = [span for span in trimmed if span.start < span.end]
+    if len(found) > SPANS_MAX:
+        return found
+    found = _joined(probe, _with_rows(probe, found))
+    found = [piece for span in found for piece in _divided(probe, span, found)]
+    for at, span in enumerate(found):
+        found[at] = _shrunk(probe, _grown(probe, span, found))
+    return [with_comparison(source.text, span) for span in found]
+
+
+def _trimmed(probe: Probe, span: Span) -> Span:
+    """Without the punctuation of the sentence. A text keeps its end, and a date the dot of "16."."""
+    sort, arg = probe.sort(span), probe.command.arg(span.arg)
+    if sort is None:
+        return span
+    typed = probe.source.text[span.start : span.end]
+    is_free_text = sort in {Sort.TEXT, Sort.LIST, Sort.WORD, Sort.TOPIC, Sort.NEW_NAME, Sort.COLUMNS}
+    words = re.sub(r"^[,;:.–—](?: +|$)", "", typed)
+    if not (sort is Sort.TEXT and arg and (arg.rest or arg.kind is Kind.TEXT)):
+        marks = " ,;:" if is_free_text else " \n,;:!?" + _QUOTES + "." * (sort is not Sort.DATE)
+        marks += _QUOTES * (sum(map(words.count, _QUOTES)) == 1)
+        marks += "()" * (not is_free_text and words.count("(") != words.count(")"))
+        words = re.sub(r"(?<=[^\W\d]{3})\.$", "", words.rstrip(marks).lstrip(marks.replace(".", "")))
+    if sort is Sort.WORD:
+        words = re.sub(r"(?<=[\w%])[.?!]$", "", words)
+    start = span.start + typed.index(words)
+    return replace(span, start=start, end=start + len(words))
+
+
+def _with_rows(probe: Probe, spans: list[Span]) -> list[Span]:
+    """Reads "Ada 29 Ben 26 Mei 35" by its form, from the first student on."""
+    first = next((span for span in spans if span.part == "student" and not span.fixed), None)
+    points = next((span for span in spans if probe.sort(span) is Sort.MARKS and not span.part), None)
+    if first is None or points is None:
+        return spans
+    names = {user.username: user.display_name for user in probe.source.course.users}
+    text, end = probe.source.free_text(()), first.start
+    cells: list[Span] = []
+    while (row := _ROW.match(text, end)) and people_called(row["name"], names).is_sure:
+        cells += Span(first.tag, *row.span("name")), Span(points.tag, *row.span("score"))
+        end = row.end()
+    if len(cells) < 4 or any(span.start < end < span.end for span in spans):
+        return spans
+    return [*spans[: spans.index(first)], *cells, *(span for span in spans if span.start >= end)]
+
+
+def _gaps(probe: Probe, tag: str, spans: Sequence[Span]) -> list[str]:
+    own = (span for span in spans if span.tag == tag)
+    return [probe.source.text[one.end : other.start].strip(" ") for one, other in pairwise(own)]
+
+
+def _joined(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    found: list[Span] = []
+    for span in spans:
+        if found and found[-1].tag == span.tag and _are_one(probe, found[-1], span, spans):
+            found[-1] = replace(found[-1], end=span.end)
+        else:
+            found.append(span)
+    return found
+
+
+def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> bool:
+    sort, whole = probe.sort(first), replace(first, end=second.end)
+    gap = probe.source.text[first.end : second.start].strip(" ")
+    if sort is Sort.TEXT:
+        return gap in {"", ":", "-"}
+    if sort is Sort.LIST:  # "sand, silt loam or clay", but not "red green or blue"
+        return not gap and any(re.search(r"[^\w ]", each) for each in _gaps(probe, first.tag, spans))
+    if sort not in NAMES:
+        return gap != "," and bool(probe.values(whole))
+    if gap not in {"", ":", "-", "/", "'s"}:
+        return _is_in_title(probe, whole)
+    together, apart = probe.values(whole), (probe.values(first), probe.values(second))
+    are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
+    return len(together) == 1 and (not are_two or _is_in_title(probe, whole))
+
+
+def _is_in_title(probe: Probe, span: Span) -> bool:
+    course, typed = probe.source.course, folded(probe.source.typed(span))
+    titles = [*(each.title for each in course.assignments), *(each.title for each in course.materials)]
+    return probe.sort(span) is Sort.ITEM and any(typed in folded(title) for title in titles)
+
+
+def _pieces(probe: Probe, span: Span, separator: re.Pattern[str]) -> list[Span]:
+    gaps = separator.finditer(probe.source.text, span.start, span.end)
+    edges = [span.start, *(edge for gap in gaps for edge in gap.span()), span.end]
+    return [replace(span, start=start, end=end) for start, end in zip(edges[::2], edges[1::2], strict=True)]
+
+
+def _divided(probe: Probe, span: Span, spans: Sequence[Span]) -> list[Span]:
+    """A span for each value of "Ada and Ben"."""
+    sort = probe.sort(span)
+    if sort is Sort.LIST and "," in _gaps(probe, span.tag, spans):
+        is_quoted = probe.source.text[span.start] in _QUOTES
+        return [span] if is_quoted else _pieces(probe, span, _CHOICE_SEPARATOR)
+    if sort not in NAMES:
+        return [span]
+    pieces = _pieces(probe, span, _SEPARATOR)
+    if sort is Sort.PEOPLE and len(pieces) == 1:
+        pieces = _pieces(probe, span, re.compile(r"\s+"))
+        names = {user.username: user.display_name for user in probe.source.course.users}
+        first_names = {folded(name.partition(" ")[0]) for name in names.values()}
+        if not all(folded(probe.source.typed(piece)) in first_names for piece in pieces):
+            return [span]
+    if not 1 < len(pieces) <= SPANS_MAX:
+        return [span]
+    if sort is not Sort.ITEM:
+        return pieces if not probe.values(span) and any(map(probe.values, pieces)) else [span]
+    are_items = all(probe.values(piece) or probe.source.typed(piece).isdecimal() for piece in pieces)
+    is_one = _is_in_title(probe, span) or set.intersection(*map(probe.values, pieces))
+    return pieces if are_items and not is_one else [span]
+
+
+def _grown(probe: Probe, span: Span, spans: Sequence[Span]) -> Span:
+    """With the free words beside it that make a name clear, or belong to a date or a number."""
+    sort = probe.sort(span)
+    if sort not in {*NAMES, *SCORES, Sort.NUMBER, Sort.DATE}:
+        return span
+    own = probe.values(span)
+    if sort in NAMES and len(own) == 1:
+        return span
+    for wider in _wider(probe.source.free_text(spans), span, sort):
+        values = probe.values(wider)
+        if sort not in NAMES:
+            if values and values != own and wider.start <= span.start and wider.end >= span.end:
+                span, own = wider, values
+        elif len(values) == 1 and (values < own or (sort is Sort.ITEM and _is_in_title(probe, wider))):
+            return wider
+    return span
+
+
+def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
+    """The span with more words of its clause, the shortest first."""
+    word = r"(?:\d+(?:[.:/]\d+)+\w*|\w[\w'’]*)"
+    before = re.compile(rf"(?<![\w.:/])({word}) ?$")
+    after = re.compile(rf"{',?' * (sort is Sort.DATE)} ?/?({word}|%)")
+    starts, ends = [span.start], [span.end]
+
+    def may_add(found: re.Match[str]) -> bool:
+        """ "Do" and "so" are also German days, and "a" is the beginning of many names."""
+        is_short_word = found[1].isalpha() and found[1].islower() and len(found[1]) < 3
+        if sort in NAMES:
+            return not is_short_word and (
+                found[1].isdecimal() or len(found[1]) == 1 or folded(found[1]) not in frequent_words()
+            )
+        return len(found[1]) > 2 or weekday_of(found[1].lower()) is None
+
+    for _word in range(1 if sort in NAMES else WORDS_ADDED_MAX):
+        if (found := after.match(free, ends[-1])) and may_add(found):
+            ends.append(found.end())
+    if (found := before.search(free, 0, span.start)) and may_add(found) and found[1].lower() != "in":
+        starts.append(found.start())  # "hand it in [two days] later" does not count from now
+    return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
+
+
+def _shrunk(probe: Probe, span: Span) -> Span:
+    """Without a frequent word beside a name: "to Ada". But "Ada's team" are more people than Ada."""
+    if probe.sort(span) not in NAMES or span.tag == EXCEPT:
+        return span
+    words = _pieces(probe, span, re.compile(r" +"))
+    if len(words) < 2 or probe.values(span):
+        return span
+    for word, rest in (
+        (words[0], replace(span, start=words[1].start)),
+        (words[-1], replace(span, end=words[-2].end)),
+    ):
+        extra, name = folded(probe.source.typed(word)), probe.source.typed(rest)
+        if word is words[-1] and without_possessive(name) != name:
+            may_go = span.slot.endswith((".student", "team"))
+        else:
+            is_plain = probe.source.typed(word).islower() or word.start == 0  # not the Mark of "Mark Lee"
+            may_go = is_plain and extra in frequent_words() and extra not in _MEANINGFUL
+        if may_go and len(probe.values(rest)) == 1:
+            return rest
+    return span

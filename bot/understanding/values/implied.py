@@ -1,0 +1,92 @@
+"""The assignment of a request in which no span names one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from operator import eq
+
+from bot.core.command import Arg, Command
+from bot.core.meanings import Sort
+from bot.core.messages import Role
+from bot.understanding.intents import Template
+from bot.understanding.tags import GENERAL_TAGS, Span
+from bot.understanding.unused import COMMON_INTENTS
+from bot.understanding.values.items import assignment_items
+from bot.understanding.values.probes import Probe
+from bot.understanding.values.readers import meaning_of
+from bot.understanding.values.slot import Job, Row, Slot, Source
+from bot.understanding.wording import everyday_words
+from protos.shared.names import Form, Name, Spelling, name_assignments
+from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, WORK
+from protos.shared.words import split, words_of
+
+WORDS_MAX = 200
+_ALL = words_of("all every everything alle alles")
+_SPELLING = Spelling(lambda word: everyday_words()[word] >= COMMON_INTENTS, eq)
+
+
+def _assignment_arg(command: Command) -> Arg | None:
+    """The one that the command needs, or by which it filters a list."""
+    for arg in command.args:
+        if arg.required or (command.aside and arg.name == "assignment"):
+            meaning = meaning_of(arg)
+            if meaning.sort is Sort.ITEM and "A" in meaning.letters:
+                return arg
+    return None
+
+
+def _names(source: Source, spans: Sequence[Span]) -> list[Name]:
+    text = source.free_text(spans)
+    return name_assignments(text, split(text)[:WORDS_MAX], assignment_items(source), _SPELLING)
+
+
+def named_assignment(source: Source, template: Template, spans: Sequence[Span]) -> list[Span]:
+    """A span for the words without a tag that name exactly one assignment."""
+    command = source.chat.registry.commands[template.command]
+    arg = _assignment_arg(command)
+    if arg is None or source.words or arg.name in template.words:
+        return []
+    if any(span.slot == arg.name or span.part in {"assignment", "position"} for span in spans):
+        return []
+    forms = {Form.ID, Form.NUMBER, Form.TITLE, *([Form.KIND] if arg.required else [])}
+    names = _names(source, spans)
+    ids = {each for name in names for each in name.ids}
+    if len(ids) != 1 or not all(name.ids and name.form in forms for name in names):
+        return []
+    words = split(source.free_text(spans))[names[0].start : names[0].end]
+    is_part = arg.people or any(span.arg == arg.name for span in spans)
+    span = Span(f"{arg.name}.assignment" if is_part else arg.name, words[0].start, words[-1].end)
+    return [span] if Probe(source, command).values(span) == ids else []
+
+
+async def shown_assignment(job: Job) -> Row:
+    """What staff say below a single assignment is about that: "give these three until Friday"."""
+    source, arg = job.source, _assignment_arg(job.command)
+    shown = [each for each in source.recent.items if each.startswith("A")]
+    if arg is None or not arg.required or arg.people or source.words or len(shown) != 1:
+        return {}
+    said = {span.arg for span in job.spans} - GENERAL_TAGS
+    if source.chat.role is Role.STUDENT or not said or arg.name in said:
+        return {}
+    if any(
+        shown[0] not in name.ids for name in _names(source, [span for span in job.spans if span.arg in said])
+    ):
+        return {}
+    refers_back = any(span.fixed == "that" for span in job.spans)
+    fits = refers_back or shown[0] in await Slot(job, arg, meaning_of(arg), (), {}).choices()
+    return {arg.name: shown[0]} if fits else {}
+
+
+def add_latest_work(job: Job, row: Row) -> None:
+    """ "Did my homework arrive?" is about the student's latest work, unless it may name other work."""
+    source = job.source
+    if not (job.command.arg("latest") and row.keys() == {"about"} and source.chat.role is Role.STUDENT):
+        return
+    words = {word.text for word in split(source.free_text(()))}
+    nouns = words & NOUNS
+    is_vague = all(noun in QUIZZES or (noun in WORK and KINDS[noun] in GENERAL) for noun in nouns)
+    if not is_vague or words & _ALL or any(name.form is not Form.KIND for name in _names(source, ())):
+        return
+    if all(span.fixed == "that" or source.typed(span).lower() in nouns for span in job.spans):
+        row["latest"] = "quiz" if nouns & QUIZZES else "homework" if nouns else "any"
+        job.failed.difference_update(job.spans)

@@ -1,0 +1,53 @@
+"""Sets aside the spans that only stand beside the real value, so that they are shown and not asked about."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from bot.core.meanings import Sort
+from bot.understanding.tags import Span
+from bot.understanding.values.loose_dates import LooseDate
+from bot.understanding.values.probes import NAMES, Probe
+from bot.understanding.values.slot import Job
+
+LIKELIER_BY = 0.25
+"""Of two dates or numbers for one argument, one counts alone if its tag is so much likelier."""
+
+
+def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
+    """The name of a person or a section always stays."""
+    probe, kept = Probe(job.source, job.command), []
+    for span in clause:
+        others = [each for each in clause if each.tag == span.slot and each != span]
+        if span.fixed == "that" and (name := _antecedent(probe, span, others)):
+            recent = job.source.recent
+            if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
+                job.taken.add(span)
+        elif not any(_gives_way(probe, span, other) for other in others):
+            kept.append(span)
+    return kept
+
+
+def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | None:
+    """In "Ada is ill, give her a week", "her" is nobody from the last reply. In "Ada and them", they are."""
+    before = [span for span in others if span.end <= pronoun.start and probe.sort(span) in NAMES]
+    if not (before and probe.values(before[-1])):
+        return None
+    between = probe.source.text[before[-1].end : pronoun.start]
+    return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
+
+
+def _gives_way(probe: Probe, span: Span, other: Span) -> bool:
+    sort, typed = probe.sort(span), probe.source.typed(span)
+    if sort not in {Sort.ITEM, Sort.DATE, Sort.NUMBER, Sort.MARKS} or len(real := probe.values(other)) != 1:
+        return False
+    own = probe.values(span)
+    if sort is Sort.ITEM:
+        arg = probe.command.arg(span.arg)
+        return not (typed.isdecimal() or (arg and not span.part and arg.takes(typed))) and (
+            not own or own > real
+        )
+    if sort is Sort.DATE and not (LooseDate.of(typed).day and LooseDate.of(probe.source.typed(other)).day):
+        return False  # a day and its time
+    return own != real and other.probability >= span.probability + LIKELIER_BY
