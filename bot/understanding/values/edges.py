@@ -32,7 +32,7 @@ WORDS_ADDED_MAX = 4
 _SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
 _CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
 _ROW = re.compile(
-    r"[\s,;]*(?:and |und )?(?P<name>[^\W\d][^\d\n,;:=]{1,40}?)(?: [-–] |[ \t:=]+)"
+    r"[\s,;]*(?:and |und )?(?P<name>[^\W\d][^\d\n,;:=]{1,40}?)(?: [-–] |[ \t:=.]+)"
     rf"(?P<score>{NUMBER}(?:/\d+| ?%)?)(?: ?{POINTS})?(?![.,]?\d)"
 )
 _MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
@@ -116,7 +116,8 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return _is_in_title(probe, whole)
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
-    return len(together) == 1 and (not are_two or _is_in_title(probe, whole))
+    repeats = not set(probe.source.typed(first).split()).isdisjoint(probe.source.typed(second).split())
+    return len(together) == 1 and not repeats and (not are_two or _is_in_title(probe, whole))
 
 
 def _is_in_title(probe: Probe, span: Span) -> bool:

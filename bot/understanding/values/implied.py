@@ -48,12 +48,14 @@ def named_assignment(source: Source, template: Template, spans: Sequence[Span]) 
         return []
     if any(span.slot == arg.name or span.part in {"assignment", "position"} for span in spans):
         return []
-    forms = {Form.ID, Form.NUMBER, Form.TITLE, *([Form.KIND] if arg.required else [])}
+    forms = {Form.ID, Form.NUMBER, Form.TITLE, Form.KIND}
     names = _names(source, spans)
     ids = {each for name in names for each in name.ids}
     if len(ids) != 1 or not all(name.ids and name.form in forms for name in names):
         return []
     words = split(source.free_text(spans))[names[0].start : names[0].end]
+    if len(words) == 1 and not (arg.required and source.chat.role is not Role.STUDENT):
+        return []  # one word may fit by chance, and only staff would see that on a card at once
     is_part = arg.people or any(span.arg == arg.name for span in spans)
     span = Span(f"{arg.name}.assignment" if is_part else arg.name, words[0].start, words[-1].end)
     return [span] if Probe(source, command).values(span) == ids else []

@@ -58,17 +58,17 @@ _SPELLINGS = {
     r"\bwk\b": "week",
     r"\bnxt\b": "next",
     r"^(?:within|innerhalb von)\b": "in",
-    r"^tonight$": "today night",
+    r"^(\D*)\btonight\b(?!.*\d)": r"\1today night",
     r"\btonight\b": "today evening",
     rf"\bthis (?={_PARTS})": "today ",
     r"(?:(?<=tag)|(?<=woch)|(?<=heute)|(?<=gestern)) ?morgen\b": " früh",
     rf"(?:(?<=tag)|(?<=woch))(?={_PARTS}|mittag)": " ",
 }
 _LEADING = re.compile(
-    r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|due|is"
+    r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|of|due|is"
     r"|am|ab|auf|bis|seit|vom|zum|das|de[mnr]) )+"
 )
-_TRAILING = re.compile(r"(?: (?:at|on|by|to|for|and|um|bis|für|und|-))+$")
+_TRAILING = re.compile(r"(?: (?:at|on|of|by|to|for|and|um|bis|für|und|-))+$")
 _HOURS = {
     "morning": 9,
     "früh": 9,
@@ -173,7 +173,7 @@ class LooseDate:
 
     def is_valid(self, today: date) -> bool:
         day = self.plain_day(today, back=False) or "today"
-        return is_date(f"{day} {self.with_likely_time().plain_time()}".strip())
+        return read_period(day) is None and is_date(f"{day} {self.with_likely_time().plain_time()}".strip())
 
     def plain_time(self, default: str = "") -> str:
         """The night is the end of its day. For another part of the day, the parser asks for the time."""

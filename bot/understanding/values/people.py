@@ -60,7 +60,8 @@ def people_in(slot: Slot, span: Span, *, or_typed: bool = False) -> list[str]:
         everybody = [each for each in _class(slot) if each in known] or assistants
         return {"me": [slot.chat.username], "all": everybody, "that": earlier or shown}.get(span.fixed, [])
     found = names.people_like(typed, known)
-    if not (found or typed.lower() in frequent_words() or (slot.arg.people and slot.arg.people.in_full)):
+    is_account = slot.arg.people and (slot.arg.people.in_full or slot.arg.people.among == "everybody")
+    if not (found or is_account or typed.lower() in frequent_words()):
         found = names.people_nicknamed(typed, known)
     return [names.without_possessive(typed)] if or_typed and len(found) != 1 else found
 
