@@ -43,6 +43,10 @@ class Addition:
     def prepared(self) -> str:
         return json.dumps([self.week, list(self.added), list(self.held)])
 
+    @staticmethod
+    def is_in(prepared: str) -> bool:
+        return prepared.startswith("[")
+
     @classmethod
     def read(cls, prepared: str) -> Addition:
         return cls(*json.loads(prepared))

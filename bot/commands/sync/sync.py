@@ -118,6 +118,8 @@ async def _view(chat: Chat, values: SyncArgs, review: Review, views: Mapping[str
 def amend_sync(values: SyncArgs, message: str) -> str | None:
     """The amendments are the answers, and after them the view, unless that is the summary. A message can have
     an answer in each line."""
+    if _are_loose(values["file"]):
+        return None
     word, _space, rest = message.strip().partition(" ")
     word, answers, targets = word.lower(), _answers(values), _targets(values)
     if word == SHOW and rest:
@@ -232,13 +234,19 @@ def _name_of(steps: Sequence[Step]) -> str:
     return hashlib.sha256(json.dumps(named).encode()).hexdigest()
 
 
+def _prepared_plan(values: SyncArgs) -> str:
+    """Empty if the input was prepared for loose files, which the user has replaced since."""
+    prepared = values.get(PREPARED, "")
+    return "" if Addition.is_in(prepared) else prepared
+
+
 def _targets(values: SyncArgs) -> list[Target]:
-    targets = values.get(PREPARED, "").partition(" ")[2].partition("\n")[0]
+    targets = _prepared_plan(values).partition(" ")[2].partition("\n")[0]
     return [Target(*each) for each in json.loads(targets or "[]")]
 
 
 def _review(values: SyncArgs) -> Review | None:
-    return decoded(values.get(PREPARED, "").partition("\n")[2])
+    return decoded(_prepared_plan(values).partition("\n")[2])
 
 
 def _answers(values: SyncArgs) -> list[Answer]:

@@ -1,0 +1,27 @@
+"""/sync takes either loose files or an archive, and one dialog can get both in turn."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.cards.course import FILES, mid_term
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize("line", ["list", "hmm"])
+async def test_a_line_below_the_card_of_loose_files_leaves_it_open(line, caplog):
+    async with mid_term() as course:
+        await course.play("grace: doubtful.txt /sync")
+        confirm = course.button("grace", "confirm:")
+        await course.play(f"grace: {line}")
+        assert not [record for record in caplog.records if record.exc_info]
+        assert "Added 1 file" in (await course.press("grace", confirm))[-1].text.plain
+
+
+@pytest.mark.parametrize(("then", "shown"), [("course.zip", "late days"), ("done", "Please send the files")])
+async def test_the_dialog_goes_on_after_a_refused_loose_file(then, shown, monkeypatch):
+    monkeypatch.setitem(FILES, "empty.txt", b"")
+    async with mid_term() as course:
+        assert (await course.play("grace: empty.txt /sync"))[-1].refused
+        assert shown.lower() in (await course.play(f"grace: {then}"))[-1].text.plain.lower()
