@@ -1291,14 +1291,14 @@ export interface TickedStudents {
   filter: StudentFilter;
 }
 
-export interface TypedCondition {
-  name: string;
-  value: string;
-}
-
 export interface Ticks {
   lecture: string;
   ticks: Tick[];
+}
+
+export interface TypedCondition {
+  name: string;
+  value: string;
 }
 
 export interface UnsentPost {
