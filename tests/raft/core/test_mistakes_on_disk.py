@@ -193,6 +193,7 @@ def test_an_entry_that_cannot_be_applied_is_refused_alike_on_every_node(tmp_path
 def test_a_node_whose_own_disk_fails_does_not_skip_the_entry_but_stops(tmp_path: Path) -> None:
     with closing(Classroom(tmp_path / "classroom.db", add_user)) as classroom:
         classroom.apply(users(1, 3))
+        classroom._writer.execute_sql("VACUUM")  # migrations leave free pages, which would take the rows
         classroom._writer.execute_sql("PRAGMA max_page_count = 1")
         with pytest.raises(StorageFailed):
             classroom.apply(users(3, 500))
