@@ -56,15 +56,20 @@ def test_for_students_the_course_looks_as_if_the_week_did_not_exist(course: Cour
         return [known_to(course, "ann"), calendar]
 
     course.accepted("grace", set_grade_weights={"groups": [{"name": "All", "weight": 100}]})
-    before = known()
+    # Time alone changes a student's days without activity, so the same moments are compared.
+    waits, without_week = (0, 60, 20), {}
+    for hours in waits:
+        course.now_ms += hours * HOUR_MS
+        without_week[course.now_ms] = known()
+    course.now_ms = START_MS
     build(course)
     # A client that does not know the week cannot publish the assignment by a change.
     course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": TASK | {"points": 2}})
-    for hours in (0, 60, 20):
+    for hours in waits:
         wait(course, hours)
-        assert known() == before
+        assert known() == without_week[course.now_ms]
     course.accepted("grace", withdraw_assignment={"assignment_id": "A1"})
-    assert known() == before
+    assert known() == without_week[course.now_ms]
 
 
 @pytest.mark.parametrize(
