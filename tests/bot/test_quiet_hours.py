@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Assignment, Extension, LmsClient, Query, Thread, ThreadAudience
+from bot.client import Assignment, Extension, LmsClient, Query, Recipient, Thread, ThreadAudience
 from bot.core.chat_state import ChatState, Settings
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -320,15 +320,17 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     async def handed_in(assignment_id: str) -> Assignment:
         return replace(ASSIGNMENT, submissions=1)
 
+    question = replace(QUERY, recipient=Recipient.TUTOR, own=True)
+
     async def answered(query_id: str) -> Query:
-        return replace(QUERY, answers=(ANSWER,))
+        return replace(question, answers=(ANSWER,))
 
     monkeypatch.setattr(feed, "assignment", handed_in, raising=False)
-    monkeypatch.setattr(feed, "query", answered, raising=False)
+    monkeypatch.setattr(feed, "tutor_turn", answered, raising=False)
     bot.begin(NIGHT)
     await bot.watches_from("0")
     feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
-    feed.happen(lms_pb2.EVENT_KIND_TUTOR_DELAYED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_TUTOR_DELAYED, question)
     feed.announce("alone")
     await heard_all(feed)
     clock.pass_by(hours=8)

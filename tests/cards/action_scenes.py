@@ -76,7 +76,8 @@ async def _correct_quiz(course):
 
 
 async def _type_score(course):
-    view = (await course.act("grace", _call("gradebook", GridRequest(10, assignment="A2")))).reply.result
+    request = GridRequest(row_count=10, assignment="A2")
+    view = (await course.act("grace", _call("gradebook", request))).reply.result
     row = next(each for each in view.rows if each.cells[0].submission_id == "S4")
     edit = CellEdit(row.student, 900, row.cells[0].value, row.cells[0].attempt)
     return _call("enter_scores", GridEdit((ColumnEdit("A2", view.columns[0].maximum, (edit,)),)))

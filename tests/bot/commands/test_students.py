@@ -66,7 +66,8 @@ async def test_each_option_changes_the_selection_and_is_named(grace: Chat) -> No
 async def test_the_next_page_keeps_the_conditions_and_the_buttons_take_everybody(grace: Chat) -> None:
     conditions = parsed_conditions({"assignment": "A1", "state": "draft", "below": "60%", "extension": "no"})
     short = parsed_conditions({"missing": "0"})
-    for name, values in (("students", conditions), ("students", short), ("behind", {})):
+    limit = {"below": 60}  # by default, a total that everybody has is not low
+    for name, values in (("students", conditions), ("students", short), ("behind", limit)):
         first, command = await grace.run(name, section="Monday lab", **values), grace.command(name)
         call = parser.parse_button(data_of(first, "Next ▶"), [arg.name for arg in command.args])
         words = parser.parse_arguments(call.body, command.args).words

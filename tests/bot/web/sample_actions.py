@@ -61,7 +61,7 @@ def add_samples(registry: Registry) -> None:
     registry.actions = {**registry.actions, **{each.name: each for each in router.actions}}
 
 
-_WORDS = ("1", *(f"{letter}1" for letter in "ASMQRNDCL"), "ada", "UTC", "a" * 64, "")
+_WORDS = ("1", *(f"{letter}1" for letter in "ASMQRNDCL"), "ada", "UTC", "a" * 64, "", "below")
 _KNOWN = {"submissionId": "S1", "assignmentId": "A1", "item": "A1", "part": "", "criterion": ""}
 """With these fields, a request reaches an item of the course."""
 _NEVER_VALID = (1.5, 2**64, "\x00", "\ud800", "x" * (LINE_CHARACTERS_MAX + 1), {"unknown": 1})

@@ -11,6 +11,7 @@ from protos.lms_pb2 import (
     KIND_AUDIT,
     KIND_ERASURE,
     KIND_QUERY,
+    KIND_TUTOR_TURN,
     KIND_USER,
     ROLE_ADMINISTRATOR,
     ROLE_INSTRUCTOR,
@@ -69,6 +70,9 @@ def test_both_roles_see_what_either_sees_and_nothing_more(course: Course) -> Non
     for kind in (
         kind for kind in Kind.values() if kind not in (0, KIND_ACCOUNT, KIND_AUDIT, KIND_ERASURE, KIND_USER)
     ):
+        if kind == KIND_TUTOR_TURN:  # only for students
+            assert course.refusal("root", kind).reason == course.refusal("alan", kind).reason == "WRONG_ROLE"
+            continue
         seen = str(course.get("root", kind).items).replace('own_name: "Root"', 'own_name: "Alan"')
         assert seen == str(course.get("alan", kind).items), Kind.Name(kind)
     assert set(of_administrator) < set(course.ids("root", KIND_AUDIT))
