@@ -1,4 +1,4 @@
-"""/sync takes either loose files or an archive, and one dialog can get both in turn."""
+"""Loose files for a week, through /week or /sync. One dialog of /sync can get an archive after them."""
 
 from __future__ import annotations
 
@@ -25,3 +25,12 @@ async def test_the_dialog_goes_on_after_a_refused_loose_file(then, shown, monkey
     async with mid_term() as course:
         assert (await course.play("grace: empty.txt /sync"))[-1].refused
         assert shown.lower() in (await course.play(f"grace: {then}"))[-1].text.plain.lower()
+
+
+async def test_a_week_gets_its_title_only_together_with_its_files(monkeypatch):
+    monkeypatch.setitem(FILES, "empty.txt", b"")
+    async with mid_term() as course:
+        before = course.rows()
+        assert (await course.play("grace: empty.txt /week 3 title=Loops"))[-1].refused
+        assert not course.change_since(before)
+        assert "Loops" in (await course.play("grace: final.txt"))[-1].text.plain

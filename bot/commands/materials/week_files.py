@@ -14,7 +14,7 @@ from bot.client import NewMaterial
 from bot.client.long_work import long_work
 from bot.client.weeks import week_id
 from bot.commands.materials.materials import unread_file_lines
-from bot.commands.materials.outline import Outline, read_outline
+from bot.commands.materials.outline import Outline, read_outline, set_week_title
 from bot.content.course_folder.names import is_named_as_solution
 from bot.content.course_folder.sent_files import (
     doubts_about_material,
@@ -91,13 +91,17 @@ def files_button(week: int) -> Button:
     return button(_("Add files"), "week", "add=yes", week_id(week))
 
 
-async def add_files(chat: Chat, addition: Addition, all_files: Sequence[FileRef]) -> Reply:
-    """All files are stored first, so that a refused one adds none."""
+async def add_files(
+    chat: Chat, addition: Addition, all_files: Sequence[FileRef], week_title: str | None = None
+) -> Reply:
+    """All files are stored first, so that a refused one changes nothing."""
     week, sent_files = addition.week, [all_files[position] for position in addition.added]
     doubts = await _doubts(chat, all_files, addition.held) if addition.held else {}
     rows = []
     with long_work():
         files = [file for sent in sent_files for file in await upload_files(chat, [sent])]
+        if week_title:
+            await set_week_title(chat, week, week_title)
         for number, (sent, file) in enumerate(zip(sent_files, files, strict=True)):
             title = title_of(file.name)
             new = NewMaterial(title=title, file=file, unquotable=is_named_as_solution(title, file.name))

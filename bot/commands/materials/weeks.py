@@ -94,10 +94,10 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
     label=N_("Weeks"),
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
+    if values["files"]:
+        return await add_files(chat, Addition.read(values[PREPARED]), values["files"], values["title"])
     if values["title"]:
         await set_week_title(chat, Addition.read(values[PREPARED]).week, values["title"])
-    if values["files"]:
-        return await add_files(chat, Addition.read(values[PREPARED]), values["files"])
     outline = await read_outline(chat)
     if values["title"]:
         return replace(_week_card(outline, Addition.read(values[PREPARED]).week, None), saved=True)
