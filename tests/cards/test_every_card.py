@@ -53,6 +53,13 @@ def people_and_work(change):
     return Counter({row: count for row, count in change.items() if row[0].startswith(("User", "Submission"))})
 
 
+def without_version_numbers(change):
+    return Counter(
+        (table, key[:1] if table == "GradeVersion" else key, *cells)
+        for table, key, *cells in change.elements()
+    )
+
+
 async def shown_change(name):
     if name not in _shown_changes:
         async with mid_term() as course:
@@ -80,6 +87,9 @@ async def test_a_press_stores_the_shown_change_or_nothing(name, seed):
             # Its card promises all of a person's texts. It counts only the work, since administrators may
             # learn nothing about grades and questions.
             change, expected = people_and_work(change), people_and_work(expected)
+        if name == "excuse":
+            # It keeps a colleague's newer feedback, so the same change can have a later number.
+            change, expected = without_version_numbers(change), without_version_numbers(expected)
         assert change in (expected, {}), (others, change - expected, expected - change)
 
 
