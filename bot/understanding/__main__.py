@@ -15,6 +15,8 @@ from bot.understanding.study_kinds.examples import Writer
 from bot.understanding.tagger.model import FILE
 from bot.understanding.tagger.training import train
 
+MESSAGES_MIN = 160_000
+"""The model of phrases always starts from nothing, and needs so many."""
 STUDY_SHARE = 0.04
 _NOT_ONLY_FOR_TUTOR = (
     StudyKind.OTHER,
@@ -42,15 +44,16 @@ def training_messages(count: int, seed: int) -> list[Message]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--messages", type=int, default=240_000, help="fewer are enough to try new examples")
+    parser.add_argument("--messages", type=int, default=280_000, help="for the encoder; fewer with --start")
     parser.add_argument("--output", type=Path, default=FILE)
     parser.add_argument(
         "--start", type=Path, metavar="FILE", help="go on from these weights, with new messages"
     )
     options = parser.parse_args()
-    print(f"Making {options.messages} messages from the examples.", flush=True)
+    count = max(options.messages, MESSAGES_MIN)
+    print(f"Making {count} messages from the examples.", flush=True)
     seed = crc32(options.start.read_bytes()) if options.start else 0
-    train(training_messages(options.messages, seed), options.output, options.start)
+    train(training_messages(count, seed), options.messages, options.output, options.start)
 
 
 if __name__ == "__main__":

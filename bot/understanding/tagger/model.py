@@ -15,12 +15,15 @@ import numpy as np
 from bot.understanding.encoder import Encoder, Floats, read_encoder, softmax
 from bot.understanding.intents import family
 from bot.understanding.tagger.inputs import Inputs, Situation, inputs_for
+from bot.understanding.tagger.phrases import Phrases, phrases_file
 from bot.understanding.tags import Request, Span
 
 FILE = Path(__file__).with_name("model.npz")
 BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT = range(3)
 """The first outputs for a piece. The tags follow the intents."""
 REQUESTS_MAX = 3
+ENCODER_WEIGHT, PHRASES_WEIGHT = 0.8, 0.5
+"""Of their scores for an intent. They add up to more than 1, since two models that agree are surer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +43,7 @@ class Tagged:
     labels: Labels
     inputs: Inputs
     outputs: Floats
+    phrases: Phrases
 
     def requests(self, allowed: Container[str]) -> list[Request]:
         """Divides the message, and ranks the `allowed` intents for each part."""
@@ -54,8 +58,9 @@ class Tagged:
     def _request(self, start: int, end: int, allowed: Container[str]) -> Request:
         names, words = self.labels.intents, self.inputs.words
         places = [at for at, name in enumerate(names) if name in allowed]
-        scores = self.outputs[self.inputs.first_pieces[start:end], FIRST_INTENT:].mean(0)
-        shares = softmax(scores[places])
+        by_encoder = self.outputs[self.inputs.first_pieces[start:end], FIRST_INTENT:].mean(0)[places]
+        by_phrases = self.phrases.scores(self.inputs, start, end)[places]
+        shares = softmax(ENCODER_WEIGHT * by_encoder + PHRASES_WEIGHT * by_phrases)
         likeliest: dict[str, str] = {}
         totals: dict[str, float] = defaultdict(float)
         for at in np.argsort(-shares).tolist():
@@ -109,11 +114,13 @@ class Tagger:
     def __init__(self, path: Path) -> None:
         self._encoder = Encoder(*read_encoder(path))
         self.labels = read_labels(path)
+        self._phrases = Phrases(phrases_file(path), self.labels.intents)
 
     def read(self, text: str, situation: Situation) -> Tagged:
         """The text must not be blank."""
         inputs = inputs_for(text, situation, self._encoder.tokenizer, self.labels.commands)
-        return Tagged(self.labels, inputs, self._encoder.outputs_of_pieces(inputs.ids, inputs.features))
+        outputs = self._encoder.outputs_of_pieces(inputs.ids, inputs.features)
+        return Tagged(self.labels, inputs, outputs, self._phrases)
 
 
 @cache

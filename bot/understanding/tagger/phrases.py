@@ -66,6 +66,10 @@ def _row(name: str) -> int:
     return crc32(name.encode(errors="replace")) % ROWS
 
 
+def phrases_file(encoder_file: Path) -> Path:
+    return encoder_file.with_suffix(".phrases.npz")
+
+
 class Phrases:
     def __init__(self, path: Path, intents: list[str]) -> None:
         with np.load(path) as stored:

@@ -30,7 +30,7 @@ from bot.understanding.intents import CORRECTION, family, intents
 from bot.understanding.tagger.inputs import WORD_FEATURES, Inputs, inputs_for, spelling
 from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT, Labels, read_labels
 from bot.understanding.tagger.phrase_training import PhraseCase, train_phrases
-from bot.understanding.tagger.phrases import features_of
+from bot.understanding.tagger.phrases import features_of, phrases_file
 from bot.understanding.tags import EXCEPT, OLD, UNUSED
 from protos.shared.words import split
 
@@ -39,7 +39,7 @@ WIDTH = 384
 GROUP, GROUPS_IN_STEP = 24, 3
 """A group has messages of one length, which need no padding. A step has several lengths."""
 SORTED_TOGETHER = 2400
-ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 2e-4, 5e-4, 3e-3
+ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 4e-4, 2e-3
 WARM_UP_STEPS = 40
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.25
@@ -262,7 +262,8 @@ def phrase_cases(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labe
             start += count
 
 
-def train(messages: Sequence[Message], path: Path, earlier: Path | None = None) -> None:
+def train(messages: Sequence[Message], for_encoder: int, path: Path, earlier: Path | None) -> None:
+    """The encoder learns from the first `for_encoder` messages, and the much faster phrases from all."""
     torch.manual_seed(0)
     torch.set_flush_denormal(True)
     labels, (tokenizer, pieces) = labels_of(messages), small_tokenizer(messages)
@@ -275,7 +276,7 @@ def train(messages: Sequence[Message], path: Path, earlier: Path | None = None) 
         {"params": [network.rows], "lr": OUTPUT_RATE},
     ]
     optimiser = torch.optim.AdamW(rates, betas=(0.9, 0.99), fused=True)
-    steps = len(messages) // (GROUP * GROUPS_IN_STEP)
+    steps = for_encoder // (GROUP * GROUPS_IN_STEP)
     schedule = torch.optim.lr_scheduler.LambdaLR(
         optimiser, lambda step: min((step + 1) / WARM_UP_STEPS, 1, 1.2 * (1 - step / steps))
     )
@@ -298,4 +299,5 @@ def train(messages: Sequence[Message], path: Path, earlier: Path | None = None) 
                 flush=True,
             )
     network.save(path, tokenizer, labels)
+    train_phrases(phrase_cases(messages, tokenizer, labels), labels.intents, phrases_file(path))
     print(f"{path}: {len(labels.intents)} intents, {len(labels.tags)} tags, {path.stat().st_size // 1024} KB")
