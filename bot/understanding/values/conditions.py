@@ -32,7 +32,7 @@ def with_comparison(text: str, span: Span) -> Span:
     """The words at a limit say whether it is included. Its side is the tagger's, which sees negations."""
     own = re.sub(r"\d[\d.,/%]*", "#", in_figures(text[span.start : span.end]))
     before = in_figures(text[: span.start][-30:])
-    if before.split()[-2:-1] in (["or"], ["oder"]):  # "at or above"
+    if {"or", "oder"}.intersection(before.split()[-3:-1]):  # "at or above"
         return span
     words = f"{before} {own}{text[span.end :][:30].lower()}"
     tags = next((tags for pattern, tags in _COMPARISONS if re.search(pattern, words)), {})

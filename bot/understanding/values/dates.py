@@ -203,6 +203,8 @@ async def read_days(slot: Slot) -> list[str]:
         ends, parsed = read_stretch(said.day, today), slot.arg.takes(typed) and slot.arg.parse(typed)
         if parsed and ends in {None, (parsed.first, parsed.last)}:
             found.append(typed)
+        elif period := read_period(typed):
+            found.append(f"{today} - {today + period}")
         elif ends:
             found.append(f"{today if is_limit else ends[0]} - {ends[1]}")
         else:

@@ -21,10 +21,10 @@ from bot.understanding.values.names import without_possessive
 from bot.understanding.values.number_words import NUMBER, POINTS
 from bot.understanding.values.probes import NAMES, SCORES, Probe
 from bot.understanding.values.slot import Source
-from bot.understanding.wording import frequent_words
+from bot.understanding.wording import everyday_words, frequent_words, polite_words
 from protos.shared.names_nouns import KINDS
 from protos.shared.person_names import people_called
-from protos.shared.words import folded
+from protos.shared.words import folded, split
 
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""
@@ -36,6 +36,7 @@ _ROW = re.compile(
     rf"(?P<score>{NUMBER}(?:/\d+| ?%)?)(?: ?{POINTS})?(?![.,]?\d)"
 )
 _MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
+_REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
 _QUOTES = '"“”„'
 
 
@@ -46,6 +47,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     if len(found) > SPANS_MAX:
         return found
     found = _joined(probe, _with_rows(probe, found))
+    found = _with_whole_texts(probe, found)
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
         found[at] = _shrunk(probe, _grown(probe, span, found))
@@ -61,7 +63,7 @@ def _trimmed(probe: Probe, span: Span) -> Span:
     is_free_text = sort in {Sort.TEXT, Sort.LIST, Sort.WORD, Sort.TOPIC, Sort.NEW_NAME, Sort.COLUMNS}
     words = re.sub(r"^[,;:.–—](?: +|$)", "", typed)
     if not (sort is Sort.TEXT and arg and (arg.rest or arg.kind is Kind.TEXT)):
-        marks = " ,;:" if is_free_text else " \n,;:!?" + _QUOTES + "." * (sort is not Sort.DATE)
+        marks = " ,;:" if is_free_text else " \n,;:!?" + _QUOTES + "." * (sort not in {Sort.DATE, Sort.DAYS})
         marks += _QUOTES * (sum(map(words.count, _QUOTES)) == 1)
         marks += "()" * (not is_free_text and words.count("(") != words.count(")"))
         words = re.sub(r"(?<=[^\W\d]{3})\.$", "", words.rstrip(marks).lstrip(marks.replace(".", "")))
@@ -118,6 +120,24 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
     repeats = not set(probe.source.typed(first).split()).isdisjoint(probe.source.typed(second).split())
     return len(together) == 1 and not repeats and (not are_two or _is_in_title(probe, whole))
+
+
+def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
+    """A long text that breaks off goes on to the end of its clause, also over a second title."""
+    texts = [span for span in spans if probe.sort(span) is Sort.TEXT]
+    long = {arg.name for arg in probe.command.args if arg.kind is Kind.TEXT}
+    text = next((span for span in reversed(texts) if span.tag in long), None)
+    if text is None or not probe.source.text[text.end - 1].isalnum():
+        return spans
+    given = {span.tag for span in texts if span.end <= text.start}
+    others = [span for span in spans if span.start < text.end or span.tag not in given]
+    rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
+    if rest is None or all(
+        word.text in everyday_words() or word.text in polite_words() for word in split(rest[1])
+    ):
+        return spans
+    kept = (span for span in spans if not text.end <= span.start < rest.end())
+    return [replace(span, end=rest.end()) if span == text else span for span in kept]
 
 
 def _is_in_title(probe: Probe, span: Span) -> bool:

@@ -31,6 +31,7 @@ _NO_MARKS = str.maketrans(",()", "   ")
 _PARTS = "|".join(PARTS_OF_DAY)
 _SAME_TIME = re.compile(r"\b(?:at |zur )?(?:the )?(?:same|usual|gleichen?|selben?) (?:time|uhrzeit|zeit)\b")
 _SPELLINGS = {
+    r"([ap])\.m\b\.?": r"\1m",
     r"(?:(?<=[a-z])|(?<=:\d\d)|(?<=at \d|um \d)|(?<=at \d\d|um \d\d)|(?<=\d{4}))\.$": "",
     r"\b(?:at the latest|no later than|sharp|spätestens|einschließlich|instead|please)\b": "",
     r"@ ?": " at ",
@@ -68,7 +69,9 @@ _LEADING = re.compile(
     r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|of|due|is"
     r"|am|ab|auf|bis|seit|vom|zum|das|de[mnr]) )+"
 )
-_TRAILING = re.compile(r"(?: (?:at|on|of|by|to|for|and|um|bis|für|und|-))+$")
+_TRAILING = re.compile(
+    r"(?: (?:at|on|of|by|to|for|and|um|bis|für|und|-|lecture|class|session|deadline|vorlesung))+$"
+)
 _HOURS = {
     "morning": 9,
     "früh": 9,

@@ -10,6 +10,7 @@ from bot.understanding.tags import Span
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import NAMES, Probe
 from bot.understanding.values.slot import Job
+from bot.understanding.wording import frequent_words
 
 LIKELIER_BY = 0.25
 """Of two dates or numbers for one argument, one counts alone if its tag is so much likelier."""
@@ -24,7 +25,9 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
-        elif not any(_gives_way(probe, span, other) for other in others):
+        elif not _is_scrap(probe, span, clause) and not any(
+            _gives_way(probe, span, other) for other in others
+        ):
             kept.append(span)
     return kept
 
@@ -36,6 +39,13 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
         return None
     between = probe.source.text[before[-1].end : pronoun.start]
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
+
+
+def _is_scrap(probe: Probe, span: Span, clause: Sequence[Span]) -> bool:
+    """In the correction of another value, one small word does not replace a text."""
+    replaces_text = probe.sort(span) is Sort.TEXT and " " in probe.source.words.get(span.tag, "")
+    has_other_value = any(each.arg != span.arg for each in clause)
+    return replaces_text and has_other_value and probe.source.typed(span) in frequent_words()
 
 
 def _gives_way(probe: Probe, span: Span, other: Span) -> bool:

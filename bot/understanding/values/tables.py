@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from datetime import timedelta
 
 from bot.arguments import late_penalties
@@ -38,12 +39,15 @@ async def read_penalty(slot: Slot) -> list[str]:
     current = await slot.current()
     old_percent, _sign, old_when = ("" if "," in current else current).partition("%")
     steps = []
-    for record in records(slot.take("percent", "per", "after")):
+    spans = slot.take("percent", "per", "after")
+    if slot.has("after") and spans[0].fixed == "once" and len(slot.take("percent")) > 1:
+        spans[0] = replace(spans[0], tag=f"{slot.arg.name}.after=once")  # "at once 10%, after a day 40%"
+    for record in records(spans):
         said = {part: slot.word(span) for part, (span,) in record.items()}
         when = old_when
         if "per" in said:
             when = " at once" if said["per"] == "once" else f"/{said['per']}"
-        if "after" in said:
+        if said.get("after", "once") != "once":
             period = read_period(said["after"])
             if period is None or said.get("per", "once") != "once":
                 return slot.give_up()  # a rate cannot begin later
