@@ -135,7 +135,7 @@ def _past(slot: Slot, said: LooseDate) -> str:
 def _time_of(slot: Slot, said: LooseDate, kept: datetime | None) -> str:
     """Without a time of its own, the date has that of `kept`."""
     calendar, usual = slot.chat.calendar, slot.arg.declared_input.time
-    earliest = calendar.now().astimezone(calendar.zone).time() if said.day in {"today", "heute"} else time.min
+    earliest = calendar.on_clock(calendar.now()).split()[1] if said.day in {"today", "heute"} else ""
     # An earlier time also stays if its day was refused.
     default = calendar.on_clock(kept).split()[1] if kept else LooseDate.of(slot.earlier).plain_time(usual)
     return said.with_likely_time(usual, earliest).plain_time(default)

@@ -159,7 +159,7 @@ class LooseDate:
             day = today + shift
         return str(day or self.day)
 
-    def with_likely_time(self, morning: str = "", earliest: time = time.min) -> LooseDate:
+    def with_likely_time(self, morning: str = "", earliest: str = "") -> LooseDate:
         """Chooses a time for "at 5" and "in the evening", which the card then shows."""
         part = self.part_of_day.removesuffix("s")
         if not self.time and part in _HOURS:
@@ -171,7 +171,7 @@ class LooseDate:
         hour, minute = int(found[1]), int(found[2] or 0)
         if part:  # the small hours of a night are on the next day
             return replace(self, part_of_day="evening") if hour > 5 else self
-        is_late = hour < _FIRST_HOUR or (hour, minute) == (11, 59) or time(hour, minute) < earliest
+        is_late = hour < _FIRST_HOUR or (hour, minute) == (11, 59) or f"{hour:02}:{minute:02}" < earliest
         return replace(self, time=f"{hour % 12 + 12 if is_late else hour:02}:{minute:02}")
 
     def is_valid(self, today: date) -> bool:
