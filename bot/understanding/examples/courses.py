@@ -15,6 +15,10 @@ FOLDER = Path(__file__).with_name("courses")
 CLASS_SIZES = (8, 20, 20, 60, 200)
 FOREIGN_SHARE = 0.04
 """So often a name is not in the course. It is still the value, and the command says that it is unknown."""
+INVENTED_SHARE = 0.35
+"""So many titles are random words. The tagger cannot learn those by heart, and must use the course's names."""
+_SECTION_WORDS = ("Lab", "Lab", "Seminar", "Tutorial", "Group", "Section", "Class", "Practical", "Workshop")
+_SECTION_LABELS = ("AB", "ABCD", "123", ("North", "South"), ("Mon", "Wed", "Fri"))
 _KINDS = {
     "sections": NameKind.SECTION,
     "groups": NameKind.GROUP,
@@ -41,6 +45,12 @@ def _names(kind: str) -> list[str]:
     )
 
 
+@cache
+def _title_words() -> list[list[str]]:
+    """Words that begin a title, and nouns."""
+    return [line.split(", ") for line in (FOLDER / "title_words.txt").read_text("utf-8").splitlines()]
+
+
 def _forms(entry: str) -> list[str]:
     return entry.split(" | ")
 
@@ -51,6 +61,14 @@ class MadeUpCourse:
         self._lists = dict(random.choice(subjects()))
         for key in ("sections", "teams"):
             self._lists[key] = random.choice(subjects())[key]
+        for key in ("assignments", "quizzes"):
+            self._lists[key] = [
+                self._invented_entry() if random.random() < INVENTED_SHARE else entry
+                for entry in self._lists[key]
+            ]
+        if random.random() < INVENTED_SHARE:
+            kind, labels = random.choice(_SECTION_WORDS), random.choice(_SECTION_LABELS)
+            self._lists["sections"] = [f"{kind} {label}" for label in labels]
         self._people = [self.new_person() for _number in range(random.choice(CLASS_SIZES))]
         self._usernames = [self._username(*person) for person in self._people]
         names = {kind: [_forms(entry)[0] for entry in self._lists[key]] for key, kind in _KINDS.items()}
@@ -79,6 +97,27 @@ class MadeUpCourse:
         """One item of a list, by its name or by what people call it."""
         subject = self._random.choice(subjects()) if self._random.random() < FOREIGN_SHARE else self._lists
         return self._random.choice(_forms(self._random.choice(subject[key])))
+
+    def _invented_entry(self) -> str:
+        """A title, mostly said in full, and what people call it."""
+        choose = self._random.choice
+        openers, nouns = _title_words()
+        opener, noun, other = choose(openers), choose(nouns), choose(nouns).capitalize()
+        topic = _forms(choose(choose(subjects())["topics"]))[0]
+        kind = choose(("lab", "essay", "report", "homework", "project", "sheet", "paper", "exercise"))
+        link = choose(("and", "of", "in", "on", "for", "without", "to"))
+        title, short = choose(
+            (
+                (f"{opener} {noun}", noun),
+                (f"{opener} {noun}", noun),
+                (f"{opener} {choose(('a', 'the'))} {noun.removesuffix('s')}", noun.removesuffix("s")),
+                (f"{other} {link} {noun}", other.lower()),
+                (f"{other} {kind}", other.lower()),
+                (topic, max(topic.split(), key=len)),
+                (topic, max(topic.split(), key=len)),
+            )
+        )
+        return " | ".join((title, title, title.lower(), f"{short} {choose((kind, kind, 'one'))}"))
 
     def _username(self, given: str, family: str) -> str:
         form = self._random.choice((given, given[0] + family, f"{given}.{family}"))

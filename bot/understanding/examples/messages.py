@@ -20,7 +20,7 @@ from bot.understanding.tags import OLD, Span
 from bot.understanding.values.readers import meaning_of
 from protos.shared.languages import GERMAN, language_of
 
-COURSES = 300
+COURSES = 1000
 FOLLOWS = "> "
 SIZE_EXPONENT = 0.75
 """An intent with 16 times as many examples gets 8 times as many messages."""
@@ -35,8 +35,11 @@ _GERMAN_SIGN = re.compile(
     r"[äöüß]|\b(?:aufgabe|dozent|bis|und|der|das|auf|bei|von|ist|nicht|nein|ich|zeig|punkte|bitte|wer|wie|mit)\b",
     re.IGNORECASE,
 )
+_POLITE_QUESTION = re.compile("(?:can|could|would|will) you ", re.IGNORECASE)
 _LONG_WORD = re.compile(r"[^\W\d_]{4,}")
 _SMALL_WORD = re.compile(r"\b(?:the|an?|is|are) ")
+SECOND_REQUEST_SHARES = {(True, False): 0.2, (True, True): 0.08, (False, False): 0.06, (False, True): 0.0}
+"""By whether staff write, and whether the first request ends in a text."""
 SHORT_WORDS_MAX = 13
 """A longer request gets no reason and no second request."""
 VALUE_WORDS_MAX = 5
@@ -150,7 +153,7 @@ class Messages:
             negation = expansion.pieces("{negation} ", {})
             return [Part(NONE, [*negation, *(Piece(piece.text) for piece in part.pieces)])]
         has_text = _has_text(intent, part)
-        if not has_text and self._chance(0.13 if is_staff else 0.06):
+        if self._chance(SECOND_REQUEST_SHARES[is_staff, has_text]):
             second = self._second_request(expansion, part, is_staff)
             opening = expansion.pieces("{opening} ", {}) if self._chance(0.15) else []
             return [replace(part, pieces=[*opening, *part.pieces]), *second]
@@ -161,6 +164,8 @@ class Messages:
             pieces[:0] = expansion.pieces("{opening} ", {})
         if not has_text and self._chance(0.15):
             pieces += expansion.pieces("{closing}", {})
+        elif is_staff and _POLITE_QUESTION.match(part.text) and part.text[-1].isalnum():
+            pieces += expansion.pieces("(?|?|? Thanks!|? Many thanks.|, please?|? Thank you|)", {})
         return [replace(part, pieces=pieces)]
 
     def _explained(self, intent: Intent, part: Part, expansion: Expansion, is_staff: bool) -> Part:
@@ -189,7 +194,12 @@ class Messages:
 
     def _second_request(self, expansion: Expansion, first: Part, is_staff: bool) -> list[Part]:
         intent = self._request(is_staff)
-        examples = (self._random.choice(intent.examples) for _attempt in range(20))
+        if family(intent.name) not in DAILY_WORK:
+            intent = self._request(is_staff)
+        examples = self._random.choices(intent.examples, k=6)
+        # A second request is short, and often refers to the first.
+        if self._chance(0.6):
+            examples.sort(key=lambda each: ("=that" not in each, len(each)))
         example = next((each for each in examples if is_german(each) == expansion.is_german), FOLLOWS)
         if example.startswith(FOLLOWS) or (is_staff and family(intent.name) == QUESTION):
             return []

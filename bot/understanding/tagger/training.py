@@ -42,8 +42,10 @@ SORTED_TOGETHER = 2400
 ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 4e-4, 2e-3
 WARM_UP_STEPS = 40
 SMOOTHING = 0.03
-TAGS_WEIGHT = 0.25
+TAGS_WEIGHT = 0.35
 """Of one word's tag, beside the intent of its request."""
+DIVISION_WEIGHT = 4
+"""Of the beginning of a second request, beside a tag. Only one word shows it."""
 _SPECIAL_TOKENS = 4
 _EXCLUDED = -1e4
 
@@ -228,7 +230,8 @@ class Loss:
         }
         for column, truths in begins.items():
             targets = torch.tensor(truths).float()
-            of_words += binary_cross_entropy_with_logits(outputs[:, column], targets, reduction="sum")
+            loss = binary_cross_entropy_with_logits(outputs[:, column], targets, reduction="sum")
+            of_words += loss * (DIVISION_WEIGHT if column == BEGINS_REQUEST else 1)
         of_intents = self._of_intents(outputs[:, FIRST_INTENT:first_tag], group)
         return torch.stack([of_intents, TAGS_WEIGHT * of_words]) / len(group)
 
