@@ -83,12 +83,14 @@ async def read_date(slot: Slot) -> list[str]:
     loose = LooseDate.of(words)
     if (shift := read_shift(words)) is not None and shift % _DAY:
         return _moved(slot, now, shift)
+    if read_period(loose.day) is not None:  # "two days, at 5pm"
+        periods, loose = [*periods, loose.day], replace(loose, day="")
     if periods and not loose.day:
         if len(periods) > 1 or (period := read_period(periods[0])) is None:
             return slot.give_up()
         start = now if is_past else await _start_of_period(slot, is_earlier=is_earlier)
         moved = _moved(slot, start, -period if is_past or is_earlier else period)
-        if not (moved and words):
+        if not (moved and (loose.time or loose.part_of_day)):
             return moved
         loose = replace(loose, day=moved[0].split()[0])
     if is_past:

@@ -14,7 +14,7 @@ from bot.core.command import Command
 from bot.core.date_phrases import weekday_of
 from bot.core.inputs import Kind
 from bot.core.meanings import Sort
-from bot.understanding.tags import EXCEPT, Span
+from bot.understanding.tags import EXCEPT, UNUSED, Span
 from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.conditions import with_comparison
 from bot.understanding.values.names import without_possessive
@@ -70,7 +70,8 @@ def _trimmed(probe: Probe, span: Span) -> Span:
     if sort is Sort.WORD:
         words = re.sub(r"(?<=[\w%])[.?!]$", "", words)
     start = span.start + typed.index(words)
-    return replace(span, start=start, end=start + len(words))
+    has_sign = sort is Sort.MARKS and not span.part and probe.source.text[:start].endswith(" -")
+    return replace(span, start=start - has_sign, end=start + len(words))
 
 
 def _with_rows(probe: Probe, spans: list[Span]) -> list[Span]:
@@ -98,7 +99,10 @@ def _gaps(probe: Probe, tag: str, spans: Sequence[Span]) -> list[str]:
 def _joined(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     found: list[Span] = []
     for span in spans:
-        if found and found[-1].tag == span.tag and _are_one(probe, found[-1], span, spans):
+        may_continue = found and (
+            found[-1].tag == span.tag or (span.tag == UNUSED and probe.sort(found[-1]) is Sort.DATE)
+        )
+        if may_continue and _are_one(probe, found[-1], span, spans):
             found[-1] = replace(found[-1], end=span.end)
         else:
             found.append(span)

@@ -48,7 +48,7 @@ def named_assignment(source: Source, template: Template, spans: Sequence[Span]) 
         return []
     if any(span.slot == arg.name or span.part in {"assignment", "position"} for span in spans):
         return []
-    forms = {Form.ID, Form.NUMBER, Form.TITLE, Form.KIND}
+    forms = {Form.ID, Form.NUMBER, Form.NEAREST, Form.TITLE, Form.KIND}
     names = _names(source, spans)
     ids = {each for name in names for each in name.ids}
     if len(ids) != 1 or not all(name.ids and name.form in forms for name in names):

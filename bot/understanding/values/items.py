@@ -245,7 +245,9 @@ def _series(slot: Slot, span: Span) -> list[str]:
 
 async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     """A noun in the span narrows the reference: "the other lab", "all quizzes"."""
-    kinds = _kinds_in(slot.typed(span)) - {"assignment"}
+    kinds = _kinds_in(slot.typed(span))
+    if span.fixed != "next":
+        kinds.discard("assignment")
     others = {
         item.id
         for item in assignment_items(slot.job.source)

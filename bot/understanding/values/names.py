@@ -10,8 +10,8 @@ from typing import TypeVar
 from bot.arguments.sections import sections_called
 from bot.core.date_phrases import weekday_of
 from protos.shared.name_search import Fit, called
-from protos.shared.names import Item, Spelling, find_numbered, name_assignments
-from protos.shared.names_nouns import KINDS, QUIZZES, READINGS
+from protos.shared.names import Item, Spelling, find_numbered, is_of_kind, name_assignments
+from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
 from protos.shared.person_names import TITLES, people_called, spellings
 from protos.shared.words import is_typo, number, ordinal, split, stem, words_of
 
@@ -145,7 +145,12 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
     typed = re.sub(r"\b(\w+?)(?:zes|s)(?= \d)", lambda plural: plural[int(plural[1].lower() in KINDS)], typed)
     words, tokens = _words(typed), split(typed)
     if numbered := next(find_numbered(typed, tokens, items, items, _SPELLING), None):
-        ids = [each for each in numbered.ids if each in titles]
+        # The second assignment is not that of week 2. And a number may mean an item that was withdrawn.
+        counts_others = numbered.sort == "material" and any(each.startswith("A") for each in titles)
+        ids = list(numbered.ids) if titles.keys() >= set(numbered.ids) else []
+        if counts_others:
+            labelled = _having([word.text for word in tokens[numbered.start : numbered.end]], titles)
+            ids = [each for each in ids if each in labelled]
         with_words = _having(words, titles)
         return (
             [each for each in ids if each in with_words] or with_words or ids or _abbreviated(words, titles)
@@ -158,6 +163,13 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         }
         if not terms:
             return list(titles)
+    elif len(kinds := {KINDS[word] for word in words if word in NOUNS} - {"assignment"}) == 1:
+        (kind,) = kinds  # a quiz is no homework, and "Clocks on paper" is no paper
+        titles = {
+            item.id: item.title
+            for item in items
+            if is_of_kind(item, kind) or (terms and not (item.is_quiz and kind in GENERAL))
+        }
     if found := _having(words, titles) or _having(terms, titles) or called(typed, titles, Fit.PHRASE):
         return found
     # The last word can be the writer's own noun for the item: "the mutation slides".

@@ -106,7 +106,7 @@ def read_number(words: str) -> Decimal | None:
 def read_score(words: str) -> str:
     """Returns "17/20" for "a 17 out of 20", and "14,5" for "14,5 Punkte". Empty for other words."""
     found = re.fullmatch(
-        rf"(?:(?:{_ONE}|gets|got|to|of|with|mit|auf) )*({NUMBER}(?:/{NUMBER}|%)?)"
+        rf"(?:(?:{_ONE}|gets|got|to|of|with|mit|auf) )*(-?{NUMBER}(?:/{NUMBER}|%)?)"
         rf"(?: ?{POINTS})?(?: (?:each|on|for|in|fuer|auf))?",
         in_figures(words),
     )
