@@ -12,6 +12,9 @@ from tokenizers import Tokenizer
 LAYERS = 6
 HEADS = 12
 TOKENS_MAX = 96
+NEIGHBOURS, REACH = (-2, -1, 1), 2
+"""The tagger mixes these pieces into each one. An encoder that was made for search hardly heeds the order of
+words, and would give both sections of "from A to B" the same tag."""
 
 Floats = NDArray[np.float32]
 
@@ -38,6 +41,10 @@ class Encoder:
         states = self._weights["embeddings.word_embeddings.weight"][ids]
         if features is not None:
             states += self._dense("features", features)
+        if "neighbours.weight" in self._weights:
+            padded = np.pad(states, ((REACH, REACH), (0, 0)))
+            around = [padded[REACH + step :][: len(ids)] for step in NEIGHBOURS]
+            states += self._dense("neighbours", np.hstack(around))
         states += self._weights["embeddings.position_embeddings.weight"][: len(ids)]
         states += self._weights["embeddings.token_type_embeddings.weight"][0]
         states = self._normalised("embeddings", states)

@@ -68,7 +68,8 @@ class MadeUpCourse:
             ]
         if random.random() < INVENTED_SHARE:
             kind, labels = random.choice(_SECTION_WORDS), random.choice(_SECTION_LABELS)
-            self._lists["sections"] = [f"{kind} {label}" for label in labels]
+            form = random.choice(("{0} {1} | {0} {1} | section {1}", "{1} | section {1} | {0} {1}"))
+            self._lists["sections"] = [form.format(kind, label) for label in labels]
         self._people = [self.new_person() for _number in range(random.choice(CLASS_SIZES))]
         self._usernames = [self._username(*person) for person in self._people]
         names = {kind: [_forms(entry)[0] for entry in self._lists[key]] for key, kind in _KINDS.items()}

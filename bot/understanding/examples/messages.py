@@ -44,6 +44,8 @@ SHORT_WORDS_MAX = 13
 """A longer request gets no reason and no second request."""
 VALUE_WORDS_MAX = 5
 """A longer value is a text."""
+_TELLING = frozenset({"announce", "message"})
+"""The commonest second requests."""
 _STOPS = (".", "?", "!")
 _STUDENTS = frozenset({"student", "students", "submission"})
 _OFTEN_CORRECTED = frozenset({"assignment", "student", "section", "due"})
@@ -194,7 +196,9 @@ class Messages:
 
     def _second_request(self, expansion: Expansion, first: Part, is_staff: bool) -> list[Part]:
         intent = self._request(is_staff)
-        if family(intent.name) not in DAILY_WORK:
+        if is_staff and self._chance(0.25):
+            intent = self._random.choice([each for each in self._intents if each.name in _TELLING])
+        elif family(intent.name) not in DAILY_WORK:
             intent = self._request(is_staff)
         examples = self._random.choices(intent.examples, k=6)
         # A second request is short, and often refers to the first.

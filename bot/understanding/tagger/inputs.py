@@ -66,6 +66,8 @@ def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: 
         rows[:, _ATTACHED] = at > 0 and words[at - 1].end == word.start
         rows[:, _QUOTED] = is_quoted
         rows[0, _FIRST_PIECE] = 1
+        if typed == "a" and not features[starts[at] - 1, _NAMES + NameKind.SECTION * len(Likeness)]:
+            matches.pop(NameKind.SECTION, None)  # the article is no section A, unlike in "lab a"
         for kind, likeness in matches.items():
             first = _NAMES + kind * len(Likeness)
             rows[:, first : first + likeness + 1] = 1

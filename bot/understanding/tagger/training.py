@@ -23,7 +23,16 @@ from torch.nn.utils.rnn import pad_sequence
 from transformers import BertConfig, BertModel
 
 from bot.understanding.distress.model import load_distress_model
-from bot.understanding.encoder import HEADS, LAYERS, TOKENS_MAX, read_encoder, stored_encoder, stored_text
+from bot.understanding.encoder import (
+    HEADS,
+    LAYERS,
+    NEIGHBOURS,
+    REACH,
+    TOKENS_MAX,
+    read_encoder,
+    stored_encoder,
+    stored_text,
+)
 from bot.understanding.examples.messages import Message, is_for
 from bot.understanding.examples.slots import commands
 from bot.understanding.intents import CORRECTION, family, intents
@@ -151,7 +160,8 @@ class Network(torch.nn.Module):
         self.bert.load_state_dict({name: weights[name] for name in self.bert.state_dict()})
         self.bert.embeddings.word_embeddings.requires_grad_(False)
         self.features = torch.nn.Linear(WORD_FEATURES + len(labels.commands), WIDTH)
-        for values in self.features.parameters():
+        self.neighbours = torch.nn.Linear(len(NEIGHBOURS) * WIDTH, WIDTH)
+        for values in (*self.features.parameters(), *self.neighbours.parameters()):
             torch.nn.init.zeros_(values)
         self._sums = _shared_rows(labels)
         self.rows = torch.nn.Parameter(torch.zeros(self._sums.shape[1], WIDTH + 1))
@@ -161,8 +171,8 @@ class Network(torch.nn.Module):
     def inherit(self, path: Path, labels: Labels) -> None:
         """Starts from a trained tagger, which may have had other commands, intents and tags."""
         weights = {name: torch.from_numpy(values) for name, values in read_encoder(path)[1].items()}
-        for name, values in self.bert.named_parameters():
-            if values.requires_grad:
+        for name, values in (*self.bert.named_parameters(), *self.neighbours.named_parameters("neighbours")):
+            if values.requires_grad and name in weights:
                 values.copy_(weights[name])
         earlier, features = read_labels(path), weights["features.weight"]
         self.features.bias.copy_(weights["features.bias"])
@@ -180,6 +190,9 @@ class Network(torch.nn.Module):
         ids = pad_sequence([torch.tensor(each.ids) for each in group], True, -1)
         features = pad_sequence([torch.from_numpy(each.features) for each in group], True)
         embedded = self.bert.embeddings.word_embeddings(ids.clamp(min=0)) + self.features(features)
+        padded = torch.nn.functional.pad(embedded * (ids >= 0)[..., None], (0, 0, REACH, REACH))
+        around = [padded.narrow(1, REACH + step, ids.shape[1]) for step in NEIGHBOURS]
+        embedded = embedded + self.neighbours(torch.cat(around, -1))
         embedded = torch.nn.functional.dropout(embedded, 0.1, self.training)
         states = self.bert(inputs_embeds=embedded, attention_mask=ids >= 0).last_hidden_state
         places = [row * ids.shape[1] + at for row, each in enumerate(group) for at in each.first_pieces]
@@ -275,6 +288,7 @@ def train(messages: Sequence[Message], for_encoder: int, path: Path, earlier: Pa
         network.inherit(earlier, labels)
     rates = [
         {"params": [each for each in network.bert.parameters() if each.requires_grad], "lr": ENCODER_RATE},
+        {"params": network.neighbours.parameters(), "lr": ENCODER_RATE},
         {"params": network.features.parameters(), "lr": FEATURES_RATE},
         {"params": [network.rows], "lr": OUTPUT_RATE},
     ]
