@@ -16,7 +16,7 @@ CLASS_SIZES = (8, 20, 20, 60, 200)
 FOREIGN_SHARE = 0.04
 """So often a name is not in the course. It is still the value, and the command says that it is unknown."""
 INVENTED_SHARE = 0.35
-"""So many titles are random words. The tagger cannot learn those by heart, and must use the course's names."""
+"""So many titles are random words. The tagger cannot memorise those, and must use the course's names."""
 _SECTION_WORDS = ("Lab", "Lab", "Seminar", "Tutorial", "Group", "Section", "Class", "Practical", "Workshop")
 _SECTION_LABELS = ("AB", "ABCD", "123", ("North", "South"), ("Mon", "Wed", "Fri"))
 _KINDS = {

@@ -48,7 +48,7 @@ WIDTH = 384
 GROUP, GROUPS_IN_STEP = 24, 3
 """A group has messages of one length, which need no padding. A step has several lengths."""
 SORTED_TOGETHER = 2400
-ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 4e-4, 2e-3
+ENCODER_RATE, FEATURES_RATE, OUTPUT_RATE = 1.2e-4, 1e-3, 2e-3
 WARM_UP_STEPS = 40
 SMOOTHING = 0.03
 TAGS_WEIGHT = 0.35
