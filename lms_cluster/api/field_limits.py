@@ -160,6 +160,7 @@ COUNTS: Mapping[str, int] = {
     "records": limits.CHATS_AT_ONCE,
     "renames": limits.RENAMES_MAX,
     "states": FEW,
+    "supposed": FEW,
     "tests": limits.REPORT_TESTS_MAX,
     "tokens": limits.JOIN_CHECKS_MAX,
     "week_ids": limits.WEEKS_MAX + 1,

@@ -114,7 +114,7 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         (grace, "open the gradebook", "gradebook", "Linus"),
         (grace, "show the submissions for Essay", "submissions/A1", "Ada"),
         (grace, "list the students", "students", "Linus"),
-        (grace, "/progress", "students", "Linus"),
+        (grace, "show the progress of the class", "students", "Linus"),
         (root, "list all users", "users", "Linus"),
     ):
         await page.say(sentence, blocks=True)
