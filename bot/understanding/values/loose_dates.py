@@ -31,6 +31,7 @@ _NO_MARKS = str.maketrans(",()", "   ")
 _PARTS = "|".join(PARTS_OF_DAY)
 _SAME_TIME = re.compile(r"\b(?:at |zur )?(?:the )?(?:same|usual|gleichen?|selben?) (?:time|uhrzeit|zeit)\b")
 _SPELLINGS = {
+    r"([ap])\.m\b\.?": r"\1m",
     r"(?:(?<=[a-z])|(?<=:\d\d)|(?<=at \d|um \d)|(?<=at \d\d|um \d\d)|(?<=\d{4}))\.$": "",
     r"\b(?:at the latest|no later than|sharp|spätestens|einschließlich|instead|please)\b": "",
     r"@ ?": " at ",
@@ -68,7 +69,9 @@ _LEADING = re.compile(
     r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|of|due|is"
     r"|am|ab|auf|bis|seit|vom|zum|das|de[mnr]) )+"
 )
-_TRAILING = re.compile(r"(?: (?:at|on|of|by|to|for|and|um|bis|für|und|-))+$")
+_TRAILING = re.compile(
+    r"(?: (?:at|on|of|by|to|for|and|um|bis|für|und|-|lecture|class|session|deadline|vorlesung))+$"
+)
 _HOURS = {
     "morning": 9,
     "früh": 9,
@@ -156,7 +159,7 @@ class LooseDate:
             day = today + shift
         return str(day or self.day)
 
-    def with_likely_time(self, morning: str = "", earliest: time = time.min) -> LooseDate:
+    def with_likely_time(self, morning: str = "", earliest: str = "") -> LooseDate:
         """Chooses a time for "at 5" and "in the evening", which the card then shows."""
         part = self.part_of_day.removesuffix("s")
         if not self.time and part in _HOURS:
@@ -168,7 +171,7 @@ class LooseDate:
         hour, minute = int(found[1]), int(found[2] or 0)
         if part:  # the small hours of a night are on the next day
             return replace(self, part_of_day="evening") if hour > 5 else self
-        is_late = hour < _FIRST_HOUR or (hour, minute) == (11, 59) or time(hour, minute) < earliest
+        is_late = hour < _FIRST_HOUR or (hour, minute) == (11, 59) or f"{hour:02}:{minute:02}" < earliest
         return replace(self, time=f"{hour % 12 + 12 if is_late else hour:02}:{minute:02}")
 
     def is_valid(self, today: date) -> bool:
