@@ -387,7 +387,7 @@ class PlainMessages:
             is_prose or may_be_points or best.command == command.name or (asked and _may_mean(best, command))
         ):
             await self.answers.handle(dialog, line)
-        elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
+        elif self._stands_alone(best, line, _lacks_text(command, dialog)):
             await self.guesses.follow(best)
         else:
             await self.answers.handle(dialog, line)
@@ -447,7 +447,9 @@ class PlainMessages:
     async def _takes(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> bool:
         if asked.files:
             return steps.text_arg(self._registry.commands[dialog.command]) is not None
-        is_request = reading.sense in {Sense.COMMAND, Sense.CANCEL}
+        # Any word has the form of a name, but only "tutor" and a few others have that of a recipient.
+        is_known_word = asked.takes(line) and not asked.takes(f"{line}x")
+        is_request = reading.sense in {Sense.COMMAND, Sense.CANCEL} and not is_known_word
         if is_request and asked.check and await self.runner.rules_out(dialog, asked, line):
             return False
         return await self.runner.accepts(dialog, asked, line)
@@ -553,6 +555,12 @@ class PlainMessages:
             is_spoken = any(file.media_type.startswith("audio/") for file in self._incoming.files)
             return is_spoken and self._registry.understanding is not None
         return bool(reading and reading.question) and not collector.args[0].takes(caption)
+
+
+def _lacks_text(command: Command, dialog: Dialog) -> bool:
+    """An optional text counts once it is asked for."""
+    optional = steps.text_arg(command)
+    return bool(steps.missing_text(command, dialog) or (optional and optional.name == dialog.asking))
 
 
 def _may_mean(reading: Reading, command: Command) -> bool:

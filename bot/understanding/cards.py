@@ -93,7 +93,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
         is_version = isinstance(arg, ButtonOption) and arg.decides
         if not word or word == implied.get(arg.name) or is_asked or is_version:
             continue
-        if arg.rest and not arg.people:
+        if (arg.rest or "\n" in word) and not arg.people:
             texts.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
         elif not (arg.named or (has_several_lists and arg.rest)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))

@@ -6,13 +6,13 @@ import asyncio
 import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import lru_cache
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, User
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.course_words import CourseWords, NameKind
+from protos.shared.text_caches import text_cache
 
 log = logging.getLogger(__name__)
 
@@ -50,7 +50,7 @@ class Course:
         return _indexed(tuple((kind, tuple(texts)) for kind, texts in names.items()))
 
 
-@lru_cache(8)
+@text_cache(8)
 def _indexed(names: tuple[tuple[NameKind, tuple[str, ...]], ...]) -> CourseWords:
     return CourseWords(dict(names))
 

@@ -7,7 +7,6 @@ remembers them, and makes other mistakes than the encoder.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import lru_cache
 from itertools import combinations, groupby, pairwise
 from pathlib import Path
 from zlib import crc32
@@ -17,6 +16,7 @@ from numpy.typing import NDArray
 
 from bot.understanding.encoder import Floats
 from bot.understanding.tagger.inputs import Inputs
+from protos.shared.text_caches import text_cache
 
 ROWS = 2**16
 """Features are hashed to so many rows of weights."""
@@ -54,7 +54,7 @@ def _fading(place: int) -> float:
     return 1 / (1 + max(0, place - HEAD_WORDS) / 12)
 
 
-@lru_cache(20_000)
+@text_cache(20_000)
 def _of_word(word: str) -> list[tuple[int, float]]:
     """Its parts help with typing mistakes, endings and German compounds."""
     marked = f"<{word[:24]}>"
