@@ -16,7 +16,7 @@ CLASS_SIZES = (8, 20, 20, 60, 200)
 FOREIGN_SHARE = 0.04
 """So often a name is not in the course. It is still the value, and the command says that it is unknown."""
 INVENTED_SHARE = 0.35
-"""So many titles are random words. The tagger cannot learn those by heart, and must use the course's names."""
+"""So many titles are random words. The tagger cannot memorise those, and must use the course's names."""
 _SECTION_WORDS = ("Lab", "Lab", "Seminar", "Tutorial", "Group", "Section", "Class", "Practical", "Workshop")
 _SECTION_LABELS = ("AB", "ABCD", "123", ("North", "South"), ("Mon", "Wed", "Fri"))
 _KINDS = {
@@ -68,7 +68,8 @@ class MadeUpCourse:
             ]
         if random.random() < INVENTED_SHARE:
             kind, labels = random.choice(_SECTION_WORDS), random.choice(_SECTION_LABELS)
-            self._lists["sections"] = [f"{kind} {label}" for label in labels]
+            form = random.choice(("{0} {1} | {0} {1} | section {1}", "{1} | section {1} | {0} {1}"))
+            self._lists["sections"] = [form.format(kind, label) for label in labels]
         self._people = [self.new_person() for _number in range(random.choice(CLASS_SIZES))]
         self._usernames = [self._username(*person) for person in self._people]
         names = {kind: [_forms(entry)[0] for entry in self._lists[key]] for key, kind in _KINDS.items()}
