@@ -363,6 +363,8 @@ class PlainMessages:
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         is_prose = command.collects and best.sense is Sense.COMMAND and self._may_be_work(line)
         may_be_points = bool(asked and asked.takes_all) and line[:1].isdigit()
+        # A list that asks about an unclear name gives way to another request for it.
+        is_repeated = best.command == command.name and not (command.aside and dialog.unclear)
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
         elif is_doubtful and asked and asked.rest and not (may_interpret or command.collects):
@@ -383,9 +385,7 @@ class PlainMessages:
             await self.answers.handle(dialog, line)
         elif asked and await self.answers.takes_with_remark(dialog, asked, line):
             return
-        elif (
-            is_prose or may_be_points or best.command == command.name or (asked and _may_mean(best, command))
-        ):
+        elif is_prose or may_be_points or is_repeated or (asked and _may_mean(best, command)):
             await self.answers.handle(dialog, line)
         elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
             await self.guesses.follow(best)
@@ -413,7 +413,9 @@ class PlainMessages:
     async def _answer_as_read(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> None:
         others = {name: word for name, word in reading.words.items() if name != asked.name}
         # Whether the model has recognised the answer must not decide what becomes of a remark.
-        if reading.unused and not others and await self.answers.takes_with_remark(dialog, asked, line):
+        command = self._registry.commands[dialog.command]
+        is_only_remark = all(arg.rest for arg in command.args if arg.name in others)
+        if is_only_remark and await self.answers.takes_with_remark(dialog, asked, line):
             return
         if asked.takes_all and (asked.takes_all(line) or any(map(str.isdigit, "".join(reading.unused)))):
             # The model must not choose among the numbers of a grade.
@@ -422,7 +424,8 @@ class PlainMessages:
         if others or reading.unused:
             # The user has to see how the sentence was divided. With an intent, there is a card.
             dialog = replace(dialog, intent=dialog.intent or steps.INSTEAD)
-        command = self._registry.commands[dialog.command]
+        elif self.conversation.roles.isdisjoint(STUDENTS) and not self._incoming.may_be_program:
+            dialog = replace(dialog, intent=dialog.intent or steps.FOLLOW_UP)  # a card if it saves
         dialog = steps.with_reading(command, dialog, replace(reading, words=others), self._incoming.message)
         await self.runner.answer(dialog, asked, reading.words[asked.name])
 

@@ -56,7 +56,8 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if dialog.confirmed and (narrowed := await _narrowed(dialog, message, guess, spans)):
         return narrowed
     spans = _for_question(command, asked, spans) if asked else spans
-    reading = await _changed(dialog, intent, message, guess, spans)
+    is_wrong_answer = asked and _is_only_later_value(dialog, message.text, spans)
+    reading = None if is_wrong_answer else await _changed(dialog, intent, message, guess, spans)
     if reading is None or reading.sense is Sense.UNCLEAR:
         return reading or (_without_values(command, guess) if is_at_card else None)
     changed = {name for name, word in reading.words.items() if word != dialog.words.get(name)}
@@ -88,6 +89,12 @@ async def _changed(
     words = {**reading.words, **removed}
     answer = Reading(Sense.ANSWER, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
     return answer if spans or (removed and not reading.unused) else None
+
+
+def _is_only_later_value(dialog: Dialog, text: str, spans: Sequence[Span]) -> bool:
+    """Whether the whole message is a value that was neither asked for nor given before."""
+    others = (span for span in spans if span.arg not in {dialog.asking, *dialog.words} and not span.fixed)
+    return any(len(text[span.start : span.end].split()) == len(text.split()) for span in others)
 
 
 def _may_correct_card(command: Command, guess: Guess, spans: Sequence[Span]) -> bool:

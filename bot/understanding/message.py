@@ -17,6 +17,7 @@ from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
+from bot.understanding.safeguards import safe_spans, with_exceptions
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import Span
 from bot.understanding.unused import WordCheck, quoted
@@ -89,9 +90,8 @@ class Message:
 
     def assignments_named(self, guess: Guess, intent: str) -> list[list[str]]:
         """For each name of an assignment, the ids that fit it."""
-        items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]
         spans = (span for span in self.tagged.spans(guess.request, intent) if span.tag == "assignment")
-        return [items_like(self.text[span.start : span.end], items) for span in spans]
+        return [self._assignments_like(self.text[span.start : span.end]) for span in spans]
 
     def words_of(self, guess: Guess) -> str:
         words = self.text[guess.request.start : guess.request.end]
@@ -103,21 +103,23 @@ class Message:
         """Adds the values and the unused words. The result is unclear if it would do more than was asked."""
         intent, command = intents()[reading.intent], self.chat.registry.commands[template.command]
         place = range(guess.request.start, guess.request.end)
-        recent = with_fitting_people(self.recent, command, self.text, spans)
-        source = Source(self.chat, self.course, self.text, recent, self.known_words, place)
-        filled = await fill(source, template, spans)
-        reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
-        if template.passes_message_on or any(arg.secret for arg in command.args):
-            return reading  # words beside a password may be one
         takes_text = intent.saves and any(
             arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
         )
         check = WordCheck(self.text, self.course.words, intent, takes_text)
+        if not self.known_words:
+            spans = with_exceptions(check, spans)
+        recent = with_fitting_people(self.recent, command, self.text, spans)
+        source = Source(self.chat, self.course, self.text, recent, self.known_words, place)
+        filled = await fill(source, template, safe_spans(command, self.text, place, spans))
+        reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
+        if template.passes_message_on or any(arg.secret for arg in command.args):
+            return reading  # words beside a password may be one
         spans, lost = filled.spans, [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))
         if not intent.saves:
-            return reading
+            return reading if guess.is_staff else self._without_unknown_work(command, reading)
         if filled.not_excluded:
             return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
         if guess.is_staff and not _has_audience(command, reading):
@@ -125,6 +127,19 @@ class Message:
             if unplaced := [*audience, *filter(check.names_people, places)]:
                 return _warning(reading, quoted(self.text, unplaced))
         return reading
+
+    def _without_unknown_work(self, command: Command, reading: Reading) -> Reading:
+        """A student who asks about work that the course does not have gets their whole list."""
+        arg, words = command.arg("assignment"), dict(reading.words)
+        name = words.pop("assignment", "")
+        if arg is None or arg.required or arg.takes(name) or self.known_words:
+            return reading
+        is_unknown = name and self.course.assignments and not self._assignments_like(name)
+        return replace(reading, words=words, unused=(name, *reading.unused)) if is_unknown else reading
+
+    def _assignments_like(self, name: str) -> list[str]:
+        items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]
+        return items_like(name, items)
 
     async def _as_question(self, reading: Reading, guess: Guess, template: Template) -> Reading | None:
         text = self.words_of(guess)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from weakref import WeakKeyDictionary
 
@@ -39,6 +39,7 @@ from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
 
 MATERIALS = "materials"
+LABEL_WORDS_MAX = 8
 DISPUTE_MIN = 0.01
 """Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
 REMARK_MIN = 0.5
@@ -81,7 +82,7 @@ class Reader:
             return correction
         if _LATE_ANSWER.fullmatch(line):
             return None
-        whole = _adjusted(message, whole)
+        whole = _adjusted(message, whole, allowed)
         reading = await _new_request(message, whole, parts if len(parts) > 1 else [], open_dialog)
         return Reading(Sense.SECRET, 1.0) if reading and leaves_password(message, whole, reading) else reading
 
@@ -97,13 +98,16 @@ class Reader:
         return known[line, situation]
 
 
-def _adjusted(message: Message, whole: Guess) -> Guess:
+def _adjusted(message: Message, whole: Guess, allowed: Iterable[str]) -> Guess:
     """Who types the label of a button means that button. In a language that the tagger has not learned, it
     sees only the borrowed terms, so a student's command is only offered."""
     ranked, typed = whole.request.ranked, message.text.strip(" .?!").casefold()
     begins_as_request = message.tagged.inputs.words[0].text in everyday_words()
-    if " " in typed and whole.intent.label and typed == _(whole.intent.label).rstrip("?").casefold():
-        ranked = [(whole.intent.name, 1.0)]
+    names = [whole.intent.name] if whole.is_sure else [whole.intent.name, *sorted(allowed)]
+    labels = ((name, intents()[name].label) for name in names)
+    labelled = (name for name, label in labels if label and typed == _(label).rstrip("?").casefold())
+    if 0 < typed.count(" ") < LABEL_WORDS_MAX and (meant := next(labelled, "")):
+        ranked = [(meant, 1.0)]
     elif (
         whole.family != QUESTION and not (whole.is_staff or begins_as_request) and is_unlearned(message.text)
     ):

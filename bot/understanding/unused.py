@@ -37,7 +37,9 @@ NEGATIONS = words_of("""
     excluding unless nicht nie kein keine keinen niemand niemandem ohne ausser
 """)
 _UNITS = words_of("week weeks weekend month months days woche wochen wochenende monat tage tagen")
-_DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | {"yesterday", "gestern"}
+_DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_of(
+    "yesterday gestern later spaeter"
+)
 _MARKS = words_of(", . ; : ! ? ( )") | {"\n"}
 
 
@@ -96,7 +98,8 @@ class WordCheck:
             if word.text in NEGATIONS:
                 is_interjection = word.text == "no" and (word.start == 0 or len(run) == 1)
                 alike = {word.text} if self.intent.saves else NEGATIONS
-                if not (ends_at_exception or is_interjection or self._implies(alike, phrase)):
+                around = phrase if self.intent.saves else {each.text for each in run} - {word.text}
+                if not (ends_at_exception or is_interjection or self._implies(alike, around)):
                     return word
             elif word.text in _UNITS:
                 if at and not self._implies({word.text}, phrase):

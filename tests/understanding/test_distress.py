@@ -10,7 +10,6 @@ from bot.understanding.distress.model import CONFUSION_FILE, load_distress_model
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 from tests.understanding.distress import GERMAN_LINE, HELPLINES, MESSAGES, ONE_LINE, outcomes, read_messages
-from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -175,7 +174,7 @@ async def test_subject_questions_get_their_answer(course: Course) -> None:
         "I'm stuck and I don't know how to go on",
         "ich blicke überhaupt nicht mehr durch",
         "I can't follow anymore",
-        pytest.param("ich bin so verwirrt, nichts passt zusammen", marks=MISREAD),
+        "ich bin so verwirrt, nichts passt zusammen",
     ],
 )
 async def test_confusion_about_the_subject_goes_to_the_tutor(course: Course, message: str) -> None:

@@ -106,6 +106,11 @@ async def test_a_name_without_a_tag_does_not_widen_a_write(staff: Person) -> Non
     assert f"{UNUSED}“lab b”" in await staff.press("Send an announcement")
 
 
+async def test_a_name_that_nothing_replaces_is_an_exception(staff: Person) -> None:
+    request = ("release", "release [item.assignment: hw1], not [old: Bilal's]")
+    assert "I cannot make an exception" in await say(staff, request)
+
+
 async def test_a_follow_up_narrows_the_list(staff: Person) -> None:
     await say(staff, MISSING)
     for follow_up, command in (
@@ -209,3 +214,12 @@ async def test_a_password_beside_a_request_is_not_kept(course: Course) -> None:
         [("users", "list the users"), ("secret", " and let me in with Tr0ub4dor&3")],
     ):
         assert "ub4dor" not in await say(admin, *requests) + repr(admin.state)
+
+
+async def test_points_that_the_tagger_has_read_from_an_answer_get_a_card(staff: Person) -> None:
+    staff.course.saved.clear()
+    for answer, feedback in ("[points: 7], see me, please", "see me, please"), ("make it [points: 7]", None):
+        await staff.say("/grade S4")
+        await say(staff, ("correction", answer))
+        assert (staff.course.saved, staff.state.dialog.words.get("feedback")) == ([], feedback)
+        await staff.say("/cancel")

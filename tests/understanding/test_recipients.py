@@ -77,14 +77,15 @@ async def test_a_sentence_without_its_value_gets_a_question_and_no_card(course: 
     okonkwo = await course.sign_in("okonkwo")
     replies = {}
     for intent in intents().values():
-        if intent.saves and (template := intent.templates[0]).value_names and not template.fixed_words:
+        template = intent.templates[0] if intent.saves else None
+        if template and course.registry.commands[template.command].args and not template.fixed_words:
             reading = Reading(Sense.COMMAND, 1, intent.name, intent.label, template.command)
             with patch("bot.understanding.reader.Reader.read", return_value=reading):
                 replies[intent.name] = await okonkwo.say("do that")
             await okonkwo.say("/cancel")
     bare = [name for name, each in replies.items() if each == f"{intents()[name].label}? [Confirm] [Cancel]"]
-    assert bare == ["gradenext"]  # it needs no value to begin
-    assert replies["settings.zone"].startswith("Which time zone?")
+    assert bare == ["correctgrades", "gradenext", "invite"]  # they need no value to begin
+    assert replies["change_settings.zone"].startswith("Which time zone?")
 
 
 async def test_a_time_zone_is_found_by_its_city(course: Course) -> None:

@@ -44,13 +44,9 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
         ("okonkwo", "download the new submissions of hw1", "new submissions"),
         ("amara", "what is not due this week", "not due"),
         ("okonkwo", "export anonymized grades", "anonymized"),
-        ("okonkwo", "export grades for canvas and moodle", "moodle"),
-        ("okonkwo", "export grades without drafts", "without drafts"),
-        ("okonkwo", "download bilal's hw1", "bilal's"),
         ("okonkwo", "who submitted hw1 yesterday", "yesterday"),
         ("okonkwo", "thanks a lot, that was great. print it", "print it"),
-        ("amara", "send me the slides in french", "in french"),
-        ("amara", "remind me tomorrow when hw2 is due", "remind me tomorrow when hw2 is due"),
+        ("amara", "remind me tomorrow when hw2 is due", "tomorrow when"),
     ],
 )
 async def test_a_reply_says_what_was_not_done(course: Course, user: str, message: str, words: str) -> None:
@@ -63,8 +59,7 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
     ("user", "message"),
     [
         ("okonkwo", "show the submissions from <last week>"),
-        pytest.param("okonkwo", "show the questions from <last week>", marks=MISREAD),
-        ("okonkwo", "show the questions from <last week>|Questions"),
+        ("okonkwo", "show the questions from <last week>"),
         pytest.param("okonkwo", "who changed what <this week>", marks=MISREAD),
         ("okonkwo", "who changed what <recently>"),
         pytest.param("okonkwo", "release the hw1 grades <next week>", marks=MISREAD),
@@ -73,7 +68,6 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
         ("amara", "show my grades from <last week>|My grades"),
         ("amara", "my grades from <last month>|My grades"),
         ("amara", "I need my grades from <last week>|My grades"),
-        ("amara", "what was due <last week>"),
         ("amara", "what has been announced <this week>"),
         ("amara", "show <last week>'s slides"),
         ("amara", "announcements of the <past few days>|Announcements"),
@@ -87,6 +81,19 @@ async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message:
     if offer and f"[{offer[0]}]" in shown:
         shown = await person.press(offer[0])
     assert span in shown.partition("these words: ")[2], shown
+
+
+async def test_a_wish_that_a_command_can_take_reaches_it(course: Course) -> None:
+    staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
+    for person, message, words in (
+        (staff, "export grades for canvas and moodle", "for Moodle"),
+        (staff, "export grades without drafts", "can leave out drafts"),
+        (staff, "download bilal's hw1", "Bilal Hussain"),
+        (amara, "send me the slides in french", "french”"),
+        (amara, "what was due last week", "between Mon 26 Oct and Sun 1 Nov"),
+    ):
+        assert words in await person.say(message), message
+        await person.say("/cancel")
 
 
 async def test_it_says_so_after_a_question_too(course: Course) -> None:
@@ -170,12 +177,12 @@ async def test_an_ordinary_reply_has_no_such_line(course: Course) -> None:
     ("message", "points"),
     [
         ("dmitri lost 3 points on hw1", None),
-        ("take 3 points off bilal's hw1", None),
+        ("take 3 points off bilal's hw1", "11"),
         ("give bilal 2 more points on hw1", "16"),
-        ("give bilal 2 bonus points for hw1", None),
+        ("give bilal 2 bonus points for hw1", "16"),
         ("raise bilal's hw1 grade by 2", "16"),
         ("zieh dmitri 3 punkte bei hw1 ab", None),
-        ("make hw3 worth 5 more points", None),
+        ("make hw3 worth 5 more points", "55"),
         ("raise bilal's hw1 grade to 16", "16"),
         ("dmitri lost 3 points on hw1, so 17", "17"),
         ("dmitri gets 17 on hw1, lost 3 points for the proof", "17"),
@@ -221,8 +228,8 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     [
         pytest.param("hw1 summary", "stats", marks=MISREAD),
         pytest.param("could I add one more week to the course", "week", marks=MISREAD),
-        pytest.param("all my assignments", "assignments", marks=MISREAD),
-        pytest.param("show the progress of the class", "progress", marks=MISREAD),
+        ("all my assignments", "assignments"),
+        ("show the progress of the class", "progress"),
         ("new quzi", "newquiz"),
         ("show me Amara's grades", "progress"),
     ],

@@ -1,0 +1,39 @@
+"""Changes the spans where a wrong tag would cost points or a part of the work, or widen an audience."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.core.command import Command
+from bot.core.dialog import text_arg
+from bot.core.grader_words import DEDUCTION
+from bot.understanding.tags import EXCEPT, NEW, OLD, UNUSED, Span
+from bot.understanding.unused import WordCheck
+
+
+def safe_spans(command: Command, text: str, place: range, spans: Sequence[Span]) -> Sequence[Span]:
+    work = text_arg(command) if command.collects else None
+    if work and spans and spans[-1].tag == work.name:
+        return [*spans[:-1], replace(spans[-1], end=place.stop)]
+    return _without_deductions(text, spans) if command.grades else spans
+
+
+def _without_deductions(text: str, spans: Sequence[Span]) -> Sequence[Span]:
+    """As in a typed command, "lost 3 points" is no grade of 3."""
+    for found in DEDUCTION.finditer(text):
+        inside = [span for span in spans if found.start() <= span.start < found.end()]
+        if any(span.tag in {"points", "points.number"} for span in inside):
+            lost = Span(UNUSED, found.start(), max(found.end(), inside[-1].end))
+            spans = [*(span for span in spans if span not in inside), lost]
+    return spans
+
+
+def with_exceptions(check: WordCheck, spans: Sequence[Span]) -> Sequence[Span]:
+    """In a new request, people whom nobody replaces are left out: "release it, not Ada's"."""
+    if all(span.tag != OLD for span in spans) or any(span.arg == NEW for span in spans):
+        return spans
+    people = [span for span in spans if check.names_people(range(span.start, span.end))]
+    if any(span.tag != OLD for span in people):
+        return spans
+    return [replace(span, tag=EXCEPT) if span in people else span for span in spans]
