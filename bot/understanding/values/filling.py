@@ -15,7 +15,12 @@ from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
 from bot.understanding.values.edges import with_fitted_edges
-from bot.understanding.values.implied import add_latest_work, named_assignment, shown_assignment
+from bot.understanding.values.implied import (
+    add_latest_work,
+    commented_assignment,
+    named_assignment,
+    shown_assignment,
+)
 from bot.understanding.values.people import keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
@@ -58,7 +63,8 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     start = {name: word for name, word in template.words.items() if not word.startswith("{")}
     if not source.words and (message := message_of(job)):
         start |= {name: message for name, word in template.words.items() if word == MESSAGE}
-    rows = await _read_rows(job, await shown_assignment(job) | start | dict(source.words))
+    implied = await commented_assignment(job) or await shown_assignment(job)
+    rows = await _read_rows(job, implied | start | dict(source.words))
     for row in rows:
         add_latest_work(job, row)
         await keep_top(job, row)

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from operator import eq
 
 from bot.core.command import Arg, Command
+from bot.core.errors import unless_failed
 from bot.core.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.intents import Template
@@ -16,6 +17,7 @@ from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.wording import everyday_words
+from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Name, Spelling, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, WORK
 from protos.shared.words import split, words_of
@@ -77,6 +79,20 @@ async def shown_assignment(job: Job) -> Row:
     refers_back = any(span.fixed == "that" for span in job.spans)
     fits = refers_back or shown[0] in await Slot(job, arg, meaning_of(arg), (), {}).choices()
     return {arg.name: shown[0]} if fits else {}
+
+
+async def commented_assignment(job: Job) -> Row:
+    """The only assignment that has the grader's comment which the request names."""
+    source, arg = job.source, _assignment_arg(job.command)
+    if arg is None or source.words or any(span.arg == arg.name for span in job.spans):
+        return {}
+    tagged = ((span, job.command.arg(span.tag)) for span in job.spans)
+    named = next((span for span, own in tagged if own and meaning_of(own).letters == "C"), None)
+    if named is None:
+        return {}
+    texts = {each: each.text for each in await unless_failed(source.chat.lms.comments("")) or ()}
+    found = {each.assignment_id for each in called(source.typed(named), texts, Fit.BEGINNING)}
+    return {arg.name: found.pop()} if len(found) == 1 else {}
 
 
 def add_latest_work(job: Job, row: Row) -> None:
