@@ -28,7 +28,8 @@ EXAMPLES_COUNTED = range(30, 4000)
 DAILY_WORK = {
     **dict.fromkeys(("extend", "grade", "announce", "message", "students", "excuse", "takeattendance"), 2.5),
     **dict.fromkeys(("changeassignment", "newassignment", "release", "move", "poll", "preparepoll"), 2),
-    **dict.fromkeys(("stats", "attendance", "progress", "grades", "regrade", "changequiz", "missing"), 1.4),
+    **dict.fromkeys(("stats", "attendance", "grades", "regrade", "changequiz", "missing"), 1.4),
+    **dict.fromkeys(("progress", "gradenext", "newquiz"), 1.7),
 }
 """People ask for these most often and with the most values, so they get so many times their messages."""
 _GERMAN_SIGN = re.compile(
