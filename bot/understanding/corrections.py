@@ -93,17 +93,16 @@ async def _changed(
     return answer if spans or (removed and not reading.unused) else None
 
 
-<<<<<<< HEAD
 def _is_wrong_answer(command: Command, asked: Arg, text: str, spans: Sequence[Span]) -> bool:
     """One word in reply to a question neither removes the dialog's item nor replaces its title or text."""
     others = (arg for span in spans if (arg := command.arg(span.arg)) and arg is not asked)
     return len(text.split()) == 1 and (not spans or any(map(_is_text, others)))
-=======
+
+
 def _is_only_later_value(dialog: Dialog, text: str, spans: Sequence[Span]) -> bool:
     """Whether the whole message is a value that was neither asked for nor given before."""
     others = (span for span in spans if span.arg not in {dialog.asking, *dialog.words} and not span.fixed)
     return any(len(text[span.start : span.end].split()) == len(text.split()) for span in others)
->>>>>>> tagger
 
 
 def _may_correct_card(command: Command, guess: Guess, spans: Sequence[Span]) -> bool:
