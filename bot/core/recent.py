@@ -184,6 +184,8 @@ def recent_of(chat: ChatConversation) -> Recent:
         sights.reverse()
     if dialog and dialog.username == chat.state.username and dialog.command in chat.registry.commands:
         sights.append(Sight(request=_request_of(chat.registry.commands[dialog.command], dialog)))
+    if not _sees_class(chat):  # it stays open during a conversation with the tutor
+        sights.append(Sight(ids=(chat.opened_id,)))
     things: Things = {}
     for sight in sights:
         for kind, found in _things_in(chat, sight).items():

@@ -60,7 +60,7 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     reading = None if is_wrong_answer else await _changed(dialog, intent, message, guess, spans)
     if reading is None or reading.sense is Sense.UNCLEAR:
         return reading or (_without_values(command, guess) if is_at_card else None)
-    if asked and _is_wrong_answer(command, asked, message.text, spans):
+    if asked and _is_stray_word(command, asked, message.text, spans):
         reading = Reading(Sense.ANSWER, 1.0)  # the command says what is wrong
     changed = {name for name, word in reading.words.items() if word != dialog.words.get(name)}
     if corrects and command.collects and changed:  # a draft takes any answer for a part of the work
@@ -93,7 +93,7 @@ async def _changed(
     return answer if spans or (removed and not reading.unused) else None
 
 
-def _is_wrong_answer(command: Command, asked: Arg, text: str, spans: Sequence[Span]) -> bool:
+def _is_stray_word(command: Command, asked: Arg, text: str, spans: Sequence[Span]) -> bool:
     """One word in reply to a question neither removes the dialog's item nor replaces its title or text."""
     others = (arg for span in spans if (arg := command.arg(span.arg)) and arg is not asked)
     return len(text.split()) == 1 and (not spans or any(map(_is_text, others)))

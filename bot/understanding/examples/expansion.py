@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -100,7 +100,7 @@ class Expansion:
             return str(self.random.randint(least, most))
         if name in _LISTS:
             return course.called(_LISTS[name])
-        makers = {
+        makers: dict[str, Callable[[], str]] = {
             "student": course.student,
             "username": course.username,
             "title": course.new_title,

@@ -127,6 +127,10 @@ async def test_a_difference_changes_the_present_grade(say, sentence, points):
     assert f"Leap: {points} / 12" in saved and "Good." in saved
 
 
-@pytest.mark.parametrize("sentence", ["give Linus 6 more points on Leap", "Linus lost 3 points on Leap"])
-async def test_an_unclear_difference_is_asked_about(say, sentence):
-    assert "How many points" in await say(f"grace: /grade S1 7 | {sentence}")
+async def test_a_difference_beyond_the_maximum_is_asked_about(say):
+    assert "How many points" in await say("grace: /grade S1 7 | give Linus 6 more points on Leap")
+
+
+async def test_lost_points_are_not_the_new_grade(say):
+    card = await say("grace: /grade S1 7 | Linus lost 3 points on Leap")
+    assert "Points: 4" in card and "now 7 / 12" in card
