@@ -257,7 +257,7 @@ class Messages:
         if not self._chance(0.15):
             return word
         at = self._random.randrange(1, len(word) - 1)
-        first, second = word[at : at + 2]
+        first, second = word[at], word[at + 1]
         wrong = (second, second + first, first + first + second, self._random.choice("aeinorst") + second)
         return word[:at] + self._random.choice(wrong) + word[at + 2 :]
 

@@ -250,7 +250,8 @@ class Loss:
 
     def _of_intents(self, scores: torch.Tensor, group: Sequence[Case]) -> torch.Tensor:
         parts = [(case.message, *counted) for case in group for counted in Counter(case.parts).items()]
-        means = torch.stack([each.mean(0) for each in scores.split([count for *_part, count in parts])])
+        of_parts = torch.split(scores, [count for *_part, count in parts])
+        means = torch.stack([each.mean(0) for each in of_parts])
         situations = (message.situation for message, _number, _count in parts)
         allowed = torch.stack([_allowed(each.is_staff, bool(each.last_command)) for each in situations])
         targets = SMOOTHING * allowed / allowed.sum(1, keepdim=True)
