@@ -310,16 +310,17 @@ class PlainMessages:
         best = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else None
         is_yes_or_no = (confirms(line, command) or cancels(line)) and not self._incoming.files
         decides = is_yes_or_no or (best is not None and _surely_cancels(best))
+        agrees = is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command)  # "yes, send it"
         if decides and (question := self._question_before_deciding(dialog)):
             await self.runner.show_again(dialog, question)
         elif best is None:
             await self.answers.handle(dialog, line)
         elif asked is None and (text := self._continued_text(command, best, line)):
-            if is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command):  # "yes, send it"
+            if agrees:
                 await self.answers.handle(dialog, line)
             else:
                 await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
-        elif not (asked or decides or command.collects) and _changes_nothing(dialog, best):
+        elif not (asked or decides or agrees or command.collects) and _changes_nothing(dialog, best):
             why = _("I could not tell what to change. Send only the new value, or confirm or cancel.")
             await self.runner.show_again(dialog, why)
         else:
