@@ -79,7 +79,7 @@ async def test_a_date_is_read_completely_or_asked_for(course: Course) -> None:
         "until friday at 5": "2026-11-20 17:00",
         "until the last friday of january": None,
         "until thuesday": None,
-        "until a week from friday": "2026-11-13 23:59",
+        "until a week from friday": None,
         "by a week and two days": "2026-11-26 19:00",
         "by half a day": "2026-11-18 07:00",
         "bis Freitag 8 Uhr abends": "2026-11-20 20:00",
