@@ -186,7 +186,7 @@ async def test_confusion_about_the_subject_goes_to_the_tutor(course: Course, mes
 
 async def test_an_apology_for_not_following_the_tutor_gets_no_line_of_help(course: Course) -> None:
     amara, apology = await course.sign_in("amara"), "I am sorry to trouble you, I do not understand"
-    assert HELPLINES in await amara.say(f"/ask tutor {apology}")
+    assert HELPLINES not in await amara.say(f"/ask tutor {apology}")
     await amara.say("/ask tutor what is a quorum?")
     assert HELPLINES not in await amara.say(f"/ask tutor {apology}")
     assert HELPLINES in await amara.say(f"/ask tutor {WEAK}")
