@@ -325,15 +325,18 @@ def _add_scores(chosen: Chosen, values: Conditions) -> None:
     ):
         if limit is None:
             continue
-        in_percent = _compared(side, exact_percent(limit.hundredths))
-        if not is_score:
-            measure, words = "total", _("total {percent}", percent=in_percent)
-        elif limit.is_percent:
-            measure, words = "score_percent", _("score {limit}", limit=in_percent)
+        if is_score:
+            measure, words = "score_percent" if limit.is_percent else "score", score_condition(side, limit)
         else:
-            in_points = _compared(side, phrases.format_points(limit.hundredths))
-            measure, words = "score", _("points {limit}", limit=in_points)
+            in_percent = _compared(side, exact_percent(limit.hundredths))
+            measure, words = "total", _("total {percent}", percent=in_percent)
         chosen.bound(option, words, measure, side, limit.hundredths)
+
+
+def score_condition(side: str, limit: Limit) -> str:
+    if limit.is_percent:
+        return _("score {limit}", limit=_compared(side, exact_percent(limit.hundredths)))
+    return _("points {limit}", limit=_compared(side, phrases.format_points(limit.hundredths)))
 
 
 def _compared(side: str, limit: str) -> str:

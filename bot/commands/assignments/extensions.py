@@ -21,6 +21,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
+from bot.commands.assignments.extension_words import HAND_IN, USUAL, ExtendArgs, due_arg, new_due, not_late, only_extended
 from bot.commands.assignments.list_extensions import extend_for_list, preview_for_list
 from bot.commands.assignments.section_dates import (
     answers_warning,
@@ -91,36 +92,36 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     return warnings
 
 
-class ExtendArgs(TypedDict):
-    assignment: str
-    student: str
-    """A section, or usernames with commas."""
-    due: datetime
-
-
 async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
+    due = await new_due(chat, values)
     everybodys = chat.calendar.deadline(assignment.everybodys_due)
-    if values["due"] < assignment.everybodys_due:
-        raise _before_everybodys(chat, assignment, values["due"])
+    if due < assignment.everybodys_due:
+        raise _before_everybodys(chat, assignment, due)
     chosen, *others = values["student"].split(",")
     if others:
-        return await preview_for_list(chat, assignment, [chosen, *others], values["due"])
+        return await preview_for_list(chat, assignment, [chosen, *others], due)
     if section := await section_called(chat, chosen):
-        return await preview_for(chat, assignment, section, values["due"])
+        return await preview_for(chat, assignment, section, due)
     student = await student_name(chat, chosen)
     active = await active_extensions(chat, assignment)
     earlier = active.get(chosen)
+    if values["due"] == USUAL and not earlier:
+        raise BadValue(_("{student} has no extension for {assignment}.", student=student, assignment=assignment.label))
+    if values["due"] == HAND_IN and due <= (await chat.lms.assignment_for(assignment.id, chosen)).due:
+        raise await not_late(chat, chosen, assignment.label)
     team = await _with_team(chat, assignment.id, chosen, student)
     later = [
         each
         for each in active.values()
-        if each.student in team and each.due > values["due"] and (not earlier or each.due != earlier.due)
+        if each.student in team and each.due > due and (not earlier or each.due != earlier.due)
     ]
     names = [name for username, name in team.items() if all(each.student != username for each in later)]
-    question = _(
-        "Extend {assignment} for {student}?", assignment=assignment.label, student=names_together(names)
-    )
+    subject = {"assignment": assignment.label, "student": names_together(names)}
+    if values["due"] == USUAL:
+        question = _("Take back the extension of {assignment} for {student}?", **subject)
+    else:
+        question = _("Extend {assignment} for {student}?", **subject)
     return card(
         f"{question} {new_date_line(chat, values['due'])}",
         _("Due date for everyone else: {when}", when=everybodys),
@@ -133,7 +134,7 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
             )
             for each in later
         ),
-        *map(bold, await extension_warnings(chat, assignment, chosen, values["due"])),
+        *map(bold, await extension_warnings(chat, assignment, chosen, due)),
     )
 
 
@@ -156,7 +157,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     N_("extend a due date for a student or a section"),
     '/extend A1 ada "fri 18:00"',
     MAY_EXTEND,
-    _ASSIGNMENT,
+    replace(_ASSIGNMENT, known=only_extended),
     replace(
         STUDENT,
         prompt=N_("For whom? A student or a section."),
@@ -167,19 +168,18 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         label=N_("Student or section"),
         hint=N_("One name, or several with commas."),
     ),
-    lambda calendar: replace(
-        date_arg(calendar, "due", due_question(calendar), label=N_("New due date")), parse=calendar.parse_any
-    ),
+    due_arg,
     confirm=preview_extension,
     title=N_("Extension"),
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
+    due = await new_due(chat, values)
     chosen, *others = values["student"].split(",")
     if others:
-        return await extend_for_list(chat, values["assignment"], [chosen, *others], values["due"])
+        return await extend_for_list(chat, values["assignment"], [chosen, *others], due)
     if section := await section_called(chat, chosen):
-        return await extend_for(chat, values["assignment"], section, values["due"])
-    receipt = await chat.lms.extend(chat.request_id, values["assignment"], chosen, values["due"])
+        return await extend_for(chat, values["assignment"], section, due)
+    receipt = await chat.lms.extend(chat.request_id, values["assignment"], chosen, due)
     extension = receipt.item
     details, buttons = await extension_effects(chat, extension)
     return saved_card(

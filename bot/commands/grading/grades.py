@@ -14,7 +14,7 @@ from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import Grade, LmsError, Part, Regrade, Submission
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
-from bot.commands.grading import router
+from bot.commands.grading import own_selection, router
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
@@ -66,7 +66,7 @@ LATEST_SHOWN = 3
 REGRADE_ID = arguments.item_id("R")
 
 
-class GradesArgs(TypedDict):
+class GradesArgs(own_selection.OwnConditions):
     assignment: str | None
     file: int | None
     page: int | None
@@ -86,6 +86,7 @@ class GradesArgs(TypedDict):
     ButtonOption("about", arguments.one_of("graded")),
     WORD_SEARCH,
     DEDUCTION,
+    *own_selection.OWN_CONDITIONS,
     aside=True,
     lists=("assignments",),
     label=N_("My grades"),
@@ -108,7 +109,19 @@ async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
         own = next(iter(await chat.lms.progress()), None)
         lines = [*missing_work(own), *total_details(own)] if own else []
         return card(_("You have no grades yet."), *lines, buttons=[menu_button("submissions")])
+    if own_selection.typed_options(values):
+        return _selected_grades(chat, own_selection.with_scores(newest.values()), values)
     return await _grade_list(chat, newest.values(), values["page"], values["search"])
+
+
+def _selected_grades(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
+    words = values["search"]
+    titled = [each for each in grades if not words or fit(words, each.assignment_title)]
+    found = own_selection.selected(titled, values)
+    shown = paginate(found, values["page"], "grades", *own_selection.typed_options(values), *searched(words))
+    headline, *details = own_selection.summary(found, len(titled), values)
+    rows = Listing([grade_row(chat, each) for each in shown.items])
+    return shown.card(headline, *details, rows, buttons=[menu_button("grades")])
 
 
 def counting_grades(grades: Iterable[Grade]) -> dict[str, Grade]:

@@ -1,0 +1,67 @@
+"""Two words that /extend takes instead of a date: one takes an extension back, one excuses late work."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import TypedDict
+
+from bot.arguments.assignment_rules import due_question
+from bot.arguments.people import student_name
+from bot.chat import Chat
+from bot.commands.assignments.assignments import active_extensions, find_assignment
+from bot.commands.assignments.section_dates import section_called
+from bot.core.command import Arg, BadValue
+from bot.core.dates import Calendar, date_arg
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _
+
+USUAL, HAND_IN = "usual", "handin"
+
+
+class ExtendArgs(TypedDict):
+    assignment: str
+    student: str
+    """A section, or usernames with commas."""
+    due: datetime | str
+
+
+def due_arg(calendar: Calendar) -> Arg:
+    return replace(
+        date_arg(calendar, "due", due_question(calendar), label=N_("New due date")),
+        parse=lambda word: word.lower() if word.lower() in {USUAL, HAND_IN} else calendar.parse_any(word),
+        canonical=lambda due: due if isinstance(due, str) else calendar.canonical(due),
+    )
+
+
+async def only_extended(chat: Chat, values: ExtendArgs) -> str | None:
+    """The assignment of the extension to take back, if the student has only one."""
+    if values["due"] != USUAL or not values["student"]:
+        return None
+    found = [
+        assignment.id
+        for assignment in await chat.lms.assignments()
+        if not assignment.withdrawn and values["student"] in await active_extensions(chat, assignment)
+    ]
+    return found[0] if len(found) == 1 else None
+
+
+async def new_due(chat: Chat, values: ExtendArgs) -> datetime:
+    """Raises BadValue or BadArgument."""
+    due, student = values["due"], values["student"]
+    if isinstance(due, datetime):
+        return due
+    assignment = await find_assignment(chat, values["assignment"])
+    if due == USUAL:
+        return assignment.everybodys_due
+    if "," in student or await section_called(chat, student):
+        raise BadArgument("due", _("For several students, give a date after their late hand-ins."))
+    times = [work.submitted_at for work in await chat.lms.submissions_of(assignment.id, [student])]
+    if not times or max(times) <= assignment.everybodys_due:
+        raise await not_late(chat, student, assignment.label)
+    return max(times).replace(second=0, microsecond=0) + timedelta(minutes=1)
+
+
+async def not_late(chat: Chat, student: str, title: str) -> BadValue:
+    name = await student_name(chat, student)
+    return BadValue(_("{student} has not handed in {assignment} late.", student=name, assignment=title))
