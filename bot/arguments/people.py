@@ -118,7 +118,8 @@ async def students_except(chat: Chat, usernames: Collection[str]) -> list[User]:
 def require_instructor(chat: Chat, words: str, example: str) -> None:
     """Raises BadValue if a student gives the argument STUDENT, which is for instructors."""
     if chat.role is Role.STUDENT:
-        raise BadValue(too_many_words(words, example))
+        why = _("You can see only your own work and grades.")
+        raise BadValue(why if chat.began_plainly else too_many_words(words, example))
 
 
 def unknown_users(usernames: Sequence[str]) -> str:

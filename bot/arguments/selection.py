@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple, TypedDict, cast
 
@@ -11,7 +11,7 @@ from bot.arguments import people
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
-from bot.client import BehindLimits, Bounds, CellState, Selection
+from bot.client import BehindLimits, Bounds, CellState, Selection, StudentList
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Option
 from bot.core.errors import BadArgument, ignoring
@@ -278,6 +278,17 @@ async def selection_of(chat: Chat, values: Conditions) -> Chosen:
         sort_by = order.sort_by or ("score" if _is_about_score(values) else "total")
         chosen.add("sort", str(order.label), sort_by=sort_by, descending=order.descending)
     return chosen
+
+
+async def meeting_all(chat: Chat, selections: Sequence[Chosen]) -> StudentList:
+    """The students who are in every selection, with the order and the figures of the first."""
+    found, *others = [await chat.lms.select_students(each.selection) for each in selections]
+    if not others:
+        return found
+    common = set.intersection(*({row.username for row in each.rows} for each in (found, *others)))
+    if not common:
+        return replace(found, rows=(), average_total=None, average_score=None)
+    return await chat.lms.select_students(replace(selections[0].selection, usernames=tuple(sorted(common))))
 
 
 async def _add_work(chat: Chat, chosen: Chosen, values: Conditions) -> None:

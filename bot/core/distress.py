@@ -75,6 +75,8 @@ async def holds(
         signs = await _in_one_sentence(registry.understanding, text)
     if signs is None or (signs.are_faint and await _goes_on_studying(conversation, text)):
         return False
+    if signs.are_faint and not may_be_secret and await _is_about_students(conversation, text):
+        return False
     # English is also the language of chats that have none.
     is_foreign = signs.language != ENGLISH and not conversation.settings.language
     language = signs.language if is_foreign else current_language()
@@ -107,6 +109,17 @@ async def _goes_on_studying(conversation: ChatConversation, text: str) -> bool:
         return False
     study = await understanding.study_in(text)
     return study.kind in _CONFUSED and study.probability >= CONFUSED_MIN
+
+
+async def _is_about_students(conversation: ChatConversation, text: str) -> bool:
+    """Whether staff make a request that names people: "everybody came except Ada"."""
+    registry = conversation.registry
+    if registry.understanding is None or conversation.role not in _STAFF:
+        return False
+    reading = await registry.understanding.read(conversation, text)
+    if reading is None or reading.sense is not Sense.COMMAND or _FIRST_PERSON.search(text):
+        return False
+    return any(arg.people and arg.name in reading.words for arg in registry.commands[reading.command].args)
 
 
 def _keeps_earlier(conversation: ChatConversation, command: Command | None) -> bool:

@@ -21,8 +21,8 @@ from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
 
 TEXT_CHARACTERS_MAX = 2_000
-_LABELS = {"part": N_("Part"), "names": N_("Names"), "points": N_("Points"), "mute": N_("Notifications")}
-"""For arguments without a field. Others are labelled by their question."""
+_LABELS = {"about": N_("About"),"absent": N_("Absent"),"action": N_("Action"),"address": N_("E-mail address"),"allow": N_("Allowed"),"assignment": N_("Assignment"),"change": N_("Change"),"choices": N_("Choices"),"close": N_("Close"),"code": N_("Code"),"comment": N_("Comment"),"count": N_("Number"),"day": N_("Day"),"decision": N_("Decision"),"divide": N_("Division of the grading"),"excused": N_("Excused"),"factor": N_("Factor for the time limit"),"faq": N_("FAQ"),"first": N_("First question"),"forbid": N_("No longer allowed"),"forget": N_("Comment to forget"),"mail": N_("Notifications by e-mail"),"minutes": N_("Extra minutes"),"mute": N_("Notifications"),"names": N_("Names"),"notify": N_("Notification"),"number": N_("Question"),"others": N_("Also the shares of others"),"part": N_("Part"),"points": N_("Points"),"poll": N_("Poll"),"post": N_("Reply"),"present": N_("Present"),"quiz": N_("Quiz"),"rating": N_("Rating"),"register": N_("Attendance register"),"remove": N_("Remove"),"request": N_("Request"),"rest": N_("Everybody else"),"role": N_("Role"),"state": N_("State"),"step": N_("Action"),"student": N_("Student"),"submission": N_("Submission"),"subscribe": N_("Calendar address"),"title": N_("Title"),"to": N_("Recipient"),"week": N_("Week"),}
+"""For arguments without a field, by their name."""
 
 
 async def card_for(chat: Chat, dialog: Dialog) -> Reply | None:
@@ -82,6 +82,8 @@ async def _may_save(chat: Chat, dialog: Dialog) -> bool:
 async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply:
     """Shows the values that the intent does not imply."""
     command = chat.registry.commands[dialog.command]
+    if command.sentence_card and (own := await command.sentence_card(chat, values(command, dialog, {}))):
+        return own
     implied = intent.templates[0].words if intent else {}
     subjects: list[Content] = []
     labelled: list[FactPair] = []
@@ -94,7 +96,8 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
         if not word or word == implied.get(arg.name) or is_asked or is_version:
             continue
         if arg.rest and not arg.people:
-            texts.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
+            is_subject = arg is command.args[0]  # the question of a poll
+            (subjects if is_subject else texts).append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
         elif not (arg.named or (has_several_lists and arg.rest)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))
         else:
@@ -104,10 +107,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
 
 
 def _label(arg: Arg) -> str:
-    if label := arg.label or _LABELS.get(arg.name):
-        return str(label)
-    question, mark, _hint = str(arg.prompt).partition("?")
-    return question.partition(":")[0] if mark else arg.name.capitalize()
+    return str(arg.label or _LABELS.get(arg.name) or arg.name.capitalize())
 
 
 async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:

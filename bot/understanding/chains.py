@@ -39,6 +39,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
             unread += [] if part.intent.reply else [message.words_of(part)]
         elif reading.sense is Sense.UNCLEAR:
             return reading
+        elif readings and (both := _as_one_change(message, readings[-1], reading)):
+            readings[-1] = replace(both, part=f"{both.part} {message.words_of(part)}")
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
             readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
             message = replace(message, recent=_recent_after(message, reading))
@@ -48,6 +50,20 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     for reading in reversed(readings):
         chain = replace(reading, rest=chain)
     return chain and replace(chain, unused=(*chain.unused, *unread))
+
+
+def _as_one_change(message: Message, first: Reading, second: Reading) -> Reading | None:
+    """Different settings of one assignment share a card, so that "the same for Lab B" has them all."""
+    is_change = first.command == second.command and message.chat.registry.commands[first.command].present
+    if not is_change or first.more_rows or second.more_rows:
+        return None
+    shared = first.words.keys() & second.words.keys()
+    if shared != {ASSIGNMENT} or first.words[ASSIGNMENT] != second.words[ASSIGNMENT]:
+        return None
+    words = {**first.words, **second.words}
+    if any(arg.replaced_by and arg.name in words for arg in message.chat.registry.commands[first.command].args):
+        return None  # one of them still has to ask for its value
+    return replace(first, words=words, unused=first.unused + second.unused)
 
 
 def _for_those_listed(message: Message, part: Guess) -> Intent:

@@ -38,6 +38,13 @@ def _wordings(example: str) -> Iterator[frozenset[str]]:
 
 
 @cache
+def words_before(intent: str, tag: str) -> frozenset[str]:
+    """The words that stand right before this mark in the intent's examples."""
+    before = re.compile(rf"(\([^()]*\)|[\w']+) \[{re.escape(tag)}:")
+    return frozenset(_WORD.findall(folded(" ".join(before.findall("\n".join(intents()[intent].examples))))))
+
+
+@cache
 def everyday_words() -> Counter[str]:
     """Counts the intents whose wording has each word. It includes hardly any terms of a subject."""
     names = (name for name in intents() if family(name) not in {QUESTION, NONE, "secret"})

@@ -6,10 +6,11 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import TypedDict
 
+from bot.arguments import only_choice
 from bot.arguments.assignment_rules import due_question
 from bot.arguments.people import student_name
 from bot.chat import Chat
-from bot.commands.assignments.assignments import active_extensions, find_assignment
+from bot.commands.assignments.assignments import active_extensions, assignment_choices, find_assignment
 from bot.commands.assignments.section_dates import section_called
 from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar, date_arg
@@ -35,12 +36,12 @@ def due_arg(calendar: Calendar) -> Arg:
 
 
 async def only_extended(chat: Chat, values: ExtendArgs) -> str | None:
-    """The assignment of the extension to take back, if the student has only one."""
+    """The only assignment of the course, or the only one with an extension to take back."""
     if values["due"] != USUAL or not values["student"]:
-        return None
+        return await only_choice(assignment_choices)(chat, values)
     found = [
         assignment.id
-        for assignment in await chat.lms.assignments()
+        for assignment in await chat.lms.assignments(counts=False)
         if not assignment.withdrawn and values["student"] in await active_extensions(chat, assignment)
     ]
     return found[0] if len(found) == 1 else None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -44,39 +45,40 @@ def parse_score(word: str) -> Score:
 
 
 async def supposed_lines(
-    chat: Chat, student: str, now: Progress, score: Score, assignment_id: str
+    chat: Chat, student: str, now: Progress, scores: Mapping[str, Score]
 ) -> list[Content]:
-    """The answer comes first. Without an assignment, all open work gets the score. Raises BadArgument."""
+    """The answer comes first. `scores` are by assignment, and "" is all open work. Raises BadArgument."""
     if now.total is None:
         return []
     if now.total.final_grade:
         return [*set_by_hand(now.total.final_grade), _("Further points do not change it.")]
     ungraded = [part for part in now.parts if part.earned is None and not part.excused]
-    parts = [part for part in ungraded if not (part.missing or part.extra_credit)]
-    if assignment_id and not (parts := [part for part in now.parts if part.assignment_id == assignment_id]):
-        return [
-            _(
-                "{assignment} does not count in the course total.",
-                assignment=phrases.item_label(assignment_id),
-            )
-        ]
-    if not parts or (len(parts) > 1 and score.hundredths and not score.whole):
-        raise BadArgument("on", _("I am not sure which assignment you mean."))
-    scores = [_described(score, part) for part in parts]
+    supposed: dict[TotalPart, Score] = {}
+    for assignment_id, score in scores.items():
+        parts = [part for part in ungraded if not (part.missing or part.extra_credit)]
+        if assignment_id:
+            parts = [part for part in now.parts if part.assignment_id == assignment_id]
+            if not parts:
+                title = phrases.item_label(assignment_id)
+                return [_("{assignment} does not count in the course total.", assignment=title)]
+        if not parts or (len(parts) > 1 and score.hundredths and not score.whole):
+            raise BadArgument("on", _("I am not sure which assignment you mean."))
+        supposed |= dict.fromkeys(parts, score)
+    described = [_described(score, part) for part, score in supposed.items()]
     answer = await chat.lms.progress_supposing(
-        student, {part.assignment_id: score.on(part) for part in parts}
+        student, {part.assignment_id: score.on(part) for part, score in supposed.items()}
     )
     if answer is None or (total := answer.supposed_total) is None:
         return []
     lines: list[Content] = [
         _(
             "With {scores}, your total would be {total}.",
-            scores=phrases.names_together(scores),
+            scores=phrases.names_together(described),
             total=total_and_letter(total),
         ),
         *minimums(total),
     ]
-    if others := [part.assignment_id for part in ungraded if part not in parts]:
+    if others := [part.assignment_id for part in ungraded if part not in supposed]:
         lines.append(
             _("This leaves out work without a grade: {assignments}", assignments=phrases.item_labels(others))
         )

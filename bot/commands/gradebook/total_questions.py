@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.further_rows import ALSO, further_rows
 from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
@@ -44,6 +45,7 @@ class TotalArgs(TypedDict):
     goal: str | None
     on: str | None
     score: Score | None
+    also: str | None
 
 
 def _is_about_goal(values: TotalArgs) -> bool:
@@ -80,6 +82,7 @@ TOTAL_ARGS = (
         meaning=Meaning(Sort.ITEM, letters="A", unclear_word=UNCLEAR),
     ),
     Option("score", SCORE_QUESTION, parse=parse_score),
+    ALSO,
 )
 
 
@@ -104,7 +107,10 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
         with arguments.blaming("goal"):
             aim = read_goal(values["goal"], scale) if values["goal"] else None
         answer = await chat.lms.progress_with_parts(student, aim.value if aim else None, assignment_id)
-        lines = await supposed_lines(chat, student, answer, score, assignment_id) if answer else []
+        scores = {assignment_id: score}
+        for row in further_rows(values["also"]):
+            scores.setdefault(ASSIGNMENT.parse(row.get("on", "")), parse_score(row.get("score", "")))
+        lines = await supposed_lines(chat, student, answer, scores) if answer else []
         if answer and aim:
             lines = [
                 *lines,

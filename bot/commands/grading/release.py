@@ -84,7 +84,8 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         report(effects)
     count = preview.item if preview else await drafts_of(chat, assignment)
     warnings = await missing_test_runs(chat, assignment)
-    if (unsaved := _unsaved(chat, effects)) and not count:
+    unsaved = _unsaved(chat, effects)
+    if not count and (unsaved or chat.began_plainly):
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
     after_solution = await work_after_solution(chat.lms, assignment.id) if count else []

@@ -6,6 +6,10 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from bot.arguments.people import student_names
+from bot.core.errors import unless_failed
+from bot.core.understanding import Sense
+from protos.shared.words import folded, split
 from bot.chat import Chat
 from bot.client import Comment, GivenGrade, LmsError, PiecePart
 from bot.commands.grading_queue import marking, regrading, saving, unapplied_lines
@@ -114,7 +118,7 @@ class _Handler:
             return Reply(
                 plain(_HOW_TO_ANSWER if work.scope.is_regrade else hint), refused=True, free_text=True
             )
-        if await self._is_about_saved_comment(line):
+        if await self._is_request(line):
             raise MayBeAnswer(_("Which do you mean?"), _("It is for this student"), work.call(self.shown))
         return None
 
@@ -123,13 +127,26 @@ class _Handler:
         is_score = criterion_with_points(line, self.work.assignment.rules.rubric)
         return None if is_score else pattern.fullmatch(line)
 
-    async def _is_about_saved_comment(self, line: str) -> bool:
-        """Whether the line is a request such as "make 'no base case' cost 1 point"."""
+    async def _is_request(self, line: str) -> bool:
+        """Whether the line is about a saved comment ("make 'no base case' cost 1"), or another student."""
         if self.chat.incoming.press or self._was_command or _WITH_POINTS.match(line):
             return False
-        reader = self.chat.registry.understanding if _MAY_NAME_COMMENT.search(line) else None
+        names_student = await self._names_other_student(line)
+        reader = self.chat.registry.understanding if names_student or _MAY_NAME_COMMENT.search(line) else None
         reading = await reader.read(self.chat, line) if reader else None
-        return reading is not None and reading.command == "deductions"
+        if reading is None or reading.sense is not Sense.COMMAND:
+            return False
+        args = self.chat.registry.commands[reading.command].args
+        is_for_student = names_student and any(arg.people and arg.name in reading.words for arg in args)
+        return is_for_student or reading.command == "deductions"
+
+    async def _names_other_student(self, line: str) -> bool:
+        """With hidden names any student counts, or the reply would tell whose work is open."""
+        words = {word.text for word in split(line) if len(word.text) > 1}
+        names = await unless_failed(student_names(self.chat.lms)) or {}
+        own = "" if self.chat.hides_names else self.work.submission.student
+        others = " ".join(f"{username} {name}" for username, name in names.items() if username != own)
+        return not words.isdisjoint(folded(others).split())
 
     async def comment_or_grade(self, line: str, criterion: str) -> Outcome | Reply:
         chat, work, incoming = self.chat, self.work, self.chat.incoming

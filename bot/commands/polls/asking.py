@@ -136,6 +136,23 @@ class PollsArgs(TypedDict):
     page: int | None
 
 
+async def _preview_step(chat: Chat, values: PollsArgs) -> Reply | None:
+    """Names the poll that a sentence means."""
+    poll_id, step = values["poll"] or "", values["step"]
+    if not step or step == "projector" or poll_id.startswith(PREPARED_LETTER):
+        return None
+    meant = [await chat.lms.poll(poll_id)] if poll_id else await _meant_polls(chat, step)
+    questions = {
+        "close": _("Close the poll?"),
+        "again": _("Ask the poll again?"),
+        "answer": _("Show the answer of the poll?"),
+        "next": _("Ask the question after this one?"),
+        "code": _("Require a code for attendance?"),
+        "nocode": _("Count attendance without a code?"),
+    }
+    return card(questions[step], meant[0].question.text) if len(meant) == 1 else None
+
+
 @router.command(
     "polls",
     N_("list the polls, close one or ask it again"),
@@ -151,6 +168,7 @@ class PollsArgs(TypedDict):
     ),
     PAGE,
     aside=True,
+    sentence_card=_preview_step,
     label=N_("Polls"),
     only_shows=lambda chat, values: values["step"] in {None, "projector"},
 )

@@ -73,6 +73,10 @@ class SectionsArgs(TypedDict):
     search: str | None
 
 
+async def _check_people(chat: Chat, values: SectionsArgs) -> None:
+    await _users(chat, [username for change in _CHANGES for username in values[change] or ()])
+
+
 @router.command(
     "sections",
     N_("list the sections, or change who is in one"),
@@ -98,6 +102,7 @@ class SectionsArgs(TypedDict):
     _people_arg("remove", N_("Who leaves it?"), N_("Remove from it")),
     NAME_SEARCH,
     present=_present,
+    sentence_card=_check_people,
     aside=True,
     label=N_("Sections"),
 )

@@ -52,6 +52,7 @@ class ProgressArgs(TypedDict):
     goal: str | None
     on: str | None
     score: Score | None
+    also: str | None
 
 
 @router.command(

@@ -6,9 +6,10 @@ from dataclasses import replace
 from typing import cast
 from urllib.parse import parse_qsl, urlencode
 
+from bot.arguments.further_rows import ALSO, further_rows
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
-from bot.arguments.selection import CONDITIONS, Conditions, parsed_conditions, selection_of, typed_conditions
+from bot.arguments.selection import CONDITIONS, Chosen, Conditions, meeting_all, parsed_conditions, selection_of, typed_conditions
 from bot.chat import Chat
 from bot.client import Selection, StudentList, StudentRow
 from bot.commands.students import router
@@ -28,6 +29,7 @@ class StudentsArgs(Conditions):
     section: str | None
     page: int | None
     kept: str | None
+    also: str | None
 
 
 @router.command(
@@ -40,20 +42,26 @@ class StudentsArgs(Conditions):
     SECTION,
     PAGE,
     KEPT,
+    ALSO,
     aside=True,
     title=N_("Students"),
 )
 async def list_students(chat: Chat, values: StudentsArgs) -> Reply:
     if values["kept"]:
         typed = dict(parse_qsl(KEPT_LISTS.expanded(chat.username, values["kept"]))) | _typed(values)
-        values = cast(StudentsArgs, {**values, **parsed_conditions(typed), "section": typed.get("section")})
+        others = {name: typed.get(name) for name in ("section", "also")}
+        values = cast(StudentsArgs, {**values, **parsed_conditions(typed), **others})
     return await _list(chat, values)
 
 
 @by_section("students")
 async def _list(chat: Chat, values: StudentsArgs) -> Reply:
     chosen, typed = await selection_of(chat, values), _typed(values)
-    found = await chat.lms.select_students(chosen.selection)
+    further = [await selection_of(chat, parsed_conditions(row)) for row in further_rows(values["also"])]
+    found = await meeting_all(chat, [chosen, *further])
+    if await _names_the_first(chat, chosen):
+        del chosen.words["names"]
+        chosen.words["first"] = _("the first {count}", count=len(chosen.selection.usernames))
     shown = paginate(found.rows, values["page"], "students", *_in_button(chat, typed))
     search = typed.pop("search", "")
     conditions = _("Conditions: {conditions}", conditions=" · ".join(chosen.words.values()))
@@ -61,13 +69,24 @@ async def _list(chat: Chat, values: StudentsArgs) -> Reply:
     reply = shown.card(
         nobody_matches(search) if search and not found.rows else headline(found),
         *([conditions] if chosen.words else []),
+        *(_("And also: {conditions}", conditions=" · ".join(each.words.values())) for each in further),
         *student_rows.averages(found),
         *shown.name_search(search, *_in_button(chat, typed)),
         Listing([_row(student, found, chosen.selection) for student in shown.items]),
         *student_rows.behind_notes(found),
         buttons=actions or [button(_("Students"), "students")],
     )
-    return in_table(reply, typed_conditions(values))
+    # The table has filters for one assignment only.
+    return reply if further else in_table(reply, typed_conditions(values))
+
+
+async def _names_the_first(chat: Chat, chosen: Chosen) -> bool:
+    """A sentence gives "the top five" as their names."""
+    if not chosen.words.keys() >= {"names", "sort"}:
+        return False
+    named = chosen.selection.usernames
+    everybody = await chat.lms.select_students(replace(chosen.selection, usernames=()))
+    return tuple(row.username for row in everybody.rows[: len(named)]) == named
 
 
 keep_section_in_buttons("students", unless=(f"{KEPT.name}=",))
@@ -79,8 +98,8 @@ def in_table(reply: Reply, conditions: dict[str, str]) -> Reply:
 
 
 def _typed(values: StudentsArgs) -> dict[str, str]:
-    section = {"section": values["section"]} if values["section"] else {}
-    return typed_conditions(values) | section
+    others = {"section": values["section"], "also": values["also"]}
+    return typed_conditions(values) | {name: word for name, word in others.items() if word}
 
 
 def _in_button(chat: Chat, typed: dict[str, str]) -> list[str]:

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.client import Assignment, Selection
 from bot.commands.gradebook.goals import read_goal
+from bot.core.command import BadValue
 from bot.core.phrases import plain_points
 from bot.understanding.tags import Span
 from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written
@@ -53,7 +54,11 @@ async def read_limit(slot: Slot) -> list[str]:
     score = read_score(word)
     if word and word not in SHARES:
         scale = (await slot.chat.lms.course_rules()).letters
-        goal = read_goal(word, scale).value
+        try:
+            goal = read_goal(word, scale).value
+        except BadValue as bad:
+            slot.job.refusal = str(bad)
+            raise
         limits = [f"{plain_points(each.from_hundredths)}%" for each in scale.letters if each.name == goal]
         if limits or not score:
             return limits or slot.give_up()

@@ -16,7 +16,8 @@ from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
 from bot.understanding.values.edges import with_fitted_edges
 from bot.understanding.values.implied import add_latest_work, named_assignment, shown_assignment
-from bot.understanding.values.people import keep_top
+from bot.understanding.values.joint_rows import clauses_by_assignment, joint
+from bot.understanding.values.people import keep_in_one_list, keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
@@ -39,6 +40,8 @@ class Filled:
     """The `except` spans that were not subtracted. The rows may include what they name."""
     spans: tuple[Span, ...] = ()
     """All spans, with the edges at which they were read."""
+    refusal: str = ""
+    """If it is set, the rows would answer another question."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
@@ -61,6 +64,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     rows = await _read_rows(job, await shown_assignment(job) | start | dict(source.words))
     for row in rows:
         add_latest_work(job, row)
+        keep_in_one_list(job, row)
         await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
@@ -69,6 +73,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),
         tuple(span for span in job.unused if span.arg == EXCEPT),
         tuple(spans),
+        job.refusal,
     )
 
 
@@ -115,7 +120,8 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
         )
 
     found = []
-    for clause in clauses([span for span in job.spans if span.arg in meanings], meanings):
+    said = [span for span in job.spans if span.arg in meanings]
+    for clause in clauses_by_assignment(job, said) or clauses(said, meanings):
         rows, meant = [dict(start)], without_strays(job, clause)
         for arg in sorted(_sayable(job), key=order):
             spans = [span for span in meant if span.arg == arg.name]
@@ -125,7 +131,7 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
                 job.failed.update(job.spans)
                 return [dict(start)]
         found += rows
-    return found
+    return joint(job, found)
 
 
 async def _rows_with(slot: Slot) -> list[Row]:

@@ -5,23 +5,24 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
+from bot.arguments.further_rows import ALSO, further_rows
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
-from bot.arguments.selection import CONDITIONS, parsed_conditions, selection_of
+from bot.arguments.selection import CONDITIONS, meeting_all, parsed_conditions, selection_of
 from bot.chat import Chat
 from bot.core.command import BadValue
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.values import names
-from bot.understanding.values.number_words import read_number, read_position
+from bot.understanding.values.number_words import read_number, read_positions
 from bot.understanding.values.slot import Job, Row, Slot
 from bot.understanding.wording import frequent_words
 from protos.shared.person_names import people_fitting
 
 SELECTING = (*CONDITIONS, SECTION)
 TOP = "sort.count"
-_ABOUT_WORK = frozenset({"state", "below", "above", "atleast", "atmost", "extension"})
+ABOUT_WORK = frozenset({"state", "below", "above", "atleast", "atmost", "extension"})
 """Without an assignment of their own, these conditions are about that of the command."""
 
 
@@ -50,8 +51,7 @@ def people_in(slot: Slot, span: Span, *, or_typed: bool = False) -> list[str]:
     known, typed = full_names(slot), slot.typed(span)
     shown = [each for each in slot.recent.people if each in known or not known]
     if span.part.endswith("position"):
-        at = read_position(typed, len(shown))
-        return [] if at is None else [shown[at]]
+        return [shown[at] for at in read_positions(typed, len(shown))]
     if span.fixed == "other":
         return _other(slot, shown)
     if span.fixed:
@@ -96,7 +96,7 @@ async def read_people(slot: Slot) -> list[str]:
     spans = slot.take("", "position", "more")
     conditions = [span for span in slot.spans if span not in spans]
     if not (slot.spans or slot.earlier):
-        return []
+        return _everybody_else(slot)
     fixed = {span.fixed for span in spans}
     is_own = fixed == {"me"} and slot.chat.role is Role.STUDENT
     is_everybody = fixed == {"all"} and not (slot.job.tagged(EXCEPT) or slot.meaning.separator)
@@ -122,6 +122,15 @@ async def read_people(slot: Slot) -> list[str]:
         found = _corrected(slot, found, lambda span: _named(slot, span))
     found = without_excluded(slot, list(dict.fromkeys(found)))
     return [slot.meaning.separator.join(found)] if slot.meaning.separator else found
+
+
+def _everybody_else(slot: Slot) -> list[str]:
+    """The class without the exceptions, if the command needs a list and the request names only those."""
+    people, everybody = slot.arg.people, _class(slot)
+    if not (slot.arg.required and people and people.with_commas):
+        return []
+    rest = without_excluded(slot, everybody)
+    return [] if rest == everybody else rest
 
 
 def _corrected(slot: Slot, named: list[str], read: Callable[[Span], list[str]]) -> list[str]:
@@ -157,10 +166,11 @@ async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
     spans = [replace(span, tag=span.tag.partition(".")[2]) for span in conditions]
     counts = [read_number(slot.typed(span)) for span in spans if span.tag == TOP]
     spans = [span for span in spans if span.tag != TOP]
-    command = replace(slot.job.command, args=SELECTING, present=None, aside=False)
+    command = replace(slot.job.command, args=(*SELECTING, ALSO), present=None, aside=False)
     job = Job(replace(slot.job.source, words={}), command, spans, slot.job.read_rows)
-    is_about_work = slot.assignment and any(span.arg in _ABOUT_WORK for span in spans)
+    is_about_work = slot.assignment and any(span.arg in ABOUT_WORK for span in spans)
     rows = await job.read_rows(job, {"assignment": slot.subject} if is_about_work else {})
+    slot.job.refusal = slot.job.refusal or job.refusal
     if job.unused or not spans or None in counts:
         return []
     slot.job.taken.update(conditions)
@@ -172,13 +182,30 @@ async def _meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | N
     found: list[str] = []
     for row in rows:
         try:
-            chosen = await selection_of(chat, parsed_conditions(row))
+            together = (row, *further_rows(row.get(ALSO.name)))
+            chosen = [await selection_of(chat, parsed_conditions(each)) for each in together]
             with only_sections(await chosen_sections(chat, row.get(SECTION.name))):
-                students = await chat.lms.select_students(chosen.selection)
+                students = await meeting_all(chat, chosen)
         except (BadValue, BadArgument):
             return []
         found += (each.username for each in students.rows[:count])
     return found
+
+
+def keep_in_one_list(job: Job, row: Row) -> None:
+    """Whom a correction calls present is no longer absent."""
+    lists = {
+        arg.name: [name.strip() for name in row[arg.name].split(",")]
+        for arg in job.command.args
+        if arg.people and arg.people.several and arg.name in row
+    }
+    said = {span.arg for span in job.spans} & lists.keys()
+    moved = {person for name in said for person in lists[name]}
+    for name in lists.keys() - said:
+        if moved.issuperset(lists[name]):
+            del row[name]
+        elif not moved.isdisjoint(lists[name]):
+            row[name] = ", ".join(person for person in lists[name] if person not in moved)
 
 
 async def keep_top(job: Job, row: Row) -> None:

@@ -53,6 +53,8 @@ class Job:
     taken: set[Span] = field(default_factory=set)
     failed: set[Span] = field(default_factory=set)
     """They gave no value in at least one row."""
+    refusal: str = ""
+    """Says why the command cannot express the request."""
     _read: dict[Hashable, Any] = field(default_factory=dict)
 
     @property

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import timedelta
@@ -14,7 +15,7 @@ from bot.core.parser import quote
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.items import assignments_in, titled
 from bot.understanding.values.names import names_like
-from bot.understanding.values.number_words import in_figures, read_number, read_period, written
+from bot.understanding.values.number_words import POINTS, in_figures, read_number, read_period, written
 from bot.understanding.values.numbers import as_grade
 from bot.understanding.values.slot import Slot, records
 
@@ -150,7 +151,7 @@ async def read_rules(slot: Slot) -> list[str]:
         same = same[-1:]
         head, _colon, value = same[0].partition(": ")
         value, _else, limit = value.partition(" else ")
-    numbers = [*map(in_figures, slot.words("number"))]
+    numbers = [each for each in map(in_figures, slot.words("number")) if not re.fullmatch(POINTS, each)]
     has_unit = head.split()[0] in {RuleKind.CURVE.value, RuleKind.FULL.value}
     unit = "" if not has_unit else "%" if value.endswith("%") and "".join(numbers).isdecimal() else " points"
     amounts = " ".join(each if each.endswith("%") else _number(each) + unit for each in numbers)

@@ -1,0 +1,216 @@
+"""Whole conversations in which the test gives the intents and tags, so that no training changes them.
+
+On A1, which has 20 points, Amara has 16, Bilal 14 and Carmen 12. Amara and Emeka have handed in A2.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from itertools import accumulate
+from random import Random
+
+import pytest
+
+from bot.core.understanding import Signs
+from bot.understanding import lazy_reader
+from bot.understanding.examples.courses import MadeUpCourse
+from bot.understanding.examples.expansion import Expansion
+from bot.understanding.tagger.model import Tagged
+from bot.understanding.tags import Request, Span
+from tests.understanding.course import Course, Person
+
+pytestmark = pytest.mark.slow
+
+Say = Callable[..., Awaitable[str]]
+
+
+@pytest.fixture
+async def staff(course: Course) -> Person:
+    return await course.sign_in("okonkwo")
+
+
+@pytest.fixture
+def say(staff: Person, monkeypatch: pytest.MonkeyPatch) -> Say:
+    monkeypatch.setattr(lazy_reader, "_signs_in", lambda *_args: None)
+
+    async def send(intents: str | dict[str, float], marked: str, by: Person = staff, second: str = "") -> str:
+        """`second` are the words with which a second request begins."""
+        pieces = Expansion(MadeUpCourse(Random(0)), Random(0), is_german=False).pieces(marked, {})
+        text, ends = "".join(each.text for each in pieces), accumulate(len(each.text) for each in pieces)
+        spans = [Span(each.tag, end - len(each.text), end) for each, end in zip(pieces, ends, strict=True)]
+        ranked = [(intents, 1.0)] if isinstance(intents, str) else list(intents.items())
+        parts = [Request(0, text.index(second), ranked), Request(text.index(second), len(text), ranked)]
+
+        def whole(_tagged: Tagged, allowed: set[str]) -> Request:
+            return Request(0, len(text), [each for each in ranked if each[0] in allowed] or [("none", 1.0)])
+
+        def within(_tagged: Tagged, request: Request, _intent: str) -> list[Span]:
+            return [span for span in spans if span.tag and request.start <= span.start < request.end]
+
+        with monkeypatch.context() as patch:
+            patch.setattr(Tagged, "whole", whole)
+            patch.setattr(Tagged, "requests", lambda *_args: parts if second else [])
+            patch.setattr(Tagged, "spans", within)
+            return await by.say(text)
+
+    return send
+
+
+def _named(reply: str) -> str:
+    return " ".join(name for name in ("Amara", "Bilal", "Carmen", "Dmitri", "Emeka") if name in reply)
+
+
+async def _do(person: Person, *lines: str) -> None:
+    for line in lines:
+        await person.say(line)
+        if person.state.dialog:
+            await person.say("yes")
+        assert not person.state.dialog, line
+
+
+async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person, say: Say) -> None:
+    for probability, comes_back in (0.5, False), (0.99, True):
+        await say("excuse", "excuse [students: Amara] from [assignment: hw2]")
+        await staff.say("/cancel")
+        assert ("Excuse Amara" in await say({"correction": probability}, "[assignment: hw3] then")) == comes_back
+
+
+async def test_places_in_a_list(staff: Person, say: Say) -> None:
+    places = {"first two": "Amara Bilal", "last 2": "Bilal Carmen", "second one": "Bilal", "last one": "Carmen"}
+    for words, meant in places.items():
+        top = await say("students", "the [sort=highest: top] [sort.count: three] on [assignment: hw1]")
+        assert "the highest first · the first 3" in top
+        assert _named(await say("message", f"tell the [students.position: {words}]: [text: Good]")) == meant
+        await staff.say("/cancel")
+
+
+async def test_conditions_on_two_assignments(staff: Person, say: Say) -> None:
+    first, second, handed_in = "[assignment: hw1]", "[assignment: hw2]", "[state=submitted: handed in]"
+    for question, meant in {
+        f"who {handed_in} both {first} and {second}": "Amara",
+        f"who {handed_in} {first} or {second}": "Amara Bilal Carmen Dmitri Emeka",
+        f"who has {second} [state=outstanding: open] and got over [above: 13] on {first}": "Bilal",
+    }.items():
+        assert _named(await say("students", question)) == meant
+        assert _named(await say("message", "tell [students=that: them]: [text: See me]")) == meant
+        await staff.say("/cancel")
+        described = question.replace("[", "[students.")
+        assert _named(await say("message", f"tell those {described}: [text: See me]")) == meant
+        await staff.say("/cancel")
+    nobody = await say("students", f"who {handed_in} {second} and got under [below: 13] on {first}")
+    assert nobody.startswith("No student") and "And also:" in nobody
+    for question in f"who did worse on {first} than on {second}", f"who {handed_in} {first} but not {second}":
+        assert (await say("students", question)).startswith("I cannot compare")
+    assert "no pass mark" in await say("students", f"who [atleast.word=pass: passed] {first}")
+
+
+async def test_a_request_about_another_student_is_no_comment(staff: Person, say: Say) -> None:
+    await staff.say("/gradenext A1")
+    request = "give [submission.student: Emeka] [points: 9] on [submission.assignment: hw2]"
+    assert (await say("grade", request)).startswith("Which do you mean?")
+    assert "✓ Well done, Dmitri" in await say("grade", "Well done, [submission.student: Dmitri]")
+
+
+async def test_a_correction_moves_a_student_between_lists(say: Say) -> None:
+    card = await say("takeattendance", "[rest=present: all] came except [absent: Amara] and [absent: Bilal]")
+    assert "Absent: Amara" in card and "Everybody else: present" in card and "did not use" not in card
+    card = await say("correction", "[present: Amara] came after all")
+    assert "Present: Amara" in card and "Absent: Bilal" in card
+
+
+async def test_faint_signs_in_a_request_about_students(say: Say, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lazy_reader, "_signs_in", lambda *_args: Signs("en", are_weak=True, are_faint=True))
+    assert "helpline" in await say("none", "nobody ever comes")
+    assert "helpline" not in await say("takeattendance", "[absent: Amara] was away")
+
+
+async def test_which_words_are_shown_as_unused(staff: Person, say: Say) -> None:
+    await _do(staff, "/sections Red add=amara", "/sections Blue add=bilal")
+    extend = "give [student: Amara] [due: two more days] on [assignment: hw2]"
+    for intent, marked, unused in (
+        ("extend", f"{extend} and let her know that this is the last time", "and let her know"),
+        ("extend", f"{extend}. Tell her to hurry", "Tell her to hurry"),
+        ("extend", f"{extend} because she is ill and has a note", ""),
+        ("extend", f"{extend}, she was ill and stayed in bed", ""),
+        ("gradebook", "show the gradebook and the announcements", "and the announcements"),
+        ("students", "list everyone not in [section: Red]", "not in"),
+        ("stats", "compare the sections on [assignment: hw1]", "compare the sections"),
+        ("excuse", "[students: Amara] doesn't have to take the [assignment: essay]", ""),
+        ("message", "tell [students.section: Red] who got at least [students.atleast: 5%]: [text: Good]", ""),
+    ):
+        shown = (await say(intent, marked)).partition("these words: “")[2]
+        assert shown.startswith(unused) and bool(shown) == bool(unused), marked
+        await staff.say("/cancel")
+
+
+async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
+    await _do(staff, "/weights Homework 100: A1 A2")
+    curve = "[rules.kind=curve: curve] [rules.name: hw1] by [rules.number: 2] [rules.number: points]"
+    await say("set_weights", curve)
+    assert staff.state.dialog and staff.state.dialog.words["rules"] == "curve A1: 2 points"
+    for intent, marked, expected in (
+        ("none", "don't release the essay yet", "nothing has changed"),
+        ("release", "release [item.assignment: hw3]", "has no draft grades"),
+        ("change_section", "add [add: Zed Young] to [section: Red]", "Nobody in the course"),
+        ("change_week", "call [week: week 6 Second] [title: thoughts]", "Title: Second thoughts"),
+        ("answer", "answer [question.student: Emeka]: [text: Yes, both.]", "I did not use these words: “Emeka"),
+        ("changeassignment.due", "move [assignment: hw2] to [due: November 20]", "20 Nov 2026 18:00"),
+        (
+            {"changeassignment.due": 0.6, "extend": 0.4},
+            "extend [assignment: hw2] by [due: a day] for everyone except [except: Amara]",
+            "I cannot make an exception",
+        ),
+    ):
+        await staff.say("/cancel")
+        assert expected in await say(intent, marked)
+    assert _named(await staff.press("Grant an extension")) == "Bilal Carmen Dmitri Emeka"
+
+
+async def test_the_cards_of_a_poll(staff: Person, say: Say) -> None:
+    card = await say("poll", "poll: [question: Is it safe?] [choices: always] / [choices: never]")
+    assert card.index("Is it safe?") < card.index("Choices: always")
+    await staff.say("yes")
+    assert "Close the poll? Is it safe?" in " ".join((await say("run_poll", "[step=close: end] it")).split())
+
+
+async def test_two_changes_of_one_assignment_share_a_card(staff: Person, say: Say) -> None:
+    changes = "[assignment: hw2] has [points: 33] points, and allow [attempts: 2] attempts"
+    await say("changeassignment", changes, second=", and")
+    await staff.say("yes")
+    await say("correction", "same for [assignment: hw3]")
+    assert staff.state.dialog
+    assert staff.state.dialog.words.items() >= {"assignment": "A3", "points": "33", "attempts": "2"}.items()
+
+
+async def test_a_students_own_record(course: Course, staff: Person, say: Say) -> None:
+    await _do(staff, "/weights One 50: A1; Two 25: A2; Three 25: A3")
+    amara = await course.sign_in("amara")
+    scores = "what if I get [score: 100%] on [on: hw2] and [score: 50%] on [on: hw3]"
+    answer = await say("progress.supposed", scores, amara)
+    assert answer.count("would be") == 1 and "would be 77.5%" in answer
+    assert (await say("progress.supposed", scores.replace(" and ", " or "), amara)).count("would be") == 2
+    assert "only your own" in await say("progress", "how is [student: Bilal] doing", amara)
+    await _do(staff, "/grade S5 1 Short.")
+    assert (await say("grades", "my grades under [below: 50%]", amara)).startswith("0 of 1 grade")
+    await _do(staff, "/release S5")
+    for conditions, count in {"below=80%": 1, "atmost=80%": 2, "above=16": 0, "atleast=16": 1}.items():
+        assert (await amara.say(f"/grades {conditions}")).startswith(f"{count} of 2 grades")
+    lowest = await amara.say("/grades sort=lowest")
+    assert lowest.index("Short.") < lowest.index("See page 1.")
+
+
+async def test_an_extension_is_taken_back(staff: Person, say: Say) -> None:
+    await _do(staff, '/extend A2 amara "20 nov 18:00"')
+    card = await say("extend", "[due=usual: the normal date] for [student: Amara]")
+    assert card.startswith("Take back the extension")
+    assert "10 Nov 2026 18:00" in await staff.say("yes")
+    assert "has no extension" in await staff.say("/extend A2 amara usual")
+
+
+async def test_late_work_is_excused(course: Course, staff: Person) -> None:
+    await _do(await course.sign_in("emeka"), "/submit A1 My solution.")
+    assert _named(await staff.say("/students assignment=A1 state=late")) == "Emeka"
+    await _do(staff, "/extend A1 emeka handin")
+    assert not _named(await staff.say("/students assignment=A1 state=late"))
+    for student in "emeka", "amara":
+        assert "has not handed in" in await staff.say(f"/extend A1 {student} handin")
