@@ -87,6 +87,7 @@ class Options(TypedDict, total=False):
     with_controls: Callable[[Chat, Dialog, Reply], Awaitable[Reply]]
     takes_any_text: bool
     subject: Subject
+    sentence_card: Callable[[Chat, Any], Awaitable[Reply | None]]
     only_shows: Callable[[Chat, Any], bool]
     recipient: RecipientName
     claims_line: Callable[[Chat, str], Awaitable[str]]

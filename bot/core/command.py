@@ -389,7 +389,7 @@ class Command:
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""
     subject: Subject | None = None
-    sentence_card: Callable[[Conversation[Any], Declared], Awaitable[Reply | None]] | None = None
+    sentence_card: Callable[[Any, Any], Awaitable[Reply | None]] | None = None
     """For a command without `confirm` that a plain message began. None gives the card that lists the values.
     Raises BadValue."""
     only_shows: Callable[[Any, Any], bool] | None = None

@@ -125,6 +125,8 @@ async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
         return await _names(chat, word)
     if arg.kind is Kind.DATE and isinstance(moment := arg.parse(word), datetime):
         return chat.calendar.absolute(moment)
+    if arg.kind is Kind.DAY and isinstance(day := arg.parse(word), datetime):
+        return chat.calendar.day(day)
     return str(dict(arg.declared_input.choices).get(word, word))
 
 

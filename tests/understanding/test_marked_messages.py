@@ -69,7 +69,7 @@ async def _do(person: Person, *lines: str) -> None:
 
 
 async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person, say: Say) -> None:
-    for probability, comes_back in (0.5, False), (0.99, True):
+    for probability, comes_back in (0.8, False), (0.99, True):
         await say("excuse", "excuse [students: Amara] from [assignment: hw2]")
         await staff.say("/cancel")
         assert ("Excuse Amara" in await say({"correction": probability}, "[assignment: hw3] then")) == comes_back
@@ -149,6 +149,11 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
     await say("set_weights", curve)
     assert staff.state.dialog and staff.state.dialog.words["rules"] == "curve A1: 2 points"
     for intent, marked, expected in (
+        ("sections", "which lab is [search: Amara] in", "no section"),
+        ("change_settings.quiet_hours", "nothing after [quiet.from: 9pm]", "21:00-07:00"),
+        ("change_settings.digest", "a digest at [digest: 7] each [digest: evening]", "19:00"),
+        ("changeassignment.due", "[assignment: hw3] [due.direction=earlier: forward] to [due: Monday]", "16 Nov"),
+        ("approve", "let [request=that: them] [request=all: all] in", "wait"),
         ("none", "don't release the essay yet", "nothing has changed"),
         ("release", "release [item.assignment: hw3]", "has no draft grades"),
         ("change_section", "add [add: Zed Young] to [section: Red]", "Nobody in the course"),

@@ -110,6 +110,8 @@ async def sections(chat: Chat, values: SectionsArgs) -> Reply:
     if any(values[name] for name in _CHANGES):
         with current_term():
             return await _change(chat, values)
+    if values["section"] is None and values["search"]:
+        return await _sections_of(chat, values["search"], values["page"])
     if values["section"] is None:
         return await _list(chat, values["page"])
     names = [each.id for each in await chat.lms.sections()]
@@ -141,6 +143,17 @@ async def _list(chat: Chat, page: int | None) -> Reply:
         for each in shown.items
     ]
     return shown.card(ngettext("{count} section", "{count} sections", shown.total), Listing(rows))
+
+
+async def _sections_of(chat: Chat, words: str, page: int | None) -> Reply:
+    fetch = partial(chat.lms.users_part, words=words)
+    shown = await read_page(fetch, page, "sections", *searched(words), by_family_name=True)
+    rows = [
+        replace(_member_row(chat, user), details=[listed(user.sections) or _("no section")])
+        for user in shown.items
+    ]
+    headline = _("Sections") if rows else nobody_matches(words)
+    return shown.card(headline, Listing(rows), buttons=[menu_button("sections")])
 
 
 async def _members(chat: Chat, name: str, page: int | None, words: str) -> Reply:

@@ -9,6 +9,7 @@ from bot.core.meanings import Sort
 from bot.understanding.tags import Span
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import NAMES, Probe
+from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job
 from bot.understanding.wording import frequent_words
 
@@ -25,6 +26,8 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
+        elif _only_says_all(job, span, clause):
+            job.taken.add(span)
         elif not _is_scrap(probe, span, clause) and not any(
             _gives_way(probe, span, other) for other in others
         ):
@@ -39,6 +42,15 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
         return None
     between = probe.source.text[before[-1].end : pronoun.start]
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
+
+
+def _only_says_all(job: Job, span: Span, clause: Sequence[Span]) -> bool:
+    """The "them" of "them all", if no such items were shown."""
+    arg = job.command.arg(span.slot)
+    if arg is None or span.fixed != "that" or (meaning := meaning_of(arg)).sort is not Sort.ITEM:
+        return False
+    were_shown = any(item[0] in meaning.letters for item in job.source.recent.items)
+    return not were_shown and any(each.tag == f"{span.slot}=all" for each in clause)
 
 
 def _is_scrap(probe: Probe, span: Span, clause: Sequence[Span]) -> bool:
