@@ -112,6 +112,8 @@ class Message:
         recent = with_fitting_people(self.recent, command, self.text, spans)
         source = Source(self.chat, self.course, self.text, recent, self.known_words, place)
         filled = await fill(source, template, safe_spans(command, self.text, place, spans))
+        if filled.refusal:
+            return Reading(Sense.UNCLEAR, 1.0, label=filled.refusal)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
         if template.passes_message_on or any(arg.secret for arg in command.args):
             return reading  # words beside a password may be one
@@ -124,7 +126,9 @@ class Message:
             return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
         if guess.is_staff and not _has_audience(command, reading):
             audience = [check.place_of(span, spans) for span in lost if _limits_audience(command, span)]
-            if unplaced := [*audience, *filter(check.names_people, places)]:
+            asked = [check.place_of(span, spans) for span in lost if _is_asked_for(command, reading, span)]
+            names = (place for place in places if place not in asked and check.names_people(place))
+            if unplaced := [*audience, *names]:
                 return _warning(reading, quoted(self.text, unplaced))
         return reading
 
@@ -167,6 +171,12 @@ def _has_audience(command: Command, reading: Reading) -> bool:
     """Whether the command has the people whom it concerns, or will ask for them."""
     asked = {name for group in intents()[reading.intent].asks for name in group}
     return any(arg.people and (arg.required or arg.name in {*asked, *reading.words}) for arg in command.args)
+
+
+def _is_asked_for(command: Command, reading: Reading, span: Span) -> bool:
+    """Whether the span describes a thread, which the user then chooses. Its author may be hidden."""
+    arg = command.arg(span.arg)
+    return bool(arg and arg.required and arg.name not in reading.words and "Q" in meaning_of(arg).letters)
 
 
 def _limits_audience(command: Command, span: Span) -> bool:

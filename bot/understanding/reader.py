@@ -22,7 +22,7 @@ from bot.understanding.chains import chained
 from bot.understanding.corrections import command_before, correction_of
 from bot.understanding.course import read_course
 from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, Guess
-from bot.understanding.intents import CORRECTION, QUESTION, family, intents
+from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.passwords import (
     is_password,
@@ -44,6 +44,8 @@ DISPUTE_MIN = 0.01
 """Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
 REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
+REVIVING_MIN = 0.9
+"""A less likely correction does not bring back the values of a cancelled card."""
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """Looks like the answer to a question of a quiz or a dialog that is no longer open."""
 
@@ -77,6 +79,8 @@ class Reader:
         parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
         if any(map(tells_password, parts)) or await is_password(message, whole, open_dialog):
             return Reading(Sense.SECRET, 1.0)
+        if whole.family == CORRECTION and whole.probability < REVIVING_MIN and _was_given_up(chat, dialog):
+            return await self.read(chat, line)
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
         if dialog and may_correct and (correction := await correction_of(dialog, message, whole)):
             return correction
@@ -96,6 +100,14 @@ class Reader:
             async with self._encoding:
                 known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)
         return known[line, situation]
+
+
+def _was_given_up(chat: Chat, dialog: Dialog | None) -> bool:
+    """Whether the last request would have saved something, and has ended without that."""
+    if dialog is None or not dialog.confirmed or chat.recent.is_saved:
+        return False
+    intent, command = intents().get(dialog.intent), chat.registry.commands[dialog.command]
+    return intent.saves if intent else bool(command.confirm and not command.aside)
 
 
 def _adjusted(message: Message, whole: Guess, allowed: Iterable[str]) -> Guess:
@@ -134,6 +146,8 @@ async def _new_request(
         return await _unsure(message, whole, parts)
     if reading and reading.sense is Sense.UNCLEAR and reading.others:
         return replace(reading, others=[*offers, *reading.others])
+    if reading and reading.sense is Sense.UNCLEAR:
+        return replace(reading, others=[offer for offer in offers if not offer.unused])
     if reading is None or not reading.intent or (reading.sense is Sense.REMARK and whole.is_sure):
         return reading
     if not whole.is_staff or whole.probability_of(QUESTION) >= OFFERED_MIN:
@@ -195,6 +209,9 @@ async def _unsure(message: Message, whole: Guess, parts: Sequence[Guess]) -> Rea
                 choices += await new_attempt(message, whole)
             likelihood = whole.probability_of(FOR_INSTRUCTORS, REGRADE, QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
+    if whole.is_staff and whole.family == NONE and whole.probability >= FLOOR and questions:
+        label = _("I found nothing to do in that message, so nothing has changed.")
+        return Reading(Sense.UNCLEAR, whole.probability, label=label, others=offers + questions)
     is_question = not whole.is_staff or (questions and whole.family == QUESTION)
     if offers and (whole.may_have_password or not is_question):
         return Reading(

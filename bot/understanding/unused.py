@@ -1,4 +1,4 @@
-"""Finds the names, numbers, dates and negations that no value has taken.
+"""Finds the names, numbers, dates, negations and further requests that no value has taken.
 
 This checks the tagger, so it uses no model. It decides only what the user is told.
 """
@@ -12,7 +12,7 @@ from itertools import groupby
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent
-from bot.understanding.tags import EXCEPT, OLD, Span
+from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
 from bot.understanding.wording import (
     everyday_words,
     frequent_words,
@@ -20,6 +20,7 @@ from bot.understanding.wording import (
     polite_words,
     resembles_wording,
     wording_of,
+    words_before,
 )
 from protos.shared.languages import is_english
 from protos.shared.words import Word, number, split, words_of
@@ -40,6 +41,10 @@ _UNITS = words_of("week weeks weekend month months days woche wochen wochenende 
 _DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_of(
     "yesterday gestern later spaeter"
 )
+_COMPARISONS = words_of("compare compared comparison versus vs vergleich vergleiche verglichen")
+_LINKS = words_of("and then also plus und dann danach ausserdem")
+_ORDERS = words_of("tell let send notify inform remind email announce sag schreib schick informiere erinnere")
+_LEADS_TO_TEXT = words_of("that dass")
 _MARKS = words_of(", . ; : ! ? ( )") | {"\n"}
 
 
@@ -60,10 +65,36 @@ class WordCheck:
             run = list(group)
             if is_free and (first := self._first_to_show(run, spans)):
                 yield range(first.start, run[-1].end)
+        yield from self._further_requests(words[:WORDS_MAX], spans)
         if unchecked := [
             word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()
         ]:
             yield range(unchecked[0].start, unchecked[-1].end)
+
+    def _further_requests(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
+        """The clauses after the last value that go on with the request. A reason begins otherwise."""
+        values = [span for span in spans if self.intent.saves or span.fixed not in REFERENCES]
+        end = max((span.end for span in values), default=0)
+        rest = (word for word in words if word.start >= end)
+        for _is_mark, group in groupby(rest, lambda word: word.text in _MARKS):
+            clause = list(group)
+            for at, word in enumerate(clause[:-1]):
+                if word is words[0] or not (values or at):
+                    continue
+                before = {each.text for each in clause[:at]}
+                is_order = word.text in _ORDERS and before <= {"please", "bitte"}
+                goes_on = not before or (not values and self._is_one_wording(before))
+                is_linked = word.text in _LINKS and (goes_on or clause[at + 1].text in _ORDERS)
+                if (is_order or is_linked) and self._says_more(clause[at:]):
+                    yield range(word.start, clause[-1].end)
+                    break
+
+    def _says_more(self, clause: Sequence[Word]) -> bool:
+        words = {word.text for word in clause if word.text.isalpha()}
+        return bool(words - polite_words() or words & _ORDERS) and not self._is_one_wording(words - _LINKS)
+
+    def _is_one_wording(self, words: set[str]) -> bool:
+        return any(words <= example for example in wording_of(self.intent.name))
 
     def place_of(self, span: Span, spans: Sequence[Span]) -> range:
         """The place of an exception includes the words that make it one: "apart from Ada"."""
@@ -86,10 +117,8 @@ class WordCheck:
         return [Word(word.text, word.start + place.start, word.end + place.start) for word in words]
 
     def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
-        # The "not" of "not Friday" belongs to that value.
-        ends_at_exception = any(
-            span.arg in {EXCEPT, OLD} and 0 <= span.start - run[-1].end <= 1 for span in spans
-        )
+        following = next((span for span in spans if 0 <= span.start - run[-1].end <= 1), Span("", 0, 0))
+        follows_value = any(span.end <= run[0].start for span in spans)
         matches = self.course_words.matches(run)
         for at, word in enumerate(run):
             before = run[max(at - 1, 0)]
@@ -97,21 +126,38 @@ class WordCheck:
             phrase = {each.text for each in run[max(at - 1, 0) : at + 2]} - {word.text}
             if word.text in NEGATIONS:
                 is_interjection = word.text == "no" and (word.start == 0 or len(run) == 1)
-                alike = {word.text} if self.intent.saves else NEGATIONS
-                around = phrase if self.intent.saves else {each.text for each in run} - {word.text}
-                if not (ends_at_exception or is_interjection or self._implies(alike, around)):
+                if not self.intent.saves:
+                    phrase = {each.text for each in run} - {word.text}
+                elif follows_value and not at:  # "Ada doesn't have to"
+                    phrase = {each.text for each in run[1:3]}
+                if not (is_interjection or self._is_negation_used(run[at:], phrase, following)):
                     return word
             elif word.text in _UNITS:
                 if at and not self._implies({word.text}, phrase):
                     return before
-            elif word.text in _DAYS or word.text[0].isdigit() or (number(word.text) or 0) > 1:
+            elif word.text in _DAYS | _COMPARISONS or word.text[0].isdigit() or (number(word.text) or 0) > 1:
                 if before.text != "guten" and not self._implies({word.text}, phrase):
                     return before if begins_before else word
             elif self._is_name(word, matches[at], frozenset(NameKind)) or self._is_strange(word.text):
                 return before if begins_before else word
-        may_be_text = self.takes_text and any(span.end <= run[0].start for span in spans)
-        own = (word.text for word in run if word.text.isalpha() and word.text not in polite_words())
-        return run[0] if may_be_text and not all(map(self._is_wording, own)) else None
+        return run[0] if self.takes_text and follows_value and self._may_be_text(run, following) else None
+
+    def _is_negation_used(self, words: Sequence[Word], neighbours: set[str], following: Span) -> bool:
+        """`words` go from the negation to the following value. The "not" of "not Friday" belongs to that."""
+        negation = words[0].text
+        if following.arg in {EXCEPT, OLD}:
+            return True
+        if following.slot.endswith("section") and len(words) <= 2:
+            return False
+        if len(words) == 1 and negation in words_before(self.intent.name, following.tag):
+            return True
+        return self._implies({negation} if self.intent.saves else NEGATIONS, neighbours)
+
+    def _may_be_text(self, run: Sequence[Word], following: Span) -> bool:
+        own = {word.text for word in run if word.text.isalpha()} - polite_words() - _LEADS_TO_TEXT
+        if following.part:  # a condition has the wording of a question about the class
+            own = own.difference(*wording_of("students"))
+        return not all(map(self._is_wording, own))
 
     def _is_wording(self, word: str) -> bool:
         return any(word in example for example in wording_of(self.intent.name))
