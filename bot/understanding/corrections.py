@@ -60,6 +60,8 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     reading = None if is_wrong_answer else await _changed(dialog, intent, message, guess, spans)
     if reading is None or reading.sense is Sense.UNCLEAR:
         return reading or (_without_values(command, guess) if is_at_card else None)
+    if asked and _is_wrong_answer(command, asked, message.text, spans):
+        reading = Reading(Sense.ANSWER, 1.0)  # the command says what is wrong
     changed = {name for name, word in reading.words.items() if word != dialog.words.get(name)}
     if corrects and command.collects and changed:  # a draft takes any answer for a part of the work
         reading = replace(reading, sense=Sense.WRONG_ITEM)
@@ -91,10 +93,17 @@ async def _changed(
     return answer if spans or (removed and not reading.unused) else None
 
 
+<<<<<<< HEAD
+def _is_wrong_answer(command: Command, asked: Arg, text: str, spans: Sequence[Span]) -> bool:
+    """One word in reply to a question neither removes the dialog's item nor replaces its title or text."""
+    others = (arg for span in spans if (arg := command.arg(span.arg)) and arg is not asked)
+    return len(text.split()) == 1 and (not spans or any(map(_is_text, others)))
+=======
 def _is_only_later_value(dialog: Dialog, text: str, spans: Sequence[Span]) -> bool:
     """Whether the whole message is a value that was neither asked for nor given before."""
     others = (span for span in spans if span.arg not in {dialog.asking, *dialog.words} and not span.fixed)
     return any(len(text[span.start : span.end].split()) == len(text.split()) for span in others)
+>>>>>>> tagger
 
 
 def _may_correct_card(command: Command, guess: Guess, spans: Sequence[Span]) -> bool:

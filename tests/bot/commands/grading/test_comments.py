@@ -135,13 +135,13 @@ def test_points_are_read_beside_any_criterion() -> None:
 
 
 SENTENCES = {
+    "make 'base case' cost 1 point": "Several comments match",
     "make 'no base case' cost 1 point": "After: No base case (proof −1)",
     "make no base case cost half a point": "(proof −0.5)",
     'change the deduction "no steam" in Loaves from 1 to 3 points': "(style −3)",
     "“no steam” should be a bonus of 2 points": "(style +2)",
-    "set 'no steam' to 2": "a deduction or a bonus?",
-    "lower the deduction 'no base case' by 1": "How many points?",
-    "make 'base case' cost 1 point": "Several comments match",
+    "set 'no steam' to 2": "(style −2)",
+    "lower the deduction 'no base case' by 1": "After: No base case (proof −1)",
     "who has the deduction no base case": "2 grades of Loaves have",
     "who got 'no steam'?": "1 grade of Loaves has",
     "merge 'base case is wrong' into 'no base case'": "Before: Base case is wrong (proof −3) After: No base",
@@ -169,8 +169,7 @@ ABOUT_SOMETHING_ELSE = (
 async def test_sentences_name_a_comment_by_its_words(course: Course) -> None:
     replies = {each: await course.say("/cancel", each) for each in SENTENCES}
     assert {each: reply for each, reply in replies.items() if SENTENCES[each] not in reply} == {}
-    unused = [each.partition("did not")[2] for each in replies.values() if "did not" in each]
-    assert unused == [" use these words: “by 1”"]
+    assert [reply for reply in replies.values() if "did not" in reply] == []
     for sentence in ABOUT_SOMETHING_ELSE:
         assert "this comment" not in await course.say("/cancel", sentence), sentence
     assert await course.points() == [17, 15]
