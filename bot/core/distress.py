@@ -75,14 +75,13 @@ async def holds(
         signs = await _in_one_sentence(registry.understanding, text)
     if signs is None or (signs.are_faint and await _goes_on_studying(conversation, text)):
         return False
-    if signs.are_faint and not may_be_secret and await _is_about_students(conversation, text):
-        return False
     # English is also the language of chats that have none.
     is_foreign = signs.language != ENGLISH and not conversation.settings.language
     language = signs.language if is_foreign else current_language()
     if signs.are_weak and not may_be_secret:
-        with using_language(language):
-            conversation.line_below = await registry.distress_texts.line(conversation)
+        if not (signs.are_faint and await _is_about_students(conversation, text)):
+            with using_language(language):
+                conversation.line_below = await registry.distress_texts.line(conversation)
         return False
     if command is not None:
         is_held = not (command.collects or command.takes_any_text)

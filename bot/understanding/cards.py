@@ -21,7 +21,56 @@ from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
 
 TEXT_CHARACTERS_MAX = 2_000
-_LABELS = {"about": N_("About"),"absent": N_("Absent"),"action": N_("Action"),"address": N_("E-mail address"),"allow": N_("Allowed"),"assignment": N_("Assignment"),"change": N_("Change"),"choices": N_("Choices"),"close": N_("Close"),"code": N_("Code"),"comment": N_("Comment"),"count": N_("Number"),"day": N_("Day"),"decision": N_("Decision"),"divide": N_("Division of the grading"),"excused": N_("Excused"),"factor": N_("Factor for the time limit"),"faq": N_("FAQ"),"first": N_("First question"),"forbid": N_("No longer allowed"),"forget": N_("Comment to forget"),"mail": N_("Notifications by e-mail"),"minutes": N_("Extra minutes"),"mute": N_("Notifications"),"names": N_("Names"),"notify": N_("Notification"),"number": N_("Question"),"others": N_("Also the shares of others"),"part": N_("Part"),"points": N_("Points"),"poll": N_("Poll"),"post": N_("Reply"),"present": N_("Present"),"quiz": N_("Quiz"),"rating": N_("Rating"),"register": N_("Attendance register"),"remove": N_("Remove"),"request": N_("Request"),"rest": N_("Everybody else"),"role": N_("Role"),"state": N_("State"),"step": N_("Action"),"student": N_("Student"),"submission": N_("Submission"),"subscribe": N_("Calendar address"),"title": N_("Title"),"to": N_("Recipient"),"week": N_("Week"),}
+_LABELS = {
+    "about": N_("About"),
+    "absent": N_("Absent"),
+    "action": N_("Action"),
+    "address": N_("E-mail address"),
+    "allow": N_("Allowed"),
+    "assignment": N_("Assignment"),
+    "change": N_("Change"),
+    "choices": N_("Choices"),
+    "close": N_("Close"),
+    "code": N_("Code"),
+    "comment": N_("Comment"),
+    "count": N_("Number"),
+    "day": N_("Day"),
+    "decision": N_("Decision"),
+    "divide": N_("Division of the grading"),
+    "excused": N_("Excused"),
+    "factor": N_("Factor for the time limit"),
+    "faq": N_("FAQ"),
+    "first": N_("First question"),
+    "forbid": N_("No longer allowed"),
+    "forget": N_("Comment to forget"),
+    "mail": N_("Notifications by e-mail"),
+    "minutes": N_("Extra minutes"),
+    "mute": N_("Notifications"),
+    "names": N_("Names"),
+    "notify": N_("Notification"),
+    "number": N_("Question"),
+    "others": N_("Also the shares of others"),
+    "part": N_("Part"),
+    "points": N_("Points"),
+    "poll": N_("Poll"),
+    "post": N_("Reply"),
+    "present": N_("Present"),
+    "quiz": N_("Quiz"),
+    "rating": N_("Rating"),
+    "register": N_("Attendance register"),
+    "remove": N_("Remove"),
+    "request": N_("Request"),
+    "rest": N_("Everybody else"),
+    "role": N_("Role"),
+    "state": N_("State"),
+    "step": N_("Action"),
+    "student": N_("Student"),
+    "submission": N_("Submission"),
+    "subscribe": N_("Calendar address"),
+    "title": N_("Title"),
+    "to": N_("Recipient"),
+    "week": N_("Week"),
+}
 """For arguments without a field, by their name."""
 
 
@@ -123,10 +172,8 @@ async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
         return f"{phrases.item_label(item)}, {await _names(chat, student)}"
     if arg.people:
         return await _names(chat, word)
-    if arg.kind is Kind.DATE and isinstance(moment := arg.parse(word), datetime):
-        return chat.calendar.absolute(moment)
-    if arg.kind is Kind.DAY and isinstance(day := arg.parse(word), datetime):
-        return chat.calendar.day(day)
+    if arg.kind in {Kind.DATE, Kind.DAY} and isinstance(moment := arg.parse(word), datetime):
+        return chat.calendar.day(moment) if arg.kind is Kind.DAY else chat.calendar.absolute(moment)
     return str(dict(arg.declared_input.choices).get(word, word))
 
 

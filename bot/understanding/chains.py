@@ -61,7 +61,9 @@ def _as_one_change(message: Message, first: Reading, second: Reading) -> Reading
     if shared != {ASSIGNMENT} or first.words[ASSIGNMENT] != second.words[ASSIGNMENT]:
         return None
     words = {**first.words, **second.words}
-    if any(arg.replaced_by and arg.name in words for arg in message.chat.registry.commands[first.command].args):
+    if any(
+        arg.replaced_by and arg.name in words for arg in message.chat.registry.commands[first.command].args
+    ):
         return None  # one of them still has to ask for its value
     return replace(first, words=words, unused=first.unused + second.unused)
 

@@ -59,11 +59,12 @@ class Reader:
         frequent_words()
 
     async def read(self, chat: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
-        open_dialog = None if dialog is None or dialog.confirmed else dialog
-        if not line.strip():
-            return None
         if states_password(line):
             return Reading(Sense.SECRET, 1.0)
+        return await self._read(chat, line, dialog) if line.strip() else None
+
+    async def _read(self, chat: Chat, line: str, dialog: Dialog | None) -> Reading | None:
+        open_dialog = None if dialog is None or dialog.confirmed else dialog
         # Strangers and groups write what students write, assistants what instructors write.
         roles = STUDENTS if chat.role in {Role.ANYONE, Role.GROUP} else chat.roles | {chat.role}
         course, is_staff = await read_course(chat), Role.STUDENT not in roles
@@ -144,10 +145,10 @@ async def _new_request(
         reading, offers = await message.reading(whole, name), await message.offers(whole, besides=name)
     else:
         return await _unsure(message, whole, parts)
-    if reading and reading.sense is Sense.UNCLEAR and reading.others:
-        return replace(reading, others=[*offers, *reading.others])
     if reading and reading.sense is Sense.UNCLEAR:
-        return replace(reading, others=[offer for offer in offers if not offer.unused])
+        # After a refusal, only a command that takes all the words is of use.
+        fitting = [offer for offer in offers if reading.others or not offer.unused]
+        return replace(reading, others=[*fitting, *reading.others])
     if reading is None or not reading.intent or (reading.sense is Sense.REMARK and whole.is_sure):
         return reading
     if not whole.is_staff or whole.probability_of(QUESTION) >= OFFERED_MIN:

@@ -72,11 +72,18 @@ async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person
     for probability, comes_back in (0.8, False), (0.99, True):
         await say("excuse", "excuse [students: Amara] from [assignment: hw2]")
         await staff.say("/cancel")
-        assert ("Excuse Amara" in await say({"correction": probability}, "[assignment: hw3] then")) == comes_back
+        assert (
+            "Excuse Amara" in await say({"correction": probability}, "[assignment: hw3] then")
+        ) == comes_back
 
 
 async def test_places_in_a_list(staff: Person, say: Say) -> None:
-    places = {"first two": "Amara Bilal", "last 2": "Bilal Carmen", "second one": "Bilal", "last one": "Carmen"}
+    places = {
+        "first two": "Amara Bilal",
+        "last 2": "Bilal Carmen",
+        "second one": "Bilal",
+        "last one": "Carmen",
+    }
     for words, meant in places.items():
         top = await say("students", "the [sort=highest: top] [sort.count: three] on [assignment: hw1]")
         assert "the highest first · the first 3" in top
@@ -152,13 +159,21 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
         ("sections", "which lab is [search: Amara] in", "no section"),
         ("change_settings.quiet_hours", "nothing after [quiet.from: 9pm]", "21:00-07:00"),
         ("change_settings.digest", "a digest at [digest: 7] each [digest: evening]", "19:00"),
-        ("changeassignment.due", "[assignment: hw3] [due.direction=earlier: forward] to [due: Monday]", "16 Nov"),
+        (
+            "changeassignment.due",
+            "[assignment: hw3] [due.direction=earlier: forward] to [due: Monday]",
+            "16 Nov",
+        ),
         ("approve", "let [request=that: them] [request=all: all] in", "wait"),
         ("none", "don't release the essay yet", "nothing has changed"),
         ("release", "release [item.assignment: hw3]", "has no draft grades"),
         ("change_section", "add [add: Zed Young] to [section: Red]", "Nobody in the course"),
         ("change_week", "call [week: week 6 Second] [title: thoughts]", "Title: Second thoughts"),
-        ("answer", "answer [question.student: Emeka]: [text: Yes, both.]", "I did not use these words: “Emeka"),
+        (
+            "answer",
+            "answer [question.student: Emeka]: [text: Yes, both.]",
+            "I did not use these words: “Emeka",
+        ),
         ("changeassignment.due", "move [assignment: hw2] to [due: November 20]", "20 Nov 2026 18:00"),
         (
             {"changeassignment.due": 0.6, "extend": 0.4},

@@ -8,7 +8,7 @@ from typing import Literal, TypedDict
 
 from bot import arguments
 from bot.arguments import people, student_lists
-from bot.arguments.assignment_rules import due_question, refusal
+from bot.arguments.assignment_rules import refusal
 from bot.arguments.people import student_name
 from bot.chat import Chat
 from bot.client import Access, Assignment, Extension, LmsError
@@ -21,7 +21,15 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
-from bot.commands.assignments.extension_words import HAND_IN, USUAL, ExtendArgs, due_arg, new_due, not_late, only_extended
+from bot.commands.assignments.extension_words import (
+    HAND_IN,
+    USUAL,
+    ExtendArgs,
+    due_arg,
+    new_due,
+    not_late,
+    only_extended,
+)
 from bot.commands.assignments.list_extensions import extend_for_list, preview_for_list
 from bot.commands.assignments.section_dates import (
     answers_warning,
@@ -32,7 +40,7 @@ from bot.commands.assignments.section_dates import (
 )
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part
-from bot.core.dates import continues_date, date_arg
+from bot.core.dates import continues_date
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.inputs import Input, Kind
@@ -107,7 +115,9 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
     active = await active_extensions(chat, assignment)
     earlier = active.get(chosen)
     if values["due"] == USUAL and not earlier:
-        raise BadValue(_("{student} has no extension for {assignment}.", student=student, assignment=assignment.label))
+        raise BadValue(
+            _("{student} has no extension for {assignment}.", student=student, assignment=assignment.label)
+        )
     if values["due"] == HAND_IN and due <= (await chat.lms.assignment_for(assignment.id, chosen)).due:
         raise await not_late(chat, chosen, assignment.label)
     team = await _with_team(chat, assignment.id, chosen, student)

@@ -109,9 +109,7 @@ async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
         own = next(iter(await chat.lms.progress()), None)
         lines = [*missing_work(own), *total_details(own)] if own else []
         return card(_("You have no grades yet."), *lines, buttons=[menu_button("submissions")])
-    if own_selection.typed_options(values):
-        return _selected_grades(chat, own_selection.with_scores(newest.values()), values)
-    return await _grade_list(chat, newest.values(), values["page"], values["search"])
+    return await _grade_list(chat, newest.values(), values)
 
 
 def _selected_grades(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
@@ -137,8 +135,11 @@ async def require_grade(chat: Chat, grades: Mapping[str, Grade], assignment_id: 
     return grades[assignment_id]
 
 
-async def _grade_list(chat: Chat, grades: Iterable[Grade], page: int | None, words: str | None) -> Reply:
+async def _grade_list(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
     """A list with pages begins with the newest assignment, so that a new grade is not on the last one."""
+    if own_selection.typed_options(values):
+        return _selected_grades(chat, own_selection.with_scores(grades), values)
+    page, words = values["page"], values["search"]
     found = [each for each in grades if not words or fit(words, each.assignment_title)]
     found.sort(key=lambda grade: arguments.number_of(grade.assignment_id), reverse=len(found) > PAGE_ITEMS)
     shown = paginate(found, page, "grades", *searched(words))

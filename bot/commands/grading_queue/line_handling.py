@@ -7,9 +7,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.arguments.people import student_names
-from bot.core.errors import unless_failed
-from bot.core.understanding import Sense
-from protos.shared.words import folded, split
 from bot.chat import Chat
 from bot.client import Comment, GivenGrade, LmsError, PiecePart
 from bot.commands.grading_queue import marking, regrading, saving, unapplied_lines
@@ -30,13 +27,16 @@ from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
 from bot.core.command import BadValue, MayBeAnswer
 from bot.core.effects import CONSENT, EffectsChanged
+from bot.core.errors import unless_failed
 from bot.core.grader_words import asks_to_go_back, is_for_bot
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.prompts import may_be_unseen
 from bot.core.richtext import plain
+from bot.core.understanding import Sense
 from bot.replies import card
 from bot.replies.mark_lines import amounts
+from protos.shared.words import folded, split
 
 _SKIP_WORDS = words_in_all_languages(N_("skip"))
 _STOP_WORDS = words_in_all_languages(N_("stop quit")) | words_in_all_languages(

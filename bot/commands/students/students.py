@@ -9,7 +9,15 @@ from urllib.parse import parse_qsl, urlencode
 from bot.arguments.further_rows import ALSO, further_rows
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
-from bot.arguments.selection import CONDITIONS, Chosen, Conditions, meeting_all, parsed_conditions, selection_of, typed_conditions
+from bot.arguments.selection import (
+    CONDITIONS,
+    Chosen,
+    Conditions,
+    meeting_all,
+    parsed_conditions,
+    selection_of,
+    typed_conditions,
+)
 from bot.chat import Chat
 from bot.client import Selection, StudentList, StudentRow
 from bot.commands.students import router

@@ -21,6 +21,7 @@ from bot.understanding.values.number_words import in_figures, read_period
 from bot.understanding.values.slot import Slot
 
 _DAY = timedelta(days=1)
+_NIGHT = "22:00-07:00"
 
 
 def _today(slot: Slot) -> date:
@@ -156,7 +157,10 @@ async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
     if said.keeps_time and said.day in {"next week", "nächste woche"}:
         weekday = day_of(on_card or stored or now, calendar).weekday()
         said = replace(said, day=str(today + (7 - today.weekday() + weekday) * _DAY))
-    at = _time_of(slot, said, on_card or ((stored or anchor) if said.keeps_time else None))
+    kept = on_card or ((stored or anchor) if said.keeps_time else None)
+    if not kept and slot.job.command.present and not said.time and said.day not in {"today", "heute"}:
+        kept = await _stored(slot)  # a date that is moved to another day
+    at = _time_of(slot, said, kept)
     # "The 20th" is the one that is nearest to the present date.
     day = said.plain_day(today, back=False, start=max(today, day_of(on_card or start, calendar) - 14 * _DAY))
     if not day and slot.earlier and not on_card:
@@ -220,12 +224,12 @@ def _on_clock(typed: str) -> str:
 
 
 async def read_time_of_day(slot: Slot) -> list[str]:
-    return [_on_clock(slot.one())]
+    return [_on_clock(" ".join(dict.fromkeys(slot.words(""))))]
 
 
 async def read_hours(slot: Slot) -> list[str]:
     """An end that is not said stays as it is. "From 10 to 7" begins in the evening."""
-    begin, _dash, end = (slot.one() or await slot.current()).partition("-")
+    begin, _dash, end = (slot.one() or await slot.current() or _NIGHT).partition("-")
     first, last = in_figures(slot.one("from")), slot.one("until") or end
     at, until = read_time(first), read_time(last)
     if at and re.fullmatch(r"[1-9]\d?(?::\d\d)?", first) and (until or time()) <= at < time(13):

@@ -37,6 +37,7 @@ _ROW = re.compile(
 )
 _MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
+_NUMBERED = re.compile(r"(\w+ \d+):? ")
 _QUOTES = '"“”„'
 
 
@@ -47,7 +48,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     if len(found) > SPANS_MAX:
         return found
     found = _joined(probe, _with_rows(probe, found))
-    found = _with_whole_texts(probe, found)
+    found = _with_whole_texts(probe, _with_short_weeks(probe, found))
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
         found[at] = _shrunk(probe, _grown(probe, span, found))
@@ -142,6 +143,18 @@ def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
         return spans
     kept = (span for span in spans if not text.end <= span.start < rest.end())
     return [replace(span, end=rest.end()) if span == text else span for span in kept]
+
+
+def _with_short_weeks(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    """A week ends with its number if a text follows at once: "call week 6 Second derivatives"."""
+    found, text = list(spans), probe.source.text
+    for at, (week, title) in enumerate(pairwise(spans)):
+        are_neighbours = not text[week.end : title.start].strip()
+        if are_neighbours and probe.sort(week) is Sort.WEEK and probe.sort(title) is Sort.TEXT:
+            numbered = _NUMBERED.match(text, week.start, week.end)
+            if numbered:
+                found[at : at + 2] = replace(week, end=numbered.end(1)), replace(title, start=numbered.end())
+    return found
 
 
 def _is_in_title(probe: Probe, span: Span) -> bool:

@@ -15,7 +15,12 @@ from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
 from bot.understanding.values.edges import with_fitted_edges
-from bot.understanding.values.implied import add_latest_work, commented_assignment, named_assignment, shown_assignment
+from bot.understanding.values.implied import (
+    add_latest_work,
+    commented_assignment,
+    named_assignment,
+    shown_assignment,
+)
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.people import keep_in_one_list, keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of

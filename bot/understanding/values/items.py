@@ -261,7 +261,8 @@ async def _referred(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]
     if span.fixed == "that":
         works = [each for each in shown if each.startswith("S")]
         shown = works if len(works) == 1 else [each for each in shown if each not in works] or works
-        return earlier or shown or (ids if kinds else await _default(slot))
+        is_the_only = len(ids) == 1 and slot.arg.required
+        return earlier or shown or (ids if kinds or is_the_only else await _default(slot))
     if span.fixed == "other":
         rest = [each for each in ids if each not in (earlier or shown[:1])]
         return [each for each in rest if each in shown] or rest

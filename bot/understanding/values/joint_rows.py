@@ -38,7 +38,9 @@ def clauses_by_assignment(job: Job, spans: Sequence[Span]) -> list[list[Span]]:
     free, conditions = job.source.free_text(spans), [span for span in spans if span.arg in ABOUT_WORK]
     borders = [0]
     for first, second in pairwise(named):
-        links = [link.start() for each in (_AND, _OR) for link in each.finditer(free, first.end, second.start)]
+        links = [
+            link.start() for each in (_AND, _OR) for link in each.finditer(free, first.end, second.start)
+        ]
         has_conditions = any(first.end <= span.start < second.start for span in conditions)
         is_negated = any(word.text in NEGATIONS for word in split(free[first.end : second.start]))
         if not has_conditions and (is_negated or not links):
@@ -49,9 +51,7 @@ def clauses_by_assignment(job: Job, spans: Sequence[Span]) -> list[list[Span]]:
         for start, end in pairwise([*borders, len(free)])
     ]
     common = [span for span in spans if span.tag != "assignment" and span not in conditions]
-    return [
-        [span, *next(filter(None, (*own[at::-1], *own)), ()), *common] for at, span in enumerate(named)
-    ]
+    return [[span, *next(filter(None, (*own[at::-1], *own)), ()), *common] for at, span in enumerate(named)]
 
 
 def _refuse(job: Job) -> None:

@@ -114,14 +114,23 @@ def read_score(words: str) -> str:
 
 
 def read_position(words: str, count: int) -> int | None:
-    """Returns the index of "the second", "top" or "the last" in a list of this length."""
+    places = read_positions(words, count)
+    return places[0] if len(places) == 1 else None
+
+
+def read_positions(words: str, count: int) -> range:
+    """Returns the indexes of "the second", "the last" or "the first three" in a list of this length."""
     said, place = set(folded(words).split()), read_number(re.sub(r"(?<!number) one$", "", words))
     from_end = any(word.startswith(("last", "bottom", "final", "letzt", "unterst")) for word in said)
     if place is None and (from_end or any(word.startswith(("top", "oberst")) for word in said)):
         place = Decimal(1)
     if place is None or not 1 <= place <= count:
-        return None
-    return count - int(place) if from_end else int(place) - 1
+        return range(0)
+    from_start = any(word.startswith(("first", "top", "erst", "oberst")) for word in said)
+    places = range(count - int(place), count) if from_end else range(int(place))
+    if (from_start or from_end) and any(map(str.isdecimal, in_figures(words).split())):
+        return places
+    return places[:1] if from_end else places[-1:]
 
 
 def read_percent(words: str) -> Decimal | None:
