@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple, TypedDict, cast
 
@@ -11,7 +11,7 @@ from bot.arguments import people
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
-from bot.client import BehindLimits, Bounds, CellState, Selection
+from bot.client import BehindLimits, Bounds, CellState, Selection, StudentList
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Option
 from bot.core.errors import BadArgument, ignoring
@@ -280,6 +280,17 @@ async def selection_of(chat: Chat, values: Conditions) -> Chosen:
     return chosen
 
 
+async def meeting_all(chat: Chat, selections: Sequence[Chosen]) -> StudentList:
+    """The students who are in every selection, with the order and the figures of the first."""
+    found, *others = [await chat.lms.select_students(each.selection) for each in selections]
+    if not others:
+        return found
+    common = set.intersection(*({row.username for row in each.rows} for each in (found, *others)))
+    if not common:
+        return replace(found, rows=(), average_total=None, average_score=None)
+    return await chat.lms.select_students(replace(selections[0].selection, usernames=tuple(sorted(common))))
+
+
 async def _add_work(chat: Chat, chosen: Chosen, values: Conditions) -> None:
     if assignment_id := values["assignment"]:
         chosen.add("assignment", await _assignment_label(chat, assignment_id), assignment_id=assignment_id)
@@ -325,15 +336,18 @@ def _add_scores(chosen: Chosen, values: Conditions) -> None:
     ):
         if limit is None:
             continue
-        in_percent = _compared(side, exact_percent(limit.hundredths))
-        if not is_score:
-            measure, words = "total", _("total {percent}", percent=in_percent)
-        elif limit.is_percent:
-            measure, words = "score_percent", _("score {limit}", limit=in_percent)
+        if is_score:
+            measure, words = "score_percent" if limit.is_percent else "score", score_condition(side, limit)
         else:
-            in_points = _compared(side, phrases.format_points(limit.hundredths))
-            measure, words = "score", _("points {limit}", limit=in_points)
+            in_percent = _compared(side, exact_percent(limit.hundredths))
+            measure, words = "total", _("total {percent}", percent=in_percent)
         chosen.bound(option, words, measure, side, limit.hundredths)
+
+
+def score_condition(side: str, limit: Limit) -> str:
+    if limit.is_percent:
+        return _("score {limit}", limit=_compared(side, exact_percent(limit.hundredths)))
+    return _("points {limit}", limit=_compared(side, phrases.format_points(limit.hundredths)))
 
 
 def _compared(side: str, limit: str) -> str:
