@@ -172,7 +172,7 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
         (
             "answer",
             "answer [question.student: Emeka]: [text: Yes, both.]",
-            "I did not use these words: “Emeka",
+            "Which question?",
         ),
         ("changeassignment.due", "move [assignment: hw2] to [due: November 20]", "20 Nov 2026 18:00"),
         (
@@ -188,7 +188,7 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
 
 async def test_the_cards_of_a_poll(staff: Person, say: Say) -> None:
     card = await say("poll", "poll: [question: Is it safe?] [choices: always] / [choices: never]")
-    assert card.index("Is it safe?") < card.index("Choices: always")
+    assert card.index("Is it safe?") < card.index("always")
     await staff.say("yes")
     assert "Close the poll? Is it safe?" in " ".join((await say("run_poll", "[step=close: end] it")).split())
 
@@ -230,7 +230,8 @@ async def test_an_extension_is_taken_back(staff: Person, say: Say) -> None:
 async def test_late_work_is_excused(course: Course, staff: Person) -> None:
     await _do(await course.sign_in("emeka"), "/submit A1 My solution.")
     assert _named(await staff.say("/students assignment=A1 state=late")) == "Emeka"
-    await _do(staff, "/extend A1 emeka handin")
+    assert "3 Nov 2026 12:01" in await staff.say("/extend A1 emeka handin")
+    assert "has until" in await staff.say("yes")
     assert not _named(await staff.say("/students assignment=A1 state=late"))
     for student in "emeka", "amara":
         assert "has not handed in" in await staff.say(f"/extend A1 {student} handin")

@@ -200,7 +200,7 @@ async def test_a_card_says_what_its_values_do(staff: Person) -> None:
         ),
         (
             ("takeattendance", "[present: bilal] came to [section=all: class]"),
-            "Take attendance? Who was present: Bilal",
+            "Take attendance? Present: Bilal",
         ),
     ):
         assert (await say(staff, request)).startswith(beginning)

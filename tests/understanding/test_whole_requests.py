@@ -320,8 +320,7 @@ async def test_each_of_two_students_gets_the_extension(course: Course) -> None:
     assert "for 2 students" in card
     assert all(part in card for part in ("Amara Diallo", "Bilal Hussain", "12 Nov 2026 18:00"))
     await staff.press("Confirm")
-    assert "To take an extension back" in await staff.say("take back Amara's extension for hw2")
-    await staff.say('/extend A2 amara "10 nov 18:00"')
+    assert "Take back the extension" in await staff.say("take back Amara's extension for hw2")
     assert "10 Nov" in await staff.press("Confirm")
     assert not staff.replies[-1].refused
 

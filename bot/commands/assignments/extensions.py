@@ -133,7 +133,7 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
     else:
         question = _("Extend {assignment} for {student}?", **subject)
     return card(
-        f"{question} {new_date_line(chat, values['due'])}",
+        f"{question} {new_date_line(chat, due)}",
         _("Due date for everyone else: {when}", when=everybodys),
         *([_("They are a team, so the extension applies to all of them.")] if len(names) > 1 else []),
         *(

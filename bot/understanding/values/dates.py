@@ -158,8 +158,10 @@ async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
         weekday = day_of(on_card or stored or now, calendar).weekday()
         said = replace(said, day=str(today + (7 - today.weekday() + weekday) * _DAY))
     kept = on_card or ((stored or anchor) if said.keeps_time else None)
-    if not kept and slot.job.command.present and not said.time and said.day not in {"today", "heute"}:
-        kept = await _stored(slot)  # a date that is moved to another day
+    is_only_day = not (said.time or said.part_of_day or "end" in said.day)  # "the end of May" is at night
+    if not kept and slot.job.command.present and is_only_day and said.day not in {"today", "heute"}:
+        is_clear = _moment(slot, said.plain_day(today, back=False))
+        kept = await _stored(slot) if is_clear else None  # it only moves to another day
     at = _time_of(slot, said, kept)
     # "The 20th" is the one that is nearest to the present date.
     day = said.plain_day(today, back=False, start=max(today, day_of(on_card or start, calendar) - 14 * _DAY))
