@@ -223,6 +223,8 @@ class Dialog:
     batch: Batch | None = None
     remark: str = ""
     """Of a row: what it overwrites. The common card says that instead of a question."""
+    periods: dict[str, str] = field(default_factory=dict)
+    """By argument, the words that become its date once the item is known: "later two more days"."""
 
     @property
     def all_words(self) -> list[str]:

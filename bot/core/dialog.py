@@ -14,9 +14,10 @@ from typing import Any
 from bot.core.chat_state import Batch, Dialog, TextPart
 from bot.core.command import AMENDMENTS, CHANGE, PREPARED, SENT_AT, Arg, BadValue, ButtonOption, Command
 from bot.core.i18n import ngettext
+from bot.core.inputs import Kind
 from bot.core.messages import FileRef, Incoming
 from bot.core.naming import NameQuestion
-from bot.core.understanding import Reading
+from bot.core.understanding import PERIOD, Reading
 
 LIFETIME_SECONDS = 600.0
 INVALID_ANSWERS_MAX = 3
@@ -215,6 +216,8 @@ def _input_parts(dialog: Dialog) -> set[str]:
 def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: str = "") -> Dialog:
     """Set an argument; a secret is stored in `secrets`. `message` is the user's message with the value, if
     there is one. Raises BadValue."""
+    if dialog.intent and arg.kind is Kind.DATE and word.startswith(PERIOD):
+        return replace(dialog, periods={**dialog.periods, arg.name: word.removeprefix(PERIOD)})
     value = arg.parse(word)
     if arg.secret:
         secrets[arg.name] = word
@@ -344,6 +347,12 @@ def _too_many_files(files_max: int, left_out: Sequence[str]) -> str:
         files_max,
         names=", ".join(left_out),
     )
+
+
+def has_targets(command: Command, dialog: Dialog) -> bool:
+    """Whether it is known what the command acts on, and for whom."""
+    targets = (*command.args[:1], *(arg for arg in command.args if arg.people and arg.required))
+    return not dialog.unclear and all(arg.name in dialog.words for arg in targets)
 
 
 def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> Arg | None:

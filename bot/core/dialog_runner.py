@@ -366,12 +366,18 @@ class DialogRunner:
     async def _without_rejected(
         self, command: Command, dialog: Dialog, given: Sequence[Arg], error: AnyText, arg: Arg | None
     ) -> tuple[Dialog, AnyText, Arg | None]:
-        """Returns also the first error and its argument."""
+        """Returns also the first error and its argument. With valid targets, periods become dates."""
         for filled in given:
+            if filled.name in dialog.periods and filled.name not in dialog.words:
+                continue
             if rejection := await self._check(command, dialog, filled):
                 self.forms.reject(filled, dialog.words.get(filled.name), rejection)
                 dialog = steps.without_rejected(dialog, filled)
                 error, arg = (error, arg) if arg is not None else (rejection, filled)
+        if dialog.periods and self._registry.understanding and steps.has_targets(command, dialog):
+            dated = await self._registry.understanding.with_dates(self._conversation, dialog)
+            dates = [each for each in command.args if each.name in dated.words.keys() - dialog.words.keys()]
+            return await self._without_rejected(command, dated, dates, error, arg)
         return dialog, error, arg
 
     async def _check(self, command: Command, dialog: Dialog, arg: Arg) -> str:

@@ -13,6 +13,9 @@ from bot.core.messages import Reply
 if TYPE_CHECKING:
     from bot.core.running_chat import Conversation
 
+PERIOD = "period:"
+"""A reading's word for a date begins so if the rest is for `Dialog.periods`."""
+
 
 class Sense(Enum):
     COMMAND = auto()
@@ -145,6 +148,10 @@ class Understanding(Protocol):
 
     async def card(self, conversation: Conversation[Any], dialog: Dialog) -> Reply | None:
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
+        ...
+
+    async def with_dates(self, conversation: Conversation[Any], dialog: Dialog) -> Dialog:
+        """Replaces `Dialog.periods` with dates."""
         ...
 
     def wanted_arg(self, dialog: Dialog) -> str:

@@ -28,6 +28,9 @@ class LazyReader:
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         return await (await self._loaded()).card(conversation, dialog)
 
+    async def with_dates(self, conversation: Chat, dialog: Dialog) -> Dialog:
+        return await (await self._loaded()).with_dates(conversation, dialog)
+
     def wanted_arg(self, dialog: Dialog) -> str:
         intent = intents().get(dialog.intent)
         groups = intent.asks if intent else ()

@@ -19,7 +19,7 @@ from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
 from bot.understanding.safeguards import safe_spans, with_exceptions
 from bot.understanding.tagger.model import Tagged
-from bot.understanding.tags import Span
+from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.unused import WordCheck, quoted
 from bot.understanding.values import Source, fill
 from bot.understanding.values.names import items_like
@@ -124,7 +124,8 @@ class Message:
             return reading if guess.is_staff else self._without_unknown_work(command, reading)
         if filled.not_excluded:
             return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
-        if guess.is_staff and not _has_audience(command, reading):
+        is_everybody_else = not self.known_words and _names_only_exceptions(command, spans)
+        if guess.is_staff and (is_everybody_else or not _has_audience(command, reading)):
             audience = [check.place_of(span, spans) for span in lost if _limits_audience(command, span)]
             asked = [check.place_of(span, spans) for span in lost if _is_asked_for(command, reading, span)]
             names = (place for place in places if place not in asked and check.names_people(place))
@@ -171,6 +172,11 @@ def _has_audience(command: Command, reading: Reading) -> bool:
     """Whether the command has the people whom it concerns, or will ask for them."""
     asked = {name for group in intents()[reading.intent].asks for name in group}
     return any(arg.people and (arg.required or arg.name in {*asked, *reading.words}) for arg in command.args)
+
+
+def _names_only_exceptions(command: Command, spans: Sequence[Span]) -> bool:
+    has_exception = any(span.arg == EXCEPT for span in spans)
+    return has_exception and not any(_limits_audience(command, span) for span in spans)
 
 
 def _is_asked_for(command: Command, reading: Reading, span: Span) -> bool:

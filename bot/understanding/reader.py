@@ -17,7 +17,7 @@ from bot.core.meanings import Sort
 from bot.core.messages import Reply, Role
 from bot.core.stated_passwords import states_password
 from bot.core.understanding import Reading, Sense
-from bot.understanding import cards
+from bot.understanding import cards, periods
 from bot.understanding.chains import chained
 from bot.understanding.corrections import command_before, correction_of
 from bot.understanding.course import read_course
@@ -93,6 +93,9 @@ class Reader:
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:
         return await cards.card_for(chat, dialog)
+
+    async def with_dates(self, chat: Chat, dialog: Dialog) -> Dialog:
+        return await periods.with_dates(chat, dialog)
 
     async def _tag(self, chat: Chat, line: str, situation: Situation) -> Tagged:
         """The core reads a correction once for each row of a card. A `Chat` lasts for one message."""

@@ -42,6 +42,9 @@ _DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_o
     "yesterday gestern later spaeter"
 )
 _COMPARISONS = words_of("compare compared comparison versus vs vergleich vergleiche verglichen")
+_BEFORE_LIMIT = words_of("than least most over under exactly als mindestens hoechstens genau")
+_SMALL_COUNTS = words_of("one once twice zero ein eine einen einer einem einmal zweimal")
+"""They are numbers only in a limit: "more than one", but not "the other one" or "at once"."""
 _LINKS = words_of("and then also plus und dann danach ausserdem")
 _ORDERS = words_of("tell let send notify inform remind email announce sag schreib schick informiere erinnere")
 _LEADS_TO_TEXT = words_of("that dass")
@@ -132,6 +135,8 @@ class WordCheck:
                     phrase = {each.text for each in run[1:3]}
                 if not (is_interjection or self._is_negation_used(run[at:], phrase, following)):
                     return word
+            elif word.text in _SMALL_COUNTS and before.text in _BEFORE_LIMIT:
+                return run[max(at - 2, 0)]
             elif word.text in _UNITS:
                 if at and not self._implies({word.text}, phrase):
                     return before

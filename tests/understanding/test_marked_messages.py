@@ -77,6 +77,56 @@ async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person
         ) == comes_back
 
 
+@pytest.mark.parametrize(
+    ("intent", "marked"),
+    [
+        ("extend", "give [student: Bilal] [due: two more days]"),
+        ("extend", "give [student: Bilal] and [student: Carmen] [due: a week], [due: at 5pm]"),
+        ("extend", "give [student: Bilal] [due: two days] and [student: Carmen] [due: three days]"),
+        ("editassignment.due", "make the deadline [due: an hour] [due.direction=earlier: earlier]"),
+    ],
+)
+async def test_a_period_waits_for_its_assignment(course: Course, say: Say, intent: str, marked: str) -> None:
+    at_once = await say(intent, f"for [assignment: hw2] {marked}")
+    for is_typed in True, False:
+        other = await course.sign_in("okonkwo")
+        assert "Which assignment" in await say(intent, marked, other)
+        reply = await (say("correction", "[assignment: hw2]", other) if is_typed else other.press("A2"))
+        assert other.state.dialog
+        assert not other.state.dialog.asking
+        assert reply == at_once
+
+
+async def test_a_limit_of_one_without_a_tag_is_shown(say: Say) -> None:
+    for limit in "more than one lecture", "at least once":
+        assert f"“{limit}”" in await say("students", f"Has anyone missed {limit}?")
+
+
+async def test_days_in_two_spans(say: Say) -> None:
+    for first, second in ("on", "friday"), ("by", "friday"), ("next", "week"):
+        whole = await say("assignments", f"what is due [when: {first} {second}]")
+        assert await say("assignments", f"what is due [when: {first}] [when: {second}]") == whole
+
+
+async def test_a_day_in_the_reason_of_a_correction_is_only_shown(say: Say) -> None:
+    await say("extend", "give [student: Bilal] [due: two more days] for [assignment: hw2]")
+    for day in "Wednesdays", "Wednesday":
+        reply = await say("correction", f"make it [due: Thursday], he works [due: {day}]")
+        assert "Thu" in reply.splitlines()[0]
+        assert f"I did not use these words: “{day}”" in reply
+
+
+async def test_an_unread_name_or_pronoun_does_not_silently_become_the_class(say: Say) -> None:
+    reply = await say("extend", "give Bilal [due: a week] for [assignment: hw2], not [except: Amara]")
+    assert "more people than you mean" in reply
+    reply = await say(
+        "message",
+        "tell those of [students=that: these three] [students.state=submitted: who handed in] "
+        "[students.assignment: hw1]: [text: Good]",
+    )
+    assert "“these three”" in reply
+
+
 async def test_places_in_a_list(staff: Person, say: Say) -> None:
     places = {
         "first two": "Amara Bilal",

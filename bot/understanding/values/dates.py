@@ -14,6 +14,7 @@ from bot.arguments.days import BY, day_of
 from bot.client import Assignment
 from bot.core.command import BadValue
 from bot.core.inputs import Kind
+from bot.core.understanding import PERIOD
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
@@ -90,13 +91,18 @@ async def read_date(slot: Slot) -> list[str]:
         if len(periods) > 1 or (period := read_period(periods[0])) is None:
             return slot.give_up()
         start = now if is_past else await _start_of_period(slot, is_earlier=is_earlier)
+        if start is None and _awaits_item(slot):
+            return [f"{PERIOD}{'earlier' if is_earlier else 'later'} {' '.join(said)}"]
         moved = _moved(slot, start, -period if is_past or is_earlier else period)
         if not (moved and (loose.time or loose.part_of_day)):
             return moved
         loose = replace(loose, day=moved[0].split()[0])
-    if is_past:
-        return [_past(slot, loose)]
-    return [await _coming(slot, loose, is_earlier=is_earlier)]
+    return [_past(slot, loose) if is_past else await _coming(slot, loose, is_earlier=is_earlier)]
+
+
+def _awaits_item(slot: Slot) -> bool:
+    item = slot.job.command.args[0]
+    return slot.arg.kind is Kind.DATE and item.required and not item.takes(slot.subject)
 
 
 async def _implied(slot: Slot, *, is_past: bool) -> list[str]:

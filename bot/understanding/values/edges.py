@@ -17,6 +17,7 @@ from bot.core.meanings import Sort
 from bot.understanding.tags import EXCEPT, UNUSED, Span
 from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.conditions import with_comparison
+from bot.understanding.values.loose_dates import LooseDate, read_stretch
 from bot.understanding.values.names import without_possessive
 from bot.understanding.values.number_words import NUMBER, POINTS
 from bot.understanding.values.probes import NAMES, SCORES, Probe
@@ -117,6 +118,11 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return gap in {"", ":", "-"}
     if sort is Sort.LIST:  # "sand, silt loam or clay", but not "red green or blue"
         return not gap and any(re.search(r"[^\w ]", each) for each in _gaps(probe, first.tag, spans))
+    if sort is Sort.DAYS:  # "on Friday", but not "today tomorrow"
+        one, other, both = (LooseDate.of(probe.source.typed(span)) for span in (first, second, whole))
+        today = probe.source.chat.calendar.now().date()
+        is_one_value = both.is_valid(today) or read_stretch(both.day, today)
+        return not gap and bool(is_one_value or not (one.day and other.day))
     if sort not in NAMES:
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:

@@ -106,6 +106,7 @@ async def read_people(slot: Slot) -> list[str]:
     named = [_named(slot, span) for span in spans]
     found = [username for usernames in named for username in usernames]
     if conditions:
+        slot.give_up(span for span, usernames in zip(spans, named, strict=True) if not usernames)
         selected = await _selected(slot, conditions)
         # "Those of them who are late" are fewer, but "Ada and all who are late" are more.
         is_among = bool(found) and all(

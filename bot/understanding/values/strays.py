@@ -72,4 +72,13 @@ def _gives_way(probe: Probe, span: Span, other: Span) -> bool:
         )
     if sort is Sort.DATE and not (LooseDate.of(typed).day and LooseDate.of(probe.source.typed(other)).day):
         return False  # a day and its time
+    if sort is Sort.DATE and (_is_in_reason(probe, span, other) or _is_in_reason(probe, other, span)):
+        return own != real and other.start < span.start
     return own != real and other.probability >= span.probability + LIKELIER_BY
+
+
+def _is_in_reason(probe: Probe, later: Span, first: Span) -> bool:
+    """Whether a correction goes on with a clause of its own: "make it Thursday, he works Wednesdays"."""
+    _rest, _comma, clause = probe.source.text[first.end : later.start].partition(",")
+    is_clause = len(clause.split()) > 1 and "," not in clause
+    return bool(probe.source.words and is_clause and probe.values(first))
