@@ -83,7 +83,7 @@ async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person
         ("extend", "give [student: Bilal] [due: two more days]"),
         ("extend", "give [student: Bilal] and [student: Carmen] [due: a week], [due: at 5pm]"),
         ("extend", "give [student: Bilal] [due: two days] and [student: Carmen] [due: three days]"),
-        ("editassignment.due", "make the deadline [due: an hour] [due.direction=earlier: earlier]"),
+        ("edit", "make the deadline [due: an hour] [due.direction=earlier: earlier]"),
     ],
 )
 async def test_a_period_waits_for_its_assignment(course: Course, say: Say, intent: str, marked: str) -> None:
@@ -91,7 +91,9 @@ async def test_a_period_waits_for_its_assignment(course: Course, say: Say, inten
     for is_typed in True, False:
         other = await course.sign_in("okonkwo")
         assert "Which assignment" in await say(intent, marked, other)
-        reply = await (say("correction", "[assignment: hw2]", other) if is_typed else other.press("A2"))
+        buttons = (each for row in other.replies[-1].buttons for each in row)
+        label = next(each.label for each in buttons if ":A2" in each.data)
+        reply = await (say("correction", "[assignment: hw2]", other) if is_typed else other.press(label))
         assert other.state.dialog
         assert not other.state.dialog.asking
         assert reply == at_once
@@ -108,12 +110,13 @@ async def test_days_in_two_spans(say: Say) -> None:
         assert await say("assignments", f"what is due [when: {first}] [when: {second}]") == whole
 
 
-async def test_a_day_in_the_reason_of_a_correction_is_only_shown(say: Say) -> None:
-    await say("extend", "give [student: Bilal] [due: two more days] for [assignment: hw2]")
+async def test_a_day_in_the_reason_of_a_correction_is_only_shown(staff: Person, say: Say) -> None:
     for day in "Wednesdays", "Wednesday":
+        await say("extend", "give [student: Bilal] [due: three more days] for [assignment: hw2]")
         reply = await say("correction", f"make it [due: Thursday], he works [due: {day}]")
-        assert "Thu" in reply.splitlines()[0]
+        assert "Thu 12 Nov" in reply
         assert f"I did not use these words: “{day}”" in reply
+        await staff.say("/cancel")
 
 
 async def test_an_unread_name_or_pronoun_does_not_silently_become_the_class(say: Say) -> None:

@@ -14,6 +14,7 @@ from random import Random
 import pytest
 
 from bot.client import AssignmentRules, QuizQuestion
+from bot.core.recent import Sight
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from protos.lms_pb2 import Answer
 from tests.seeds import seeds
@@ -61,6 +62,8 @@ async def by_bot(person: Person, message: str) -> str | None:
     """The id that the bot gives to /assignments, empty without one. None if it runs another command."""
     person.course.begun.clear()
     person.course.store.save(person.chat, replace(person.state, dialog=None))
+    # Otherwise "the quiz" is the one in the last reply.
+    person.course.engine.memories.note_reply(person.chat, person.state.token, Sight())
     await person.say(message)
     begun = [each for each in person.course.begun if each.command == "assignments"]
     return begun[0].words.get("assignment", "") if begun else None

@@ -20,7 +20,7 @@ from bot.understanding.values.conditions import with_comparison
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
 from bot.understanding.values.names import without_possessive
 from bot.understanding.values.number_words import NUMBER, POINTS
-from bot.understanding.values.probes import NAMES, SCORES, Probe
+from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe
 from bot.understanding.values.slot import Source
 from bot.understanding.wording import everyday_words, frequent_words, polite_words
 from protos.shared.names_nouns import KINDS
@@ -222,7 +222,7 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     word = r"(?:\d+(?:[.:/]\d+)+\w*|\w[\w'’]*)"
     before = re.compile(rf"(?<![\w.:/])({word}) ?$")
     after = re.compile(rf"{',?' * (sort is Sort.DATE)} ?/?({word}|%)")
-    starts, ends = [span.start], [span.end]
+    starts, ends, earliest = [span.start], [span.end], max(0, span.start - CHARACTERS_MAX)
 
     def may_add(found: re.Match[str]) -> bool:
         """ "Do" and "so" are also German days, and "a" is the beginning of many names."""
@@ -236,7 +236,7 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     for _word in range(1 if sort in NAMES else WORDS_ADDED_MAX):
         if (found := after.match(free, ends[-1])) and may_add(found):
             ends.append(found.end())
-    if (found := before.search(free, 0, span.start)) and may_add(found) and found[1].lower() != "in":
+    if (found := before.search(free, earliest, span.start)) and may_add(found) and found[1].lower() != "in":
         starts.append(found.start())  # "hand it in [two days] later" does not count from now
     return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
 

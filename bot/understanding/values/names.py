@@ -10,7 +10,7 @@ from typing import TypeVar
 from bot.arguments.sections import sections_called
 from bot.core.date_phrases import weekday_of
 from protos.shared.name_search import Fit, called
-from protos.shared.names import Item, Spelling, find_numbered, is_of_kind, name_assignments
+from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
 from protos.shared.person_names import TITLES, people_called, spellings
 from protos.shared.words import is_typo, number, ordinal, split, stem, words_of
@@ -26,6 +26,7 @@ _SECTION_NOUNS = words_of(
 )
 _ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4, "vi": 6, "vii": 7, "viii": 8}
 _COMMON_BEGINNING_MIN = 6
+_QUESTION_CHARACTERS_MAX = 200
 
 
 def without_possessive(typed: str) -> str:
@@ -181,6 +182,14 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         or _abbreviated(words, titles)
         or _having(words, titles, (_shares_part,))
     )
+
+
+def nearest_at_end(text: str, assignments: Sequence[Item]) -> tuple[str, ...]:
+    """The ids for a "next quiz" or "last lab" that ends the text. They depend on the words before it."""
+    text = text[-_QUESTION_CHARACTERS_MAX:]
+    words = split(text)
+    found = find_numbered(text, words, assignments, assignments, _SPELLING)
+    return next((name.ids for name in found if name.form is Form.NEAREST and name.end == len(words)), ())
 
 
 def _by_kind(typed: str, terms: Sequence[str], items: Sequence[Item]) -> list[str]:

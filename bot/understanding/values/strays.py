@@ -7,11 +7,13 @@ from collections.abc import Sequence
 
 from bot.core.meanings import Sort
 from bot.understanding.tags import Span
+from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import NAMES, Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job
 from bot.understanding.wording import frequent_words
+from protos.shared.words import split
 
 LIKELIER_BY = 0.25
 """Of two dates or numbers for one argument, one counts alone if its tag is so much likelier."""
@@ -79,6 +81,9 @@ def _gives_way(probe: Probe, span: Span, other: Span) -> bool:
 
 def _is_in_reason(probe: Probe, later: Span, first: Span) -> bool:
     """Whether a correction goes on with a clause of its own: "make it Thursday, he works Wednesdays"."""
-    _rest, _comma, clause = probe.source.text[first.end : later.start].partition(",")
+    rest, _comma, clause = probe.source.text[first.end : later.start].partition(",")
     is_clause = len(clause.split()) > 1 and "," not in clause
-    return bool(probe.source.words and is_clause and probe.values(first))
+    if not (probe.source.words and is_clause and probe.values(first)):
+        return False
+    own_clause = probe.source.text[: first.start].rpartition(",")[2] + rest  # "not Monday, make it Friday"
+    return all(word.text == "no" or word.text not in {*NEGATIONS, "cant"} for word in split(own_clause))
