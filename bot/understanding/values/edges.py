@@ -51,7 +51,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     found = _with_whole_texts(probe, _with_short_weeks(probe, found))
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
-        found[at] = _shrunk(probe, _grown(probe, span, found))
+        found[at] = _as_one_word(probe, _shrunk(probe, _grown(probe, span, found)))
     return [with_comparison(source.text, span) for span in found]
 
 
@@ -105,9 +105,20 @@ def _joined(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         )
         if may_continue and _are_one(probe, found[-1], span, spans):
             found[-1] = replace(found[-1], end=span.end)
+        elif found and (title := _whole_title(probe, found[-1], span)):
+            found[-1] = title
         else:
             found.append(span)
     return found
+
+
+def _whole_title(probe: Probe, first: Span, second: Span) -> Span | None:
+    """Words in an unknown language look like a person, also within a title."""
+    for person, item in ((first, second), (second, first)):
+        whole = replace(item, start=first.start, end=second.end)
+        if probe.sort(person) is Sort.PEOPLE and _is_in_title(probe, whole) and not probe.values(person):
+            return whole
+    return None
 
 
 def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> bool:
@@ -233,6 +244,17 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     if (found := before.search(free, 0, span.start)) and may_add(found) and found[1].lower() != "in":
         starts.append(found.start())  # "hand it in [two days] later" does not count from now
     return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
+
+
+def _as_one_word(probe: Probe, span: Span) -> Span:
+    """Without a frequent word before a value that cannot have two: "as ada"."""
+    arg, typed = probe.command.arg(span.tag), probe.source.typed(span)
+    if arg is None or probe.sort(span) is not Sort.WORD or arg.takes(typed):
+        return span
+    extra, _space, rest = typed.partition(" ")
+    is_name = rest[:1].isalpha() and arg.takes(rest)
+    may_go = is_name and extra in frequent_words() and extra not in _MEANINGFUL
+    return replace(span, start=span.end - len(rest)) if may_go else span
 
 
 def _shrunk(probe: Probe, span: Span) -> Span:
