@@ -159,7 +159,7 @@ def _label(arg: Arg) -> str:
     return str(arg.label or _LABELS.get(arg.name) or arg.name.capitalize())
 
 
-async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
+async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> Content:
     """The value as people read it. Empty if there was no other choice."""
     word = dialog.words[arg.name]
     if arg.needs_choice and arg.choices:
