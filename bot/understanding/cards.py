@@ -159,7 +159,7 @@ def _label(arg: Arg) -> str:
     return str(arg.label or _LABELS.get(arg.name) or arg.name.capitalize())
 
 
-async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> Content:
+async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
     """The value as people read it. Empty if there was no other choice."""
     word = dialog.words[arg.name]
     if arg.needs_choice and arg.choices:
@@ -173,7 +173,7 @@ async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> Cont
     if arg.people:
         return await _names(chat, word)
     if arg.kind in {Kind.DATE, Kind.DAY} and isinstance(moment := arg.parse(word), datetime):
-        return chat.calendar.day(moment) if arg.kind is Kind.DAY else chat.calendar.absolute(moment)
+        return str(chat.calendar.day(moment)) if arg.kind is Kind.DAY else chat.calendar.absolute(moment)
     return str(dict(arg.declared_input.choices).get(word, word))
 
 
