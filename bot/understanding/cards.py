@@ -173,7 +173,7 @@ async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
     if arg.people:
         return await _names(chat, word)
     if arg.kind in {Kind.DATE, Kind.DAY} and isinstance(moment := arg.parse(word), datetime):
-        return chat.calendar.day(moment) if arg.kind is Kind.DAY else chat.calendar.absolute(moment)
+        return str(chat.calendar.day(moment)) if arg.kind is Kind.DAY else chat.calendar.absolute(moment)
     return str(dict(arg.declared_input.choices).get(word, word))
 
 
