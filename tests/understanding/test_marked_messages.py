@@ -83,7 +83,7 @@ async def test_only_a_sure_correction_brings_a_cancelled_card_back(staff: Person
         ("extend", "give [student: Bilal] [due: two more days]"),
         ("extend", "give [student: Bilal] and [student: Carmen] [due: a week], [due: at 5pm]"),
         ("extend", "give [student: Bilal] [due: two days] and [student: Carmen] [due: three days]"),
-        ("edit", "make the deadline [due: an hour] [due.direction=earlier: earlier]"),
+        ("changeassignment.due", "make the deadline [due: an hour] [due.direction=earlier: earlier]"),
     ],
 )
 async def test_a_period_waits_for_its_assignment(course: Course, say: Say, intent: str, marked: str) -> None:

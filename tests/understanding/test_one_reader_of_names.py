@@ -64,6 +64,7 @@ async def by_bot(person: Person, message: str) -> str | None:
     person.course.store.save(person.chat, replace(person.state, dialog=None))
     # Otherwise "the quiz" is the one in the last reply.
     person.course.engine.memories.note_reply(person.chat, person.state.token, Sight())
+    person.course.engine._opened_ids.pop(person.chat, "")
     await person.say(message)
     begun = [each for each in person.course.begun if each.command == "assignments"]
     return begun[0].words.get("assignment", "") if begun else None

@@ -161,16 +161,16 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
             ids = [] if at is None else [listed[at]]
         case _:
             ids = await _referred(slot, span, found) if span.fixed else _called(slot, span, found)
-            ids = [each for each in _in_doubt(slot, span) if each in texts] or ids
+            ids = [each for each in _nearest(slot, span) if each in texts] or ids
     return ids
 
 
-def _in_doubt(slot: Slot, span: Span) -> Sequence[str]:
-    """The assignments that the tutor names for "when is the last quiz?", if those are several."""
+def _nearest(slot: Slot, span: Span) -> Sequence[str]:
+    """What the tutor names for "when is the last quiz?". Other lists take only its doubt."""
     if not slot.job.command.aside or span.fixed not in {"", "latest", "next"}:
         return ()
     ids = names.nearest_at_end(slot.job.source.text[: span.end], assignment_items(slot.job.source))
-    return ids if len(ids) > 1 else ()
+    return ids if len(ids) > 1 or slot.job.command.name == "assignments" else ()
 
 
 def _with_noun(slot: Slot, span: Span) -> str:
