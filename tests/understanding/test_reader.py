@@ -77,8 +77,8 @@ async def staff(course: Course) -> Person:
 async def test_what_has_no_tag_is_shown_unless_the_intent_implies_it(staff: Person) -> None:
     expected = {
         ("release", "release [item.assignment: hw1] on friday"): "friday",
-        ("release", "release [item.assignment: hw1] and hw2"): "hw2",
-        ("release", "release [item.assignment: hw1] and five logs"): "five logs",
+        ("release", "release [item.assignment: hw1] and hw2"): "and hw2",
+        ("release", "release [item.assignment: hw1] and five logs"): "and five logs",
         ("release", "release [item.assignment: hw1] next week"): "next week",
         ("release", "never release [item.assignment: hw1]"): "never release",
         ("release", "release [item.assignment: hw1] [unused: in silence]"): "in silence",
