@@ -28,14 +28,22 @@ class ExtendArgs(TypedDict):
 
 
 def due_arg(calendar: Calendar) -> Arg:
+    def parse(word: str) -> datetime | str:
+        return word.lower() if word.lower() in {USUAL, HAND_IN} else calendar.parse_any(word)
+
     return replace(
         date_arg(calendar, "due", due_question(calendar), label=N_("New due date")),
-        parse=lambda word: word.lower() if word.lower() in {USUAL, HAND_IN} else calendar.parse_any(word),
+        parse=parse,
         canonical=lambda due: due if isinstance(due, str) else calendar.canonical(due),
     )
 
 
-async def only_extended(chat: Chat, values: ExtendArgs) -> str | None:
+class GivenSoFar(TypedDict):
+    student: str | None
+    due: datetime | str | None
+
+
+async def only_extended(chat: Chat, values: GivenSoFar) -> str | None:
     """The only assignment of the course, or the only one with an extension to take back."""
     if values["due"] != USUAL or not values["student"]:
         return await only_choice(assignment_choices)(chat, values)
