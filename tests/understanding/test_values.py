@@ -177,7 +177,7 @@ DATES = [
     Case(
         "changeassignment", "[assignment: A2] [cutoff.after: 48h]", "assignment=A2 cutoff='2026-11-12 18:00'"
     ),
-    Case("extend", "[due: two days]", "", unused="two days"),
+    Case("extend", "[due: two days]", "due='period:later two days'"),
     Case("extend", "[due: 9am]", "due='2026-11-13 09:00'", earlier=EXTENDED),
     Case("extend", "[due: 16th], not [old: 13th]", "due='2026-11-16 16:00'", earlier=EXTENDED),
     Case(
