@@ -105,10 +105,10 @@ def _joined(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         )
         if may_continue and _are_one(probe, found[-1], span, spans):
             found[-1] = replace(found[-1], end=span.end)
-        elif found and (title := _whole_title(probe, found[-1], span)):
-            found[-1] = title
         else:
             found.append(span)
+        while len(found) > 1 and (title := _whole_title(probe, found[-2], found[-1])):
+            found[-2:] = [title]
     return found
 
 
