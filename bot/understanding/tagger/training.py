@@ -294,7 +294,7 @@ def train(messages: Sequence[Message], for_encoder: int, path: Path, earlier: Pa
         {"params": [network.rows], "lr": OUTPUT_RATE},
     ]
     optimiser = torch.optim.AdamW(rates, betas=(0.9, 0.99), fused=True)
-    steps = for_encoder // (GROUP * GROUPS_IN_STEP)
+    steps = max(1, for_encoder // (GROUP * GROUPS_IN_STEP))
     schedule = torch.optim.lr_scheduler.LambdaLR(
         optimiser, lambda step: min((step + 1) / WARM_UP_STEPS, 1, 1.2 * (1 - step / steps))
     )
@@ -316,6 +316,6 @@ def train(messages: Sequence[Message], for_encoder: int, path: Path, earlier: Pa
                 f"step {step} of {steps}: loss {of_intents:.2f} + {of_words:.2f}, {minutes:.0f} min left",
                 flush=True,
             )
-    network.save(path, tokenizer, labels)
     train_phrases(phrase_cases(messages, tokenizer, labels), labels.intents, phrases_file(path))
+    network.save(path, tokenizer, labels)
     print(f"{path}: {len(labels.intents)} intents, {len(labels.tags)} tags, {path.stat().st_size // 1024} KB")
