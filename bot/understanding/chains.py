@@ -12,6 +12,7 @@ from bot.understanding.corrections import LISTS_OF_STUDENTS
 from bot.understanding.guess import Guess
 from bot.understanding.intents import QUESTION, Intent, intents
 from bot.understanding.message import OFFERED_MIN, Message
+from bot.understanding.pronouns import untagged_pronoun
 from bot.understanding.tags import EXCEPT, OLD, Span
 
 ASSIGNMENT, MESSAGE = "assignment", "message"
@@ -29,6 +30,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
             intent = _for_those_listed(message, part) if follows_list else part.intent
             command = message.chat.registry.commands[intent.templates[0].command]
             own = message.tagged.spans(part.request, intent.name)
+            if readings:
+                own += untagged_pronoun(command, message.tagged.inputs.words, part.request, own)
             spans = _spans_after(readings[-1], spans, command, own) if readings else own
             # The other parts of a student's message may be the reason for this one.
             is_letter = not part.is_staff and intent.templates[0].passes_message_on

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from bot.understanding.intents import NONE, QUESTION, Intent, family, intents
 from bot.understanding.tags import Request
 
-FLOOR = 0.77
+FLOOR = 0.8
 """A student's less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
 STAFF_FLOOR = 0.35
 """Staff have no tutor whose answer they would miss, and a wrong card saves nothing."""

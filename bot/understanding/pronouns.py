@@ -7,13 +7,26 @@ from dataclasses import replace
 
 from bot.core.command import Command
 from bot.core.understanding import Recent
-from bot.understanding.tags import Span
-from protos.shared.words import number, split, words_of
+from bot.understanding.tags import Request, Span
+from protos.shared.words import Word, number, split, words_of
 
 _COUNTS = {
     **dict.fromkeys(words_of("he him his she her er ihn ihm ihr sein seine seinen"), 1),
     **dict.fromkeys(words_of("both beide beiden"), 2),
 }
+
+
+def untagged_pronoun(
+    command: Command, words: Sequence[Word], request: Request, spans: Sequence[Span]
+) -> list[Span]:
+    """The tagger marks no pronoun whose name is in the same message, but a second request needs it."""
+    needed = next((arg for arg in command.args if arg.people and not arg.people.after_item), None)
+    if needed is None or any(span.arg == needed.name for span in spans):
+        return []
+    taken = {at for span in spans for at in range(span.start, span.end)}
+    free = (word for word in words if request.start <= word.start < request.end and word.start not in taken)
+    pronouns = (word for word in free if word.text in {*_COUNTS, "them", "ihnen"})
+    return [Span(f"{needed.name}=that", word.start, word.end) for word in pronouns][:1]
 
 
 def with_fitting_people(recent: Recent, command: Command, text: str, spans: Sequence[Span]) -> Recent:

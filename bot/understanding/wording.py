@@ -67,5 +67,14 @@ def resembles_wording(word: str) -> bool:
     return not everyday_words().keys().isdisjoint(one_edit_away(word[:LETTERS_MAX], ascii_lowercase))
 
 
+def respelled(word: str) -> str:
+    """The everyday word that an unknown one misses by a typing mistake, or else the word itself."""
+    if not (word.isalpha() and 3 < len(word) <= LETTERS_MAX) or is_known(word):
+        return word
+    counts = everyday_words()
+    similar = (each for each in one_edit_away(word, ascii_lowercase) if each in counts and each[0] == word[0])
+    return max(sorted(each for each in similar if len(each) > 4), key=counts.__getitem__, default=word)
+
+
 def is_known(word: str) -> bool:
     return word in everyday_words() or word in english_words()

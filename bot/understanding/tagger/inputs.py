@@ -11,11 +11,14 @@ from tokenizers import Tokenizer
 
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.encoder import TOKENS_MAX, Floats
+from bot.understanding.wording import respelled
 from protos.shared.words import Word, split
 
 WORD_PIECES_MAX = 5
 END_PIECES = 24
 """Of a long message, the encoder reads the beginning and so much of the end."""
+RESPELLED_WORDS_MAX = 5
+"""In a longer message, the other words make up for a typing mistake."""
 _START, _END, _UNKNOWN = 0, 2, 3
 _IS_STAFF, _CAPITAL, _CAPITALS, _ATTACHED, _QUOTED, _FIRST_PIECE, _NAMES = range(7)
 WORD_FEATURES = _NAMES + len(NameKind) * len(Likeness)
@@ -37,6 +40,7 @@ class Inputs:
     first_pieces: list[int]
     ids: list[int]
     features: Floats
+    spellings: list[str]
     shapes: list[str]
     """For each word, the kind of name or number that it is, or else the word."""
     situation: Situation
@@ -51,6 +55,11 @@ def spelling(text: str, word: Word) -> str:
 
 def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: Mapping[str, int]) -> Inputs:
     words, pieces = _read_words(text, tokenizer)
+    spellings = [word.text for word in words]
+    if len(words) <= RESPELLED_WORDS_MAX:
+        for at, matches in enumerate(situation.course_words.matches(words)):
+            if not matches and (better := respelled(spellings[at])) != spellings[at]:
+                spellings[at], pieces[at] = better, _read_words(better, tokenizer)[1][0]
     ids = [_START, *(piece for of_word in pieces for piece in of_word), _END]
     starts = list(accumulate(map(len, pieces), initial=1))
     features = np.zeros((len(ids), WORD_FEATURES + len(commands)), np.float32)
@@ -71,8 +80,8 @@ def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: 
         for kind, likeness in matches.items():
             first = _NAMES + kind * len(Likeness)
             rows[:, first : first + likeness + 1] = 1
-        shapes.append(_shape(word.text, matches))
-    return Inputs(words, starts[:-1], ids, features, shapes, situation)
+        shapes.append(_shape(spellings[at], matches))
+    return Inputs(words, starts[:-1], ids, features, spellings, shapes, situation)
 
 
 def _shape(word: str, matches: Mapping[NameKind, Likeness]) -> str:

@@ -22,7 +22,9 @@ FILE = Path(__file__).with_name("model.npz")
 BEGINS_REQUEST, BEGINS_SPAN, FIRST_INTENT = range(3)
 """The first outputs for a piece. The tags follow the intents."""
 REQUESTS_MAX = 3
-ENCODER_WEIGHT, PHRASES_WEIGHT = 0.8, 0.5
+DIVISION_ODDS_MIN = -0.7
+"""Log odds. A needless second card shows, whereas a second request within a text is easily overlooked."""
+ENCODER_WEIGHT, PHRASES_WEIGHT = 0.7, 0.6
 """Of their scores for an intent. They add up to more than 1, since two models that agree are surer."""
 
 
@@ -47,7 +49,7 @@ class Tagged:
 
     def requests(self, allowed: Container[str]) -> list[Request]:
         """Divides the message, and ranks the `allowed` intents for each part."""
-        begins = self.outputs[self.inputs.first_pieces, BEGINS_REQUEST] > 0
+        begins = self.outputs[self.inputs.first_pieces, BEGINS_REQUEST] > DIVISION_ODDS_MIN
         starts = [at for at in range(2, len(begins) - 1) if begins[at] and not begins[at - 1]]
         bounds = [0, *starts[: REQUESTS_MAX - 1], len(begins)]
         return [self._request(start, end, allowed) for start, end in pairwise(bounds)]

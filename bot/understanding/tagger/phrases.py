@@ -33,7 +33,7 @@ def features_of(inputs: Inputs, start: int, end: int) -> tuple[NDArray[np.int32]
 
 
 def _features(inputs: Inputs, start: int, end: int) -> Iterator[tuple[int, float]]:
-    words = [word.text for word in inputs.words[start:end]]
+    words = inputs.spellings[start:end]
     while len(words) > 1 and words[-1] in ".?!":
         words.pop()
     shapes = [shape for shape, _same in groupby(inputs.shapes[start : start + len(words)])]

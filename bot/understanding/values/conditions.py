@@ -15,6 +15,7 @@ from bot.understanding.values.numbers import SHARES, as_grade
 from bot.understanding.values.slot import Slot
 
 _COMPARISONS = (
+    (r"(?:between|zwischen) .* (?:and|und) #", {"atleast": "atmost"}),
     (
         r"(?:at least|mindestens|wenigstens|>=|≥) ?#|#(?: \w+)? (?:or more|oder mehr)|#\+",
         {"above": "atleast", "absences.over": "absences", "missing.over": "missing"},
