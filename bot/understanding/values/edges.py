@@ -138,6 +138,8 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:
         return _is_in_title(probe, whole)
+    if sort is Sort.ITEM and not gap and re.fullmatch(r"\D+ \d+", probe.source.typed(whole)):
+        return True  # "project 1" is not the only project, if that has another number
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
     repeats = not set(probe.source.typed(first).split()).isdisjoint(probe.source.typed(second).split())

@@ -37,6 +37,10 @@ async def read_items(slot: Slot) -> list[str]:
     spans = slot.take("", "position", *DESCRIPTIONS)
     if not spans:
         return await _without_excluded(slot, [slot.earlier]) if slot.earlier else []
+    if (ids := _as_by_tutor(slot, spans)) is not None:
+        if not ids:
+            slot.give_up(spans)
+        return ids if len(ids := await _narrowed(slot, ids)) == 1 else slot.unclear()
     if not slot.arg.required and all(span.part == "register" for span in spans):
         registers = {entry.text for entry in await entries(slot, letters)}
         return [slot.earlier] if len(registers) < 2 else slot.give_up()  # "the lectures" are not one meeting
@@ -50,6 +54,18 @@ async def read_items(slot: Slot) -> list[str]:
             slot.give_up(group)
         found += own
     return await _without_excluded(slot, found)
+
+
+def _as_by_tutor(slot: Slot, spans: Sequence[Span]) -> list[str] | None:
+    """The tutor also says when work is due, and must mean the same assignment."""
+    source = slot.job.source
+    if slot.job.command.name != "assignments" or slot.chat.role is not Role.STUDENT or slot.earlier:
+        return None
+    if any(span.part or span.fixed not in {"", "latest", "next"} for span in spans):
+        return None
+    if re.search(r"[,&]| (?:and|or|und|oder) ", source.text):  # it may have several names
+        return None
+    return names.named_as_by_tutor(source.text, assignment_items(source))
 
 
 def _names_work(slot: Slot) -> bool:

@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from bot.arguments.sections import sections_called
 from bot.core.date_phrases import weekday_of
+from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
@@ -182,6 +183,17 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         or _abbreviated(words, titles)
         or _having(words, titles, (_shares_part,))
     )
+
+
+def named_as_by_tutor(question: str, assignments: Sequence[Item]) -> list[str] | None:
+    """The ids that the nodes find for the only name in a short question. None if there is no such name."""
+    if len(question) > _QUESTION_CHARACTERS_MAX:
+        return None
+    spelling = Spelling(
+        lambda word: word in KINDS or word in _LINKS or word in frequent_words(), _resembles, _noun
+    )
+    found = name_assignments(question, split(question), assignments, spelling)
+    return list(found[0].ids) if len(found) == 1 else None
 
 
 def nearest_at_end(text: str, assignments: Sequence[Item]) -> tuple[str, ...]:
