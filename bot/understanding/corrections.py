@@ -60,7 +60,7 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     reading = None if is_wrong_answer else await _changed(dialog, intent, message, guess, spans)
     if reading is None or reading.sense is Sense.UNCLEAR:
         return reading or (_without_values(command, guess) if is_at_card else None)
-    if asked and _is_stray_word(command, asked, message.text, spans):
+    if asked and (_is_stray_word(command, asked, message.text, spans) or _cuts_name(dialog, asked, reading)):
         reading = Reading(Sense.ANSWER, 1.0)  # the command says what is wrong
     changed = {name for name, word in reading.words.items() if word != dialog.words.get(name)}
     if corrects and command.collects and changed:  # a draft takes any answer for a part of the work
@@ -97,6 +97,12 @@ def _is_stray_word(command: Command, asked: Arg, text: str, spans: Sequence[Span
     """One word in reply to a question neither removes the dialog's item nor replaces its title or text."""
     others = (arg for span in spans if (arg := command.arg(span.arg)) and arg is not asked)
     return len(text.split()) == 1 and (not spans or any(map(_is_text, others)))
+
+
+def _cuts_name(dialog: Dialog, asked: Arg, reading: Reading) -> bool:
+    """If a typed command takes any one word, nothing shows which part of "Ada Lovelace" is meant."""
+    takes_any_word = meaning_of(asked).sort is Sort.WORD and asked.takes("anything")
+    return takes_any_word and asked.name in reading.words and not dialog.intent
 
 
 def _is_only_later_value(dialog: Dialog, text: str, spans: Sequence[Span]) -> bool:
