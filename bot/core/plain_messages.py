@@ -322,6 +322,8 @@ class PlainMessages:
                 await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
         elif not (asked or decides or agrees or command.collects) and _changes_nothing(dialog, best):
             why = _("I could not tell what to change. Send only the new value, or confirm or cancel.")
+            if word_count(line) == 1:  # the same reply, however "maybe" was read
+                why = _("Please confirm or cancel first.")
             await self.runner.show_again(dialog, why)
         else:
             await self._follow_during(dialog, line, only_changes(best, dialog))
