@@ -240,6 +240,13 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     assert (staff.state.dialog or course.begun[-1]).command == command
 
 
+@pytest.mark.parametrize("verb", ["list", pytest.param("show", marks=MISREAD)])
+async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(f"{verb} my assignments")
+    assert course.begun[-1].command == "assignments"
+
+
 async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
     amara = await course.sign_in("amara")
     for message in (
