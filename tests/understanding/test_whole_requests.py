@@ -230,6 +230,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
         pytest.param("could I add one more week to the course", "week", marks=MISREAD),
         ("all my assignments", "assignments"),
         ("show the progress of the class", "progress"),
+        pytest.param("Ask the class: Which is older, Raft or Paxos?", "poll", marks=MISREAD),
         ("new quzi", "newquiz"),
         ("show me Amara's grades", "progress"),
     ],
