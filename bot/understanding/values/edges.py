@@ -153,6 +153,9 @@ def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
     text = next((span for span in reversed(texts) if span.tag in long), None)
     if text is None or not probe.source.text[text.end - 1].isalnum():
         return spans
+    is_quoted_question = text.tag == "question" and probe.source.text[: text.start].endswith(": ")
+    if is_quoted_question and text == spans[-1] and probe.source.text[text.end :] == "?":
+        return [*spans[:-1], replace(text, end=text.end + 1)]
     given = {span.tag for span in texts if span.end <= text.start}
     others = [span for span in spans if span.start < text.end or span.tag not in given]
     rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
