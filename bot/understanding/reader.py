@@ -38,7 +38,7 @@ from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
 
-MATERIALS = "materials"
+MATERIALS, ASSIGNMENTS = "materials", "assignments"
 LABEL_WORDS_MAX = 8
 DISPUTE_MIN = 0.01
 """Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
@@ -61,6 +61,9 @@ class Reader:
     async def read(self, chat: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         if states_password(line):
             return Reading(Sense.SECRET, 1.0)
+        if await _opens_assignment(chat, line, dialog):
+            label = _(intents()[ASSIGNMENTS].label)
+            return Reading(Sense.COMMAND, FLOOR, ASSIGNMENTS, label, ASSIGNMENTS, {"assignment": line})
         return await self._read(chat, line, dialog) if line.strip() else None
 
     async def _read(self, chat: Chat, line: str, dialog: Dialog | None) -> Reading | None:
@@ -104,6 +107,15 @@ class Reader:
             async with self._encoding:
                 known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)
         return known[line, situation]
+
+
+async def _opens_assignment(chat: Chat, line: str, dialog: Dialog | None) -> bool:
+    """Whether the line is only its id, which neither an open dialog nor the last request can take."""
+    if not re.fullmatch(r"A\d+", line):
+        return False
+    if dialog and (not dialog.confirmed or chat.registry.commands[dialog.command].arg("assignment")):
+        return False
+    return any(assignment.id == line for assignment in (await read_course(chat)).assignments)
 
 
 def _was_given_up(chat: Chat, dialog: Dialog | None) -> bool:

@@ -138,6 +138,11 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:
         return _is_in_title(probe, whole)
+    return _are_one_name(probe, first, second, gap)
+
+
+def _are_one_name(probe: Probe, first: Span, second: Span, gap: str) -> bool:
+    sort, whole = probe.sort(first), replace(first, end=second.end)
     if sort is Sort.ITEM and not gap and re.fullmatch(r"\D+ \d+", probe.source.typed(whole)):
         return True  # "project 1" is not the only project, if that has another number
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
