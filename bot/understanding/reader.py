@@ -111,7 +111,7 @@ class Reader:
 
 async def _opens_assignment(chat: Chat, line: str, dialog: Dialog | None) -> bool:
     """Whether the line is only its id, which neither an open dialog nor the last request can take."""
-    if not re.fullmatch(r"A\d+", line):
+    if chat.role is Role.STUDENT or not re.fullmatch(r"A\d+", line):  # a student may be answering a quiz
         return False
     if dialog and (not dialog.confirmed or chat.registry.commands[dialog.command].arg("assignment")):
         return False
