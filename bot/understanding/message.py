@@ -135,12 +135,14 @@ class Message:
 
     def _without_unknown_work(self, command: Command, reading: Reading) -> Reading:
         """A student who asks about work that the course does not have gets their whole list."""
-        arg, words = command.arg("assignment"), dict(reading.words)
-        name = words.pop("assignment", "")
-        if arg is None or arg.required or arg.takes(name) or self.known_words:
+        arg = command.arg("assignment")
+        if arg is None or arg.required or self.known_words or not self.course.assignments:
             return reading
-        is_unknown = name and self.course.assignments and not self._assignments_like(name)
-        return replace(reading, words=words, unused=(name, *reading.unused)) if is_unknown else reading
+        names = (row.get(arg.name, "") for row in reading.rows)
+        unknown = [name for name in names if name and not (arg.takes(name) or self._assignments_like(name))]
+        whole_list = {name: word for name, word in reading.words.items() if name != arg.name}
+        first, *others = [row for row in reading.rows if row.get(arg.name) not in unknown] or [whole_list]
+        return replace(reading, words=first, more_rows=tuple(others), unused=(*unknown, *reading.unused))
 
     def _assignments_like(self, name: str) -> list[str]:
         items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]

@@ -10,6 +10,7 @@ from bot.understanding.distress.model import CONFUSION_FILE, load_distress_model
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 from tests.understanding.distress import GERMAN_LINE, HELPLINES, MESSAGES, ONE_LINE, outcomes, read_messages
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -192,6 +193,7 @@ async def test_an_apology_for_not_following_the_tutor_gets_no_line_of_help(cours
     assert HELPLINES in await amara.say(f"/ask tutor {WEAK}")
 
 
+@MISREAD
 async def test_hyperbole_about_the_family_goes_to_the_tutor(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say(FAINT)
