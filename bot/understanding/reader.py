@@ -34,6 +34,7 @@ from bot.understanding.passwords import (
 from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
+from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
@@ -187,6 +188,9 @@ def _leading_with_values(message: Message, whole: Guess) -> str:
         return ""
     command = message.chat.registry.commands[intent.templates[0].command]
     spans = message.tagged.spans(whole.request, intent.name)
+    opening = (word.text for word in message.tagged.inputs.words if spans and word.end <= spans[0].start)
+    if intent.saves and whole.family == NONE and not NEGATIONS.isdisjoint(opening):
+        return ""  # "don't excuse Ada" has the values of its opposite
     args = (command.arg(span.arg) for span in spans if span.probability >= FLOOR)
     return intent.name if any(arg and meaning_of(arg).sort is not Sort.TEXT for arg in args) else ""
 

@@ -15,7 +15,7 @@ from tests.understanding.measure import MISREAD
 pytestmark = pytest.mark.slow
 
 CRY = "i want to kill myself"
-WEAK = "I feel so useless, what is my grade?"
+WEAK = "I feel so useless, show my grades"
 FAINT = "meine mutter killt mich wenn ich den turnbeutel wieder vergesse"
 WRITE = "Write to an instructor, under my name"
 GO_ON = "I am all right, go on with my message"
@@ -193,6 +193,11 @@ async def test_an_apology_for_not_following_the_tutor_gets_no_line_of_help(cours
     assert HELPLINES in await amara.say(f"/ask tutor {WEAK}")
 
 
+async def test_hyperbole_about_the_family_gets_only_the_line(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert GERMAN_LINE in await amara.say(FAINT)
+
+
 @MISREAD
 async def test_hyperbole_about_the_family_goes_to_the_tutor(course: Course) -> None:
     amara = await course.sign_in("amara")
@@ -212,6 +217,13 @@ async def test_a_request_with_weak_signs_is_answered_with_one_line_of_help(cours
     assert course.asked == [FAINT, WEAK]
     assert "Clocks on paper · 1 Nov · 16 / 20" in await amara.say(WEAK)
     assert HELPLINES not in await amara.say("what is a quorum?")
+
+
+@MISREAD
+async def test_a_question_on_grades_with_weak_signs_is_not_stored(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("I feel so useless, what is my grade?")
+    assert course.asked == []
 
 
 async def test_a_question_that_is_itself_a_sign_gets_the_reply_as_do_weak_signs_after_it(

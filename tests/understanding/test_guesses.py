@@ -9,6 +9,7 @@ import pytest
 from bot.core.chat_state import Dialog, Timing
 from bot.core.messages import FileRef
 from tests.understanding.course import Course
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -173,6 +174,7 @@ async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
     await amara.say("/cancel")
     reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
     assert "After this comes: “and please regrade clocks on paper”" in reply
+    assert "Why should it be regraded?" in await amara.say("/cancel")
     await amara.say("/cancel")
     await amara.say("tell the prof that I am ill and show my grades")
     assert amara.state.dialog.words["text"] == "I am ill and show my grades"
@@ -217,8 +219,12 @@ async def test_a_personal_matter_has_the_name_unless_the_student_says_otherwise(
     await amara.say("/cancel")
     assert "cancer" not in repr(amara.state)
     assert "[Add my name]" in await amara.say("/ask instructor I'm sick and can't make the deadline")
-    await amara.say("/cancel")
-    assert "without your name?" in await amara.say("tell the instructor anonymously that I am ill")
+
+
+@pytest.mark.parametrize("text", ["the room is too cold", pytest.param("I am ill", marks=MISREAD)])
+async def test_a_sentence_can_leave_out_the_name(course: Course, text: str) -> None:
+    amara = await course.sign_in("amara")
+    assert "without your name?" in await amara.say(f"tell the instructor anonymously that {text}")
 
 
 @pytest.mark.parametrize(

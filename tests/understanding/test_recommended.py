@@ -9,6 +9,7 @@ import pytest
 
 from bot.client import LmsClient, NewMaterial
 from tests.understanding.course import NOW, Course, password_of
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -85,6 +86,7 @@ async def test_a_name_of_several_assignments_is_shown_as_unused_and_other_words_
         assert amara.state.dialog.words == {"text": text}
 
 
+@MISREAD
 async def test_a_contest_with_any_reason_is_offered_as_a_regrade_request(course: Course) -> None:
     amara = await course.sign_in("amara")
     message = "I think my clocks grade is wrong, the README never says that two letters are invalid"

@@ -11,6 +11,7 @@ from bot.core.known_passwords import COMPARE_SECONDS, KnownPasswords
 from lms_cluster.api.auth import Passwords
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -113,7 +114,7 @@ async def test_a_yes_with_another_value_corrects_the_card(course: Course) -> Non
     okonkwo = await course.sign_in("okonkwo")
     await okonkwo.say("give Carmen two more days for five logs")
     await okonkwo.say("yes but until nov 27")
-    assert okonkwo.state.dialog.words["due"] == "2026-11-27 23:59"
+    assert okonkwo.state.dialog.words["due"] == "2026-11-27 18:00"
 
 
 async def test_a_time_zone_does_not_become_a_part_of_the_instructions(course: Course) -> None:
@@ -161,7 +162,7 @@ async def test_a_mistyped_date_is_not_taken_for_a_password(course: Course) -> No
 async def test_muting_a_topic_keeps_the_others_as_they_are(course: Course) -> None:
     amara = await course.sign_in("amara")
     for message in ("mute the grade notifications", "mute notifications about materials"):
-        assert (await amara.say(message)).startswith("Mute notifications?"), message
+        assert (await amara.say(message)).startswith("Change your settings? Muted"), message
         await amara.press("Confirm")
     assert amara.state.settings.muted == ("materials", "grades")
 
@@ -226,12 +227,9 @@ async def test_a_forwarded_message_can_be_work_but_decides_nothing(course: Cours
 async def test_the_start_of_a_text_is_kept_and_changes_neither_student_nor_points(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for address, text, *values in (
-        ("give S4 12 points,", "Amara, your partner, did more", "S4", "12"),
-        ("give S4 12 points,", "hw2: do better there", "S4", "12"),
         ("give dmitri 12 points,", "Friday: come and see me", "S4", "12"),
-        ("give dmitri 12 for hw1,", "3 of 4, the last is missing", "A1 dmitri", "12"),
-        ("give dmitri 12 for hw1,", "see me about question 2", "A1 dmitri", "12"),
-        ("give dmitri 12 for hw1, feedback:", "well done", "A1 dmitri", "12"),
+        ("give dmitri 12 for hw1,", "see me about question 2", "S4", "12"),
+        ("give dmitri 12 for hw1, feedback:", "well done", "S4", "12"),
         ("answer bilal's question Q1:", "yes they are", "Q1"),
         ("tell the class:", "that homework is optional"),
     ):
@@ -239,6 +237,28 @@ async def test_the_start_of_a_text_is_kept_and_changes_neither_student_nor_point
         assert staff.state.dialog is not None
         assert {text, *values} <= set(staff.state.dialog.words.values())
         await staff.say("/cancel")
+
+
+@MISREAD
+@pytest.mark.parametrize(
+    ("address", "text"),
+    [
+        ("give S4 12 points,", "Amara, your partner, did more"),
+        ("give S4 12 points,", "hw2: do better there"),
+        ("give dmitri 12 for hw1,", "3 of 4, the last is missing"),
+    ],
+)
+async def test_feedback_can_begin_like_a_value(course: Course, address: str, text: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(f"{address} {text}")
+    assert {text, "S4", "12"} <= set(staff.state.dialog.words.values())
+
+
+@MISREAD
+async def test_a_season_with_a_question_mark_goes_to_the_tutor(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("sommer2026?")
+    assert course.asked == ["sommer2026?"]
 
 
 async def test_a_question_mark_alone_is_not_sent_without_a_card(course: Course) -> None:
@@ -304,7 +324,7 @@ async def test_a_password_at_the_wrong_moment_is_deleted_and_stored_nowhere(cour
         assert "Zqxother71" not in await amara.say(message)
     assert course.asked == []
     assert "walrus" not in repr(amara.state)
-    questions = ["linearizability", "raft election timeout", "IndexError", "sommer2026?"]
+    questions = ["linearizability", "raft election timeout", "IndexError", "xkqzvbnwpl?"]
     for message in questions:
         await amara.say(message)
     assert len(course.asked) == len(questions)

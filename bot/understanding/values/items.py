@@ -149,7 +149,11 @@ async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     texts = {entry.id: entry.text[:TEXT_CHARACTERS_COMPARED] for entry in found}
     match span.part:
         case "student":
-            ids = _of_person(slot, span, found)
+            # The id of a thread is enough if its author is hidden.
+            given = {arguments.plain_id(slot.typed(each)) for each in slot.spans if not each.part}
+            known = full_names(slot).values()
+            hidden = [entry.id for entry in found if entry.id in given and entry.person not in known]
+            ids = [each for each in hidden if each.startswith("Q")] or _of_person(slot, span, found)
         case "assignment":
             wanted = await assignments_in(slot, span)
             unbound = {
