@@ -41,6 +41,8 @@ _UNITS = words_of("week weeks weekend month months days woche wochen wochenende 
 _DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_of(
     "yesterday gestern later spaeter"
 )
+_RELATIVE_TIMES = words_of("after before nach vor")
+"""They change the day that they follow: "Friday after the exam"."""
 _COMPARISONS = words_of("compare compared comparison versus vs vergleich vergleiche verglichen")
 _BEFORE_LIMIT = words_of("than least most over under exactly als mindestens hoechstens genau")
 _SMALL_COUNTS = words_of("one once twice zero ein eine einen einer einem einmal zweimal")
@@ -122,6 +124,9 @@ class WordCheck:
     def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
         following = next((span for span in spans if 0 <= span.start - run[-1].end <= 1), Span("", 0, 0))
         follows_value = any(span.end <= run[0].start for span in spans)
+        may_move_day = follows_value and run[0].text in _RELATIVE_TIMES and not following.tag
+        if may_move_day and any(word.text in _DAYS for word in self._words(range(run[0].start))[-1:]):
+            return run[0]
         matches = self.course_words.matches(run)
         for at, word in enumerate(run):
             before = run[max(at - 1, 0)]

@@ -98,7 +98,6 @@ async def test_a_date_is_read_completely_or_asked_for(course: Course) -> None:
         "until nov 20 around five": None,
         "until friday or monday": None,
         "until the day before friday": None,
-        "until friday after the exam": None,
         "until the 20th in january": None,
         "until friday, thanks": "2026-11-20 23:59",
     }
@@ -108,6 +107,8 @@ async def test_a_date_is_read_completely_or_asked_for(course: Course) -> None:
         dates[words] = okonkwo.state.dialog.words.get("due")
         await okonkwo.say("/cancel")
     assert dates == expected
+    card = await okonkwo.say("extend five logs for Carmen until friday after the exam")
+    assert "I did not use these words: “after the exam”" in card
 
 
 async def test_a_yes_with_another_value_corrects_the_card(course: Course) -> None:

@@ -170,7 +170,7 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         titles = {
             item.id: item.title
             for item in items
-            if is_of_kind(item, kind) or (terms and not (item.is_quiz and kind in GENERAL))
+            if is_of_kind(item, kind) or (terms and _may_be_called(item, kind))
         }
     if found := _having(words, titles) or _having(terms, titles) or called(typed, titles, Fit.PHRASE):
         return found
@@ -183,6 +183,11 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         or _abbreviated(words, titles)
         or _having(words, titles, (_shares_part,))
     )
+
+
+def _may_be_called(item: Item, kind: str) -> bool:
+    """The final exam is not "the final project"."""
+    return not (item.is_quiz if kind in GENERAL else is_of_kind(Item(item.id, item.title), "exam"))
 
 
 def named_as_by_tutor(question: str, assignments: Sequence[Item]) -> list[str] | None:
