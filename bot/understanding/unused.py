@@ -68,13 +68,20 @@ class WordCheck:
         runs = groupby(words[:WORDS_MAX], lambda word: word.start not in taken and word.text not in _MARKS)
         for is_free, group in runs:
             run = list(group)
-            if is_free and (first := self._first_to_show(run, spans)):
+            if is_free and self._moves_day(run, spans):
+                yield range(run[0].start, run[-1].end)
+            elif is_free and (first := self._first_to_show(run, spans)):
                 yield range(first.start, run[-1].end)
         yield from self._further_requests(words[:WORDS_MAX], spans)
         if unchecked := [
             word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()
         ]:
             yield range(unchecked[0].start, unchecked[-1].end)
+
+    def _moves_day(self, run: Sequence[Word], spans: Sequence[Span]) -> bool:
+        if run[0].text not in _RELATIVE_TIMES or any(0 <= span.start - run[-1].end <= 1 for span in spans):
+            return False
+        return any(word.text in _DAYS for word in self._words(range(run[0].start))[-1:])
 
     def _further_requests(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
         """The clauses after the last value that go on with the request. A reason begins otherwise."""
@@ -124,9 +131,6 @@ class WordCheck:
     def _first_to_show(self, run: Sequence[Word], spans: Sequence[Span]) -> Word | None:
         following = next((span for span in spans if 0 <= span.start - run[-1].end <= 1), Span("", 0, 0))
         follows_value = any(span.end <= run[0].start for span in spans)
-        may_move_day = follows_value and run[0].text in _RELATIVE_TIMES and not following.tag
-        if may_move_day and any(word.text in _DAYS for word in self._words(range(run[0].start))[-1:]):
-            return run[0]
         matches = self.course_words.matches(run)
         for at, word in enumerate(run):
             before = run[max(at - 1, 0)]
