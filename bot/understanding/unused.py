@@ -41,6 +41,8 @@ _UNITS = words_of("week weeks weekend month months days woche wochen wochenende 
 _DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_of(
     "yesterday gestern later spaeter"
 )
+_RELATIVE_TIMES = words_of("after before nach vor")
+"""They change the day that they follow: "Friday after the exam"."""
 _COMPARISONS = words_of("compare compared comparison versus vs vergleich vergleiche verglichen")
 _BEFORE_LIMIT = words_of("than least most over under exactly als mindestens hoechstens genau")
 _SMALL_COUNTS = words_of("one once twice zero ein eine einen einer einem einmal zweimal")
@@ -66,13 +68,20 @@ class WordCheck:
         runs = groupby(words[:WORDS_MAX], lambda word: word.start not in taken and word.text not in _MARKS)
         for is_free, group in runs:
             run = list(group)
-            if is_free and (first := self._first_to_show(run, spans)):
+            if is_free and self._moves_day(run, spans):
+                yield range(run[0].start, run[-1].end)
+            elif is_free and (first := self._first_to_show(run, spans)):
                 yield range(first.start, run[-1].end)
         yield from self._further_requests(words[:WORDS_MAX], spans)
         if unchecked := [
             word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()
         ]:
             yield range(unchecked[0].start, unchecked[-1].end)
+
+    def _moves_day(self, run: Sequence[Word], spans: Sequence[Span]) -> bool:
+        if run[0].text not in _RELATIVE_TIMES or any(0 <= span.start - run[-1].end <= 1 for span in spans):
+            return False
+        return any(word.text in _DAYS for word in self._words(range(run[0].start))[-1:])
 
     def _further_requests(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
         """The clauses after the last value that go on with the request. A reason begins otherwise."""
