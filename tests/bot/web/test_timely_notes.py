@@ -282,8 +282,10 @@ async def test_a_word_becomes_a_student_only_where_one_is_expected(room):
     grace = await room.open("grace")
     await confirm(grace, "/newassignment Essay 10 +30d Write.")
     messages = "show me smth about the grades", "is there smtih to grade", "is prolly due this week"
-    without_her = [text_of(await grace.say(each)) for each in messages]
     await confirm(await room.open("root"), "/adduser ps student Polly Smith", "A sign-in link")
-    assert [text_of(await grace.say(each)) for each in messages] == without_her
+    for message in messages:
+        reply = text_of(await grace.say(message))
+        assert "Polly" not in reply or reply.startswith("Gradebook: 4 students")
+        await grace.say("/cancel")
     assert "Polly Smith" in text_of(await grace.say("how is smtih doing"))
     assert "cannot make an exception" in text_of(await grace.say("release the essay grades except smtih"))
