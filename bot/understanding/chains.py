@@ -52,6 +52,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     readings.sort(key=lambda each: each.sense is Sense.QUESTION)
     for reading in reversed(readings):
         chain = replace(reading, rest=chain)
+    if any(arg.secret for each in readings for arg in message.chat.registry.commands[each.command].args):
+        return chain  # words beside a password may be one
     return chain and replace(chain, unused=(*chain.unused, *unread))
 
 

@@ -17,7 +17,7 @@ from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
-from bot.understanding.safeguards import safe_spans, with_exceptions
+from bot.understanding.safeguards import safe_spans, with_exceptions, with_short_orders
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.unused import WordCheck, quoted
@@ -107,6 +107,8 @@ class Message:
             arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
         )
         check = WordCheck(self.text, self.course.words, intent, takes_text)
+        if template.passes_message_on:
+            spans = with_short_orders(check, spans)
         if not self.known_words:
             spans = with_exceptions(check, spans)
         recent = with_fitting_people(self.recent, command, self.text, spans)
@@ -115,8 +117,10 @@ class Message:
         if filled.refusal:
             return Reading(Sense.UNCLEAR, 1.0, label=filled.refusal)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
-        if template.passes_message_on or any(arg.secret for arg in command.args):
-            return reading  # words beside a password may be one
+        if any(arg.secret for arg in command.args):
+            return _without_other_words(reading)
+        if template.passes_message_on:
+            return reading
         spans, lost = filled.spans, [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))
@@ -166,6 +170,16 @@ class Message:
             if await unless_failed(self.chat.lms.materials(terms, limit=1)) != []:
                 return terms
         return "".join(attempts[:1])
+
+
+def _without_other_words(reading: Reading) -> Reading:
+    """Words beside a password may be one. A further row is quoted, so it stays only if it adds a name."""
+
+    def adds_name(row: Mapping[str, str]) -> bool:
+        added = (word for name, word in row.items() if reading.words.get(name) != word)
+        return any(word.istitle() and not any(map(str.isdigit, word)) for word in added)
+
+    return replace(reading, more_rows=tuple(filter(adds_name, reading.more_rows)))
 
 
 def _has_audience(command: Command, reading: Reading) -> bool:

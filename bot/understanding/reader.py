@@ -35,7 +35,7 @@ from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
 from bot.understanding.values.readers import meaning_of
-from bot.understanding.wording import everyday_words, frequent_words
+from bot.understanding.wording import everyday_words, example_words, frequent_words
 from protos.shared.typed_text import has_code
 
 MATERIALS = "materials"
@@ -57,6 +57,7 @@ class Reader:
         self._tagger, self._encoding = load_tagger(), encoding
         self._tagged: WeakKeyDictionary[Chat, dict[tuple[str, Situation], Tagged]] = WeakKeyDictionary()
         frequent_words()
+        example_words()
 
     async def read(self, chat: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         if states_password(line):

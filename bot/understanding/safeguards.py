@@ -8,15 +8,41 @@ from dataclasses import replace
 from bot.core.command import Command
 from bot.core.dialog import text_arg
 from bot.core.grader_words import DEDUCTION
-from bot.understanding.tags import EXCEPT, NEW, OLD, UNUSED, Span
+from bot.understanding.guess import REGRADE
+from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, UNUSED, Span
 from bot.understanding.unused import WordCheck
 
 
 def safe_spans(command: Command, text: str, place: range, spans: Sequence[Span]) -> Sequence[Span]:
+    """Work and a student's reason go on to the end of the request."""
     work = text_arg(command) if command.collects else None
+    if command.name == REGRADE:
+        work = command.arg("reason")
     if work and spans and spans[-1].tag == work.name:
         return [*spans[:-1], replace(spans[-1], end=place.stop)]
-    return _without_deductions(text, spans) if command.grades else spans
+    return _without_deductions(text, _with_whole_feedback(text, spans)) if command.grades else spans
+
+
+def _with_whole_feedback(text: str, spans: Sequence[Span]) -> Sequence[Span]:
+    """The second number of "12, 3 of them for the proof" begins the feedback."""
+    if [span.tag for span in spans[-3:]] != ["points", "points", "feedback"]:
+        return spans
+    points, second, feedback = spans[-3:]
+    if (text[points.end : second.start], text[second.end : feedback.start]) != (", ", " "):
+        return spans
+    return [*spans[:-2], replace(feedback, start=second.start)]
+
+
+def with_short_orders(check: WordCheck, spans: Sequence[Span]) -> Sequence[Span]:
+    """The words of an order reach nobody, so it must not take a part of the text with it."""
+    found = []
+    for span in spans:
+        end = check.end_of_order(span) if span.tag == ORDER else span.end
+        if end == span.end:
+            found.append(span)
+        elif span.start < end and span.end < len(check.text.rstrip(" .?!")):
+            found.append(replace(span, end=end))
+    return found
 
 
 def _without_deductions(text: str, spans: Sequence[Span]) -> Sequence[Span]:

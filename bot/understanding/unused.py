@@ -12,12 +12,13 @@ from itertools import groupby
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent
-from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span
+from bot.understanding.tags import EXCEPT, NEW, OLD, REFERENCES, Span
 from bot.understanding.wording import (
     everyday_words,
     frequent_words,
     is_known,
     polite_words,
+    resembles_example,
     resembles_wording,
     wording_of,
     words_before,
@@ -69,10 +70,20 @@ class WordCheck:
             if is_free and (first := self._first_to_show(run, spans)):
                 yield range(first.start, run[-1].end)
         yield from self._further_requests(words[:WORDS_MAX], spans)
+        yield from self._unparsed(words[:WORDS_MAX], spans)
         if unchecked := [
             word for word in words[WORDS_MAX:] if word.start not in taken and word.text.isalnum()
         ]:
             yield range(unchecked[0].start, unchecked[-1].end)
+
+    def _unparsed(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
+        """The foreign words within a fixed or a former value, which no parser reads."""
+        is_edit = any(span.tag == NEW for span in spans)
+        unread = (span for span in spans if span.fixed or (span.tag == OLD and not is_edit))
+        places = {at for span in unread for at in range(span.start, span.end)}
+        return (
+            range(word.start, word.end) for word in words if word.start in places and self._is_foreign(word)
+        )
 
     def _further_requests(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
         """The clauses after the last value that go on with the request. A reason begins otherwise."""
@@ -109,6 +120,26 @@ class WordCheck:
                 if word.text in NEGATIONS | _MARKS:
                     break
         return range(start, span.end)
+
+    def end_of_order(self, order: Span) -> int:
+        """An order ends where the text begins, and before a word that must not vanish."""
+        words = self._words(range(order.start, order.end))[:WORDS_MAX]
+        has_colon = ":" in self.text[order.start : order.end + 1]
+        for word in words:
+            is_dash = self.text[word.start - 1 : word.end + 1] == " - "
+            if word.text == ":" or (not has_colon and (is_dash or word.text in _LEADS_TO_TEXT)):
+                return word.end
+            if word.text.isdecimal() or self._is_foreign(word) or (word.text in NEGATIONS and not has_colon):
+                return word.start
+        return order.end
+
+    def _is_foreign(self, word: Word) -> bool:
+        """Whether no example has it, and it is neither a name nor a common word."""
+        if self.text[word.start].isupper() or resembles_example(word.text):
+            return False
+        return word.text.isdecimal() or (
+            self._is_strange(word.text) and not self.course_words.matches([word])[0]
+        )
 
     def names_people(self, place: range) -> bool:
         words = self._words(place)[:WORDS_MAX]
@@ -162,6 +193,8 @@ class WordCheck:
         own = {word.text for word in run if word.text.isalpha()} - polite_words() - _LEADS_TO_TEXT
         if following.part:  # a condition has the wording of a question about the class
             own = own.difference(*wording_of("students"))
+        elif own and len(run) > 2 and run[-1].text in _LEADS_TO_TEXT:  # "I doubt that"
+            return not self._is_one_wording({word.text for word in run[-3:-1]})
         return not all(map(self._is_wording, own))
 
     def _is_wording(self, word: str) -> bool:

@@ -52,6 +52,14 @@ def everyday_words() -> Counter[str]:
 
 
 @cache
+def example_words() -> frozenset[str]:
+    """All words of the examples, also those within marks."""
+    groups = (*(intent.examples for intent in intents().values()), *fillings().values())
+    words = {word for lines in groups for word in _WORD.findall("\n".join(lines))}
+    return frozenset(map(folded, words))
+
+
+@cache
 def frequent_words() -> frozenset[str]:
     return frozenset(word for word, _count in everyday_words().most_common(FREQUENT_WORDS))
 
@@ -65,6 +73,15 @@ def polite_words() -> frozenset[str]:
 def resembles_wording(word: str) -> bool:
     """Whether it is an everyday word, with one typing mistake at most."""
     return not everyday_words().keys().isdisjoint(one_edit_away(word[:LETTERS_MAX], ascii_lowercase))
+
+
+def resembles_example(word: str) -> bool:
+    """Whether an example has it, with one typing mistake at most."""
+    if word in example_words():
+        return True
+    return word.isalpha() and not example_words().isdisjoint(
+        one_edit_away(word[:LETTERS_MAX], ascii_lowercase)
+    )
 
 
 def respelled(word: str) -> str:

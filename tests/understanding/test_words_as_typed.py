@@ -11,6 +11,8 @@ import pytest
 from tests.seeds import seeds
 from tests.understanding.course import Course
 
+CUT_MAX, REVERSED_MAX = 18, 2
+"""Of 120 messages. The tagger's targets are 0.85 right, and 0.02 with a silent loss."""
 SENT_TEXTS = ("text", "question", "reason", "feedback")
 ADDRESSES = {
     "amara": (
@@ -78,6 +80,7 @@ _NEGATION = re.compile(r"\b(?:no|not|never|nobody|doubt|unless|nicht|\w+n't)\b",
 async def test_a_person_gets_every_word_but_the_address(course: Course, seed: int) -> None:
     """Checks the text of the card, and of every command that is offered as a button."""
     random, checked = Random(seed), 0
+    cut, reversed_silently = {}, {}
     for user, addresses in ADDRESSES.items():
         person = await course.sign_in(user)
         for _round in range(60):
@@ -85,20 +88,22 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
             text = "".join(map(random.choice, (OPENINGS, CLAUSES, ENDINGS)))
             if user == "okonkwo" and not address and text.startswith("12,"):
                 continue  # these are points
-            await person.say(address + text)
+            shown = await person.say(address + text)
             state = person.state
             for dialog in filter(None, (state.dialog, *state.repeatable)):
-                for arg in SENT_TEXTS:
-                    if (sent := dialog.words.get(arg)) and not re.fullmatch(r"Q\d+", sent):
-                        if dialog.command == "submit":  # its card lists what is not part of the work
-                            sent += "".join(dialog.unused)
-                        assert (address + text).endswith(sent), (address + text, sent)
-                        # Without another address, "hw2:" may be one, if the command gets that assignment.
-                        names_it = not address and "A2" in dialog.words.values()
-                        expected = text.removeprefix("hw2: ") if names_it else text
-                        assert sent.endswith(expected), (address + text, sent, dialog.words)
-                        assert _NEGATION.findall(sent) == _NEGATION.findall(text)
-                        checked += 1
+                texts = (dialog.words.get(arg, "") for arg in SENT_TEXTS)
+                for sent in (each for each in texts if not re.fullmatch(r"(Q\d+)?", each)):
+                    checked += 1
+                    # "hw2:" may be an address, if the command gets that assignment.
+                    expected = text.removeprefix("hw2: ") if "A2" in dialog.words.values() else text
+                    if not (sent.endswith(expected) and (address + text).endswith(sent)):
+                        cut[address + text] = sent
+                        told = " ".join([sent, *dialog.unused, shown.partition("After this comes")[2]])
+                        if set(_NEGATION.findall(text)) - set(_NEGATION.findall(told)):
+                            reversed_silently[address + text] = told
             await person.say("/cancel")
             course.store.save(person.chat, replace(person.state, repeatable=()))
+            await person.say("/whoami")  # so that the next message is no correction
     assert checked >= 60
+    assert len(cut) <= CUT_MAX, cut
+    assert len(reversed_silently) <= REVERSED_MAX, reversed_silently

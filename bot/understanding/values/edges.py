@@ -154,9 +154,9 @@ def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
     given = {span.tag for span in texts if span.end <= text.start}
     others = [span for span in spans if span.start < text.end or span.tag not in given]
     rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
-    if rest is None or all(
-        word.text in everyday_words() or word.text in polite_words() for word in split(rest[1])
-    ):
+    ends_early = split(probe.source.typed(text))[-1].text in frequent_words()  # "summarize the"
+    wording = polite_words().union(() if ends_early else everyday_words())
+    if rest is None or all(word.text in wording for word in split(rest[1])):
         return spans
     kept = (span for span in spans if not text.end <= span.start < rest.end())
     return [replace(span, end=rest.end()) if span == text else span for span in kept]

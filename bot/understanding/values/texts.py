@@ -9,12 +9,15 @@ from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.inputs import Kind
 from bot.core.meanings import Meaning, Sort
 from bot.understanding.tags import NEW, OLD, ORDER
+from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.catalog import entries
 from bot.understanding.values.items import DESCRIPTIONS, read_items
 from bot.understanding.values.names import names_like, texts_about
 from bot.understanding.values.number_words import in_figures, read_number, written
 from bot.understanding.values.numbers import SHARES
 from bot.understanding.values.slot import Job, Slot
+from bot.understanding.wording import example_words
+from protos.shared.words import split
 
 _QUOTED = re.compile(r"""["“„]([^"“„”]+)["“”]|'([^']+)'""")
 _SHAPES = (
@@ -39,11 +42,17 @@ def message_of(job: Job) -> str:
     def free_words(first: int, last: int) -> int:
         return len(re.findall(r"\w+", "".join(text[at] for at in range(first, last) if at not in values)))
 
+    def is_needed(first: int, last: int) -> bool:
+        free = (word.text for word in split(text[first:last]) if first + word.start not in values)
+        return any(word in NEGATIONS or word not in example_words() for word in free if word.isalnum())
+
     for span in orders:
+        if is_needed(start, span.start):
+            break
         if free_words(start, span.start) < min(3, max(1, free_words(span.end, end))):
             start = span.end
     for span in reversed(orders):
-        if span.start >= start and free_words(span.end, end) < 3:
+        if span.start >= start and free_words(span.end, end) < 3 and not is_needed(span.end, end):
             end = span.start
     message = text[start:end].strip()
     if start > place.start:
