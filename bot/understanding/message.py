@@ -117,10 +117,8 @@ class Message:
         if filled.refusal:
             return Reading(Sense.UNCLEAR, 1.0, label=filled.refusal)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
-        if any(arg.secret for arg in command.args):
-            return _without_other_words(reading)
-        if template.passes_message_on:
-            return reading
+        if template.passes_message_on or any(arg.secret for arg in command.args):
+            return reading if template.passes_message_on else _without_other_words(reading)
         spans, lost = filled.spans, [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))

@@ -10,6 +10,7 @@ from bot.core.messages import Incoming
 from bot.core.understanding import Reading, Sense
 from bot.understanding.intents import intents
 from tests.understanding.course import Course
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -92,11 +93,15 @@ async def test_a_time_zone_is_found_by_its_city(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "America/New_York" in await amara.say("I live in New York, use my time zone")
     await amara.say("/cancel")
-    assert "Africa/Nairobi" in await amara.say("change my settings, I am in Nairobi")
-    await amara.say("/cancel")
     await amara.say("I am in Berlin, show times in my time zone")
     await amara.press("Confirm")
     assert amara.state.settings.time_zone == "Europe/Berlin"
+
+
+@MISREAD
+async def test_a_city_alone_means_the_time_zone(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "Africa/Nairobi" in await amara.say("change my settings, I am in Nairobi")
 
 
 async def test_a_sentence_that_would_change_nothing_gets_no_card(course: Course) -> None:
@@ -105,7 +110,7 @@ async def test_a_sentence_that_would_change_nothing_gets_no_card(course: Course)
     for sentence, words in (
         ("switch to English", "Settings of this chat"),
         ("turn notifications on", "Settings of this chat"),
-        ("approve all requests", "Nobody waits"),
+        ("approve all requests", ("Nobody waits", "No requests for more time")),
     ):
         assert (await okonkwo.say(sentence)).startswith(words)
         assert (okonkwo.state.dialog, okonkwo.state.settings) == (None, before)
