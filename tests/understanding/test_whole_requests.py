@@ -233,7 +233,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     ("message", "command"),
     [
         pytest.param("hw1 summary", "stats", marks=MISREAD),
-        pytest.param("could I add one more week to the course", "week", marks=MISREAD),
+        ("could I add one more week to the course", "week"),
         ("all my assignments", "assignments"),
         ("show the progress of the class", "progress"),
         ("new quzi", "newquiz"),
