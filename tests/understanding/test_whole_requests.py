@@ -236,6 +236,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
         ("could I add one more week to the course", "week"),
         ("all my assignments", "assignments"),
         ("show the progress of the class", "progress"),
+        pytest.param("Ask the class: Which is older, Raft or Paxos?", "poll", marks=MISREAD),
         ("new quzi", "newquiz"),
         ("show me Amara's grades", "progress"),
     ],
@@ -244,6 +245,13 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     staff = await course.sign_in("okonkwo")
     await staff.say(message)
     assert (staff.state.dialog or course.begun[-1]).command == command
+
+
+@pytest.mark.parametrize("verb", ["list", pytest.param("show", marks=MISREAD)])
+async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(f"{verb} my assignments")
+    assert course.begun[-1].command == "assignments"
 
 
 async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
