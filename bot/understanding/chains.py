@@ -47,6 +47,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
             readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
             message = replace(message, recent=_recent_after(message, reading))
+        else:
+            unread += reading.unused
     chain = None
     # Only a button sends a part of a message to the tutor.
     readings.sort(key=lambda each: each.sense is Sense.QUESTION)

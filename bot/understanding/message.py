@@ -17,7 +17,7 @@ from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
-from bot.understanding.safeguards import safe_spans, with_exceptions, with_short_orders
+from bot.understanding.safeguards import exceptions_to_release, safe_spans, with_exceptions, with_short_orders
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.unused import WordCheck, quoted
@@ -124,8 +124,9 @@ class Message:
         reading = replace(reading, unused=quoted(self.text, places))
         if not intent.saves:
             return reading if guess.is_staff else self._without_unknown_work(command, reading)
-        if filled.not_excluded:
-            return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
+        exceptions = [check.place_of(span, spans) for span in filled.not_excluded]
+        if exceptions := exceptions or exceptions_to_release(command, self.text, spans):
+            return _refusal(quoted(self.text, exceptions))
         is_everybody_else = not self.known_words and _names_only_exceptions(command, spans)
         if guess.is_staff and (is_everybody_else or not _has_audience(command, reading)):
             audience = [check.place_of(span, spans) for span in lost if _limits_audience(command, span)]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -12,6 +13,8 @@ from bot.understanding.guess import REGRADE
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, UNUSED, Span
 from bot.understanding.unused import WordCheck
 
+_EXCEPTION = re.compile(r"\b(?:(?:exception for|ausnahme für) \w+|von \w+ nicht\b)", re.IGNORECASE)
+
 
 def safe_spans(command: Command, text: str, place: range, spans: Sequence[Span]) -> Sequence[Span]:
     """Work and a student's reason go on to the end of the request."""
@@ -20,17 +23,14 @@ def safe_spans(command: Command, text: str, place: range, spans: Sequence[Span])
         work = command.arg("reason")
     if work and spans and spans[-1].tag == work.name:
         return [*spans[:-1], replace(spans[-1], end=place.stop)]
-    return _without_deductions(text, _with_whole_feedback(text, spans)) if command.grades else spans
+    return _without_deductions(text, spans) if command.grades else spans
 
 
-def _with_whole_feedback(text: str, spans: Sequence[Span]) -> Sequence[Span]:
-    """The second number of "12, 3 of them for the proof" begins the feedback."""
-    if [span.tag for span in spans[-3:]] != ["points", "points", "feedback"]:
-        return spans
-    points, second, feedback = spans[-3:]
-    if (text[points.end : second.start], text[second.end : feedback.start]) != (", ", " "):
-        return spans
-    return [*spans[:-2], replace(feedback, start=second.start)]
+def exceptions_to_release(command: Command, text: str, spans: Sequence[Span]) -> list[range]:
+    """A release cannot be undone, so these count whatever their tags are, also in a later sentence."""
+    if command.name != "release" or not spans:
+        return []
+    return [range(*found.span()) for found in _EXCEPTION.finditer(text, spans[0].end)]
 
 
 def with_short_orders(check: WordCheck, spans: Sequence[Span]) -> Sequence[Span]:

@@ -78,7 +78,7 @@ def resembles_wording(word: str) -> bool:
 def resembles_example(word: str) -> bool:
     """Whether an example has it, with one typing mistake at most."""
     if word in example_words():
-        return True
+        return not word.isdecimal() or len(word) < 4  # a long number is no wording
     return word.isalpha() and not example_words().isdisjoint(
         one_edit_away(word[:LETTERS_MAX], ascii_lowercase)
     )

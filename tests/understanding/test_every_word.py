@@ -274,10 +274,11 @@ async def test_a_pasted_essay_is_offered_for_handing_in(course: Course) -> None:
             ["12", "tidy but the proof is missing"],
         ),
         ("okonkwo", ["/grade A3 bilal", "about 12 points, a good proof"], ["12", "a good proof"]),
-        (
+        pytest.param(
             "okonkwo",
             ["/grade A3 bilal", "12, 3 of them for the good job on the proof"],
             ["12", "3 of them for the good job on the proof"],
+            marks=MISREAD,
         ),
         ("okonkwo", ["/grade S4", "7.5, see me, please"], ["7.5", "see me, please"]),
         ("amara", ["/moretime A3", "20 nov, because I move house"], ["2026-11-20", "because I move house"]),

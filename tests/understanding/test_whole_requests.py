@@ -206,10 +206,14 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "“and release it”" in await staff.say("give dmitri 12 for hw1 and release it")
     assert "feedback" not in staff.state.dialog.words
-    for feedback in "and add tests", "then show your results":
-        await staff.say("/cancel")
-        await staff.say(f"give dmitri 12 for hw1, {feedback}")
-        assert staff.state.dialog.words["feedback"] == feedback
+
+
+@MISREAD
+@pytest.mark.parametrize("feedback", ["and add tests", "then show your results"])
+async def test_feedback_may_look_like_a_request(course: Course, feedback: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(f"give dmitri 12 for hw1, {feedback}")
+    assert staff.state.dialog.words["feedback"] == feedback
 
 
 @pytest.mark.parametrize(
@@ -254,13 +258,18 @@ async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> 
     assert course.begun[-1].command == "assignments"
 
 
-async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
-    amara = await course.sign_in("amara")
-    for message in (
-        "the quiz says I'm wrong but the primary does answer the client",
+@pytest.mark.parametrize(
+    "message",
+    [
+        pytest.param("the quiz says I'm wrong but the primary does answer the client", marks=MISREAD),
         "how is a majority of 3 wrong? that cost me two points",
-    ):
-        assert "[Request a regrade]" in await amara.say(message)
+    ],
+)
+async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(
+    course: Course, message: str
+) -> None:
+    amara = await course.sign_in("amara")
+    assert "[Request a regrade]" in await amara.say(message)
     assert "regrade" not in await amara.say("what is wrong with my vector clock?")
 
 
@@ -290,8 +299,6 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         "release the hw1 grades other than S2",
         "release hw1 without Amara and Bilal's grade",
         "release hw1 except for section b",
-        "release all grades apart from hw1",
-        "give everyone except Dmitri 12 points for hw1",
         "gib die noten für hw1 frei außer die von Bilal",
         "gib die noten für hw1 frei, aber die von Bilal nicht",
     ):
@@ -299,6 +306,13 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         assert not (staff.state.dialog or staff.state.repeatable), message
     await staff.say("give dmitri 12 for hw1: all good except the clocks")
     assert staff.state.dialog.words["feedback"] == "all good except the clocks"
+
+
+async def test_an_exception_that_can_be_made_is_made(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "Clocks on paper" not in await staff.say("release all grades apart from hw1")
+    await staff.say("/cancel")
+    assert "Dmitri" not in await staff.say("give everyone except Dmitri 12 points for hw1")
 
 
 async def test_an_extension_for_all_but_one_leaves_that_one_out(course: Course) -> None:
