@@ -138,7 +138,15 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:
         return _is_in_title(probe, whole)
-    if sort is Sort.ITEM and not gap and re.fullmatch(r"\D+ \d+", probe.source.typed(whole)):
+    return _are_one_name(probe, first, second)
+
+
+def _are_one_name(probe: Probe, first: Span, second: Span) -> bool:
+    whole = replace(first, end=second.end)
+    is_numbered = (
+        re.fullmatch(r"\D+ \d+", probe.source.typed(whole)) and probe.source.typed(second).isdecimal()
+    )
+    if probe.sort(first) is Sort.ITEM and is_numbered:
         return True  # "project 1" is not the only project, if that has another number
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
