@@ -22,10 +22,10 @@ from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.unused import WordCheck, quoted
 from bot.understanding.values import Source, fill
+from bot.understanding.values.items import assignment_items
 from bot.understanding.values.names import items_like
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words, is_known
-from protos.shared.names import Item
 from protos.shared.words import split
 
 OFFERED_MIN = 0.05
@@ -90,7 +90,9 @@ class Message:
 
     def assignments_named(self, guess: Guess, intent: str) -> list[list[str]]:
         """For each name of an assignment, the ids that fit it."""
-        spans = (span for span in self.tagged.spans(guess.request, intent) if span.tag == "assignment")
+        spans = (
+            span for span in self.tagged.spans(guess.request, intent) if span.tag in {"assignment", "on"}
+        )
         return [self._assignments_like(self.text[span.start : span.end]) for span in spans]
 
     def words_of(self, guess: Guess) -> str:
@@ -143,8 +145,7 @@ class Message:
         return replace(reading, words=words, unused=(name, *reading.unused)) if is_unknown else reading
 
     def _assignments_like(self, name: str) -> list[str]:
-        items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]
-        return items_like(name, items)
+        return items_like(name, assignment_items(Source(self.chat, self.course, self.text)))
 
     async def _as_question(self, reading: Reading, guess: Guess, template: Template) -> Reading | None:
         text = self.words_of(guess)

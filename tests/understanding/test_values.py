@@ -363,6 +363,11 @@ SLIGHTLY_OFF = [
         "submission=S1 points=9 | submission=S2 points=6,5 | submission=S3 points=5",
     ),
     Case("takeattendance", "[day: yesterday's lecture]", "day=2026-11-02"),
+    Case("takeattendance", "[excused: Mei] was ill on 29 October", "excused=mei day='29 october'"),
+    Case("takeattendance", "[excused: Mei] sat 2 exams, so excuse her", "excused=mei"),
+    Case("excuse", "[assignment: hw 2] and [old: 3]", "assignment=A2 | assignment=A3"),
+    Case("copyassignment", "like [title: five logs], named [title: Gossip]", "assignment=A3 title=Gossip"),
+    Case("edit", "office: [old: Thursday] is [new: Friday]", "item=N1 text='Office hours move to Friday.'"),
     Case(
         "announce",
         "[text: to] [section: tues lab]",

@@ -194,7 +194,7 @@ async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
 def days_meant(slot: Slot, typed: str) -> set[date]:
     """The days by which an item can be described. "Friday" is the last one and the next one."""
     calendar, today, said = slot.chat.calendar, _today(slot), LooseDate.of(typed)
-    if ends := read_stretch(said.day, today):
+    if ends := read_stretch(said.day, today) or read_stretch(said.day.removesuffix("s"), today):
         return {ends[0] + count * _DAY for count in range((ends[1] - ends[0]).days + 1)}
     days = set()
     for back, parse in (True, calendar.parse_since), (False, calendar.parse_any):

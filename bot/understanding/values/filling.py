@@ -24,6 +24,7 @@ from bot.understanding.values.implied import (
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.people import keep_in_one_list, keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
+from bot.understanding.values.second_look import add_described_text, reconsidered
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
@@ -52,7 +53,7 @@ class Filled:
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
     """Saves nothing. The command asks for what is missing or unclear."""
     command = source.chat.registry.commands[template.command]
-    spans = with_fitted_edges(source, command, spans)
+    spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
     spans += named_assignment(source, template, spans)
     originals = {
         replace(span, tag=tag): span
@@ -70,6 +71,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     rows = await _read_rows(job, implied | start | dict(source.words))
     for row in rows:
         add_latest_work(job, row)
+        await add_described_text(job, row)
         keep_in_one_list(job, row)
         await keep_top(job, row)
         await _edit_text(job, row)

@@ -28,7 +28,7 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
-        elif _only_says_all(job, span, clause):
+        elif _only_says_all(job, span, clause) or _is_namesake(probe, span, others):
             job.taken.add(span)
         elif not _is_scrap(probe, span, clause) and not any(
             _gives_way(probe, span, other) for other in others
@@ -44,6 +44,14 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
         return None
     between = probe.source.text[before[-1].end : pronoun.start]
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
+
+
+def _is_namesake(probe: Probe, span: Span, others: Sequence[Span]) -> bool:
+    """The first name in the correction "wrong Ada, I meant Byron"."""
+    if not probe.source.words or probe.sort(span) is not Sort.PEOPLE or len(others) != 1:
+        return False
+    is_in_later_clause = re.search(r"[,.;].*\w", probe.source.text[span.end : others[0].start])
+    return bool(is_in_later_clause) and set() < probe.values(others[0]) < probe.values(span)
 
 
 def _only_says_all(job: Job, span: Span, clause: Sequence[Span]) -> bool:

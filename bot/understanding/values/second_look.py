@@ -1,0 +1,106 @@
+"""Compares the tags with what the command needs and the course has, and mends those that cannot be right."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import pairwise
+
+from bot.core.command import Command
+from bot.core.inputs import Kind
+from bot.core.meanings import Sort
+from bot.core.messages import Role
+from bot.understanding.tags import OLD, Span
+from bot.understanding.values.catalog import TEXT_CHARACTERS_COMPARED, entries
+from bot.understanding.values.loose_dates import LooseDate
+from bot.understanding.values.probes import Probe
+from bot.understanding.values.readers import meaning_of
+from bot.understanding.values.slot import Job, Row, Slot, Source
+from bot.understanding.wording import frequent_words
+from protos.shared.words import split
+
+WORDS_MAX = 60
+"""A longer message gets no second look."""
+DAY_WORDS_MAX = 3
+
+
+def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Span]:
+    if source.words or len(split(source.text)) > WORDS_MAX:
+        return spans
+    probe = Probe(source, command)
+    spans = _with_needed_item(probe, _with_whole_lists(source, spans))
+    return [*spans, *_untagged_day(probe, spans)]
+
+
+def _with_whole_lists(source: Source, spans: list[Span]) -> list[Span]:
+    """What follows "and" is a further value, and no replaced one, which would vanish."""
+    found = spans[:1]
+    for before, span in pairwise(spans):
+        is_listed = source.text[before.end : span.start].strip(" ,") in {"and", "und", "&"}
+        found.append(
+            replace(span, tag=before.tag) if span.tag == OLD and is_listed and not before.fixed else span
+        )
+    return found
+
+
+def _with_needed_item(probe: Probe, spans: list[Span]) -> list[Span]:
+    """Of two new titles, one that the course has is the item that the command still needs."""
+    counts = Counter(span.arg for span in spans)
+    items = (arg for arg in probe.command.args if arg.required and meaning_of(arg).sort is Sort.ITEM)
+    needed = next((arg for arg in items if not (counts[arg.name] or arg.people)), None)
+    if needed is None:
+        return spans
+    for span in spans:
+        as_item = replace(span, tag=needed.name)
+        if probe.sort(span) is Sort.TEXT and counts[span.arg] == 2 and len(probe.values(as_item)) == 1:
+            return [as_item if each == span else each for each in spans]
+    return spans
+
+
+def _untagged_day(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    """A command for one day would take today. The message's only date is likelier, also within a reason."""
+    arg = next((arg for arg in probe.command.args if arg.kind is Kind.DAY), None)
+    if arg is None or any(span.arg == arg.name for span in spans):
+        return []
+    words = split(probe.source.free_text(spans))
+    found: list[Span] = []
+    for count in range(DAY_WORDS_MAX, 0, -1):
+        for first, last in zip(words, words[count - 1 :], strict=False):
+            span = Span(arg.name, first.start, last.end)
+            is_free = all(each.end <= span.start or span.end <= each.start for each in (*spans, *found))
+            # "Sat", "so" and a bare number are seldom days.
+            if is_free and len(LooseDate.of(probe.source.typed(span)).day) > 4:
+                found += [span] if any(isinstance(each, LooseDate) for each in probe.values(span)) else []
+    return found if len(found) == 1 else []
+
+
+async def add_described_text(job: Job, row: Row) -> None:
+    """Finds an announcement or question by the request's rarer words, if no other one has any of them."""
+    source = job.source
+    arg = next((arg for arg in job.command.args if arg.required and arg.name not in row), None)
+    if arg is None or source.words or source.chat.role is Role.STUDENT:
+        return
+    meaning, probe = meaning_of(arg), Probe(source, job.command)
+    letters = next((letter for letter in "NQ" if letter in meaning.letters), "")
+    own = [span for span in job.spans if span.arg == arg.name]
+    if meaning.sort is not Sort.ITEM or not letters or any(span.fixed for span in own):
+        return
+    words = _rare_words(source.free_text(span for span in job.spans if probe.sort(span) is Sort.TEXT))
+    slot = Slot(job, arg, meaning, own, row)
+    offered = await slot.choices()
+    shared = {
+        entry.id: words & _rare_words(entry.text)
+        for entry in await entries(slot, letters)
+        if entry.id in offered
+    }
+    fitting = [item for item, common in shared.items() if common]
+    if len(fitting) == 1 and all(shared[fitting[0]] & _rare_words(source.typed(span)) for span in own):
+        row[arg.name] = fitting[0]
+        job.failed.difference_update(own)
+        job.taken.update(own)
+
+
+def _rare_words(text: str) -> set[str]:
+    words = {word.text for word in split(text[:TEXT_CHARACTERS_COMPARED]) if len(word.text) > 3}
+    return words - frequent_words()
