@@ -365,6 +365,7 @@ SLIGHTLY_OFF = [
     Case("takeattendance", "[day: yesterday's lecture]", "day=2026-11-02"),
     Case("takeattendance", "[excused: Mei] was ill on 29 October", "excused=mei day='29 october'"),
     Case("takeattendance", "[excused: Mei] sat 2 exams, so excuse her", "excused=mei"),
+    Case("extend", "and [due: noon]", "due='2026-11-20 12:00'", earlier="due='2026-11-20 16:00'"),
     Case("excuse", "[assignment: hw 2] and [old: 3]", "assignment=A2 | assignment=A3"),
     Case("copyassignment", "like [title: five logs], named [title: Gossip]", "assignment=A3 title=Gossip"),
     Case("edit", "office: [old: Thursday] is [new: Friday]", "item=N1 text='Office hours move to Friday.'"),

@@ -255,6 +255,8 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
             return not is_short_word and (
                 found[1].isdecimal() or len(found[1]) == 1 or folded(found[1]) not in frequent_words()
             )
+        if _SEPARATOR.fullmatch(f" {found[1].lower()} ") and sort is Sort.DATE:
+            return False  # the parser would take "and noon" for the next noon
         return len(found[1]) > 2 or weekday_of(found[1].lower()) is None
 
     for _word in range(1 if sort in NAMES else WORDS_ADDED_MAX):
