@@ -34,6 +34,7 @@ from bot.understanding.passwords import (
 from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
+from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.typed_text import has_code
@@ -113,7 +114,7 @@ class Reader:
 
 async def _opens_assignment(chat: Chat, line: str, dialog: Dialog | None) -> bool:
     """Whether the line is only its id, which neither an open dialog nor the last request can take."""
-    if not re.fullmatch(r"A\d+", line):
+    if chat.role is Role.STUDENT or not re.fullmatch(r"A\d+", line):  # a student may be answering a quiz
         return False
     if dialog and (not dialog.confirmed or chat.registry.commands[dialog.command].arg("assignment")):
         return False
@@ -210,6 +211,9 @@ def _leading_with_values(message: Message, whole: Guess) -> str:
         return ""
     command = message.chat.registry.commands[intent.templates[0].command]
     spans = message.tagged.spans(whole.request, intent.name)
+    opening = (word.text for word in message.tagged.inputs.words if spans and word.end <= spans[0].start)
+    if intent.saves and whole.family == NONE and not NEGATIONS.isdisjoint(opening):
+        return ""  # "don't excuse Ada" has the values of its opposite
     args = (command.arg(span.arg) for span in spans if span.probability >= FLOOR)
     return intent.name if any(arg and meaning_of(arg).sort is not Sort.TEXT for arg in args) else ""
 
