@@ -47,11 +47,15 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
             readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
             message = replace(message, recent=_recent_after(message, reading))
+        else:
+            unread += reading.unused
     chain = None
     # Only a button sends a part of a message to the tutor.
     readings.sort(key=lambda each: each.sense is Sense.QUESTION)
     for reading in reversed(readings):
         chain = replace(reading, rest=chain)
+    if any(arg.secret for each in readings for arg in message.chat.registry.commands[each.command].args):
+        return chain  # words beside a password may be one
     return chain and replace(chain, unused=(*chain.unused, *unread))
 
 

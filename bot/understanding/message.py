@@ -17,15 +17,15 @@ from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people
-from bot.understanding.safeguards import safe_spans, with_exceptions
+from bot.understanding.safeguards import exceptions_to_release, safe_spans, with_exceptions, with_short_orders
 from bot.understanding.tagger.model import Tagged
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.unused import WordCheck, quoted
 from bot.understanding.values import Source, fill
+from bot.understanding.values.items import assignment_items
 from bot.understanding.values.names import items_like
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words, is_known
-from protos.shared.names import Item
 from protos.shared.words import split
 
 OFFERED_MIN = 0.05
@@ -90,7 +90,9 @@ class Message:
 
     def assignments_named(self, guess: Guess, intent: str) -> list[list[str]]:
         """For each name of an assignment, the ids that fit it."""
-        spans = (span for span in self.tagged.spans(guess.request, intent) if span.tag == "assignment")
+        spans = (
+            span for span in self.tagged.spans(guess.request, intent) if span.tag in {"assignment", "on"}
+        )
         return [self._assignments_like(self.text[span.start : span.end]) for span in spans]
 
     def words_of(self, guess: Guess) -> str:
@@ -107,6 +109,8 @@ class Message:
             arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
         )
         check = WordCheck(self.text, self.course.words, intent, takes_text)
+        if template.passes_message_on:
+            spans = with_short_orders(check, spans)
         if not self.known_words:
             spans = with_exceptions(check, spans)
         recent = with_fitting_people(self.recent, command, self.text, spans)
@@ -116,14 +120,15 @@ class Message:
             return Reading(Sense.UNCLEAR, 1.0, label=filled.refusal)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
         if template.passes_message_on or any(arg.secret for arg in command.args):
-            return reading  # words beside a password may be one
+            return reading if template.passes_message_on else _without_other_words(reading)
         spans, lost = filled.spans, [*filled.unused, *filled.not_excluded]
         places = [*check.overlooked(place, spans), *(check.place_of(span, spans) for span in lost)]
         reading = replace(reading, unused=quoted(self.text, places))
         if not intent.saves:
             return reading if guess.is_staff else self._without_unknown_work(command, reading)
-        if filled.not_excluded:
-            return _refusal(quoted(self.text, [check.place_of(span, spans) for span in filled.not_excluded]))
+        exceptions = [check.place_of(span, spans) for span in filled.not_excluded]
+        if exceptions := exceptions or exceptions_to_release(command, self.text, spans):
+            return _refusal(quoted(self.text, exceptions))
         is_everybody_else = not self.known_words and _names_only_exceptions(command, spans)
         if guess.is_staff and (is_everybody_else or not _has_audience(command, reading)):
             audience = [check.place_of(span, spans) for span in lost if _limits_audience(command, span)]
@@ -145,8 +150,7 @@ class Message:
         return replace(reading, words=first, more_rows=tuple(others), unused=(*unknown, *reading.unused))
 
     def _assignments_like(self, name: str) -> list[str]:
-        items = [Item(each.id, each.title, bool(each.questions)) for each in self.course.assignments]
-        return items_like(name, items)
+        return items_like(name, assignment_items(Source(self.chat, self.course, self.text)))
 
     async def _as_question(self, reading: Reading, guess: Guess, template: Template) -> Reading | None:
         text = self.words_of(guess)
@@ -168,6 +172,16 @@ class Message:
             if await unless_failed(self.chat.lms.materials(terms, limit=1)) != []:
                 return terms
         return "".join(attempts[:1])
+
+
+def _without_other_words(reading: Reading) -> Reading:
+    """Words beside a password may be one. A further row is quoted, so it stays only if it adds a name."""
+
+    def adds_name(row: Mapping[str, str]) -> bool:
+        added = (word for name, word in row.items() if reading.words.get(name) != word)
+        return any(word.istitle() and not any(map(str.isdigit, word)) for word in added)
+
+    return replace(reading, more_rows=tuple(filter(adds_name, reading.more_rows)))
 
 
 def _has_audience(command: Command, reading: Reading) -> bool:

@@ -2,21 +2,47 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.command import Command
 from bot.core.dialog import text_arg
 from bot.core.grader_words import DEDUCTION
-from bot.understanding.tags import EXCEPT, NEW, OLD, UNUSED, Span
+from bot.understanding.guess import REGRADE
+from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, UNUSED, Span
 from bot.understanding.unused import WordCheck
+
+_EXCEPTION = re.compile(r"\b(?:(?:exception for|ausnahme für) \w+|von \w+ nicht\b)", re.IGNORECASE)
 
 
 def safe_spans(command: Command, text: str, place: range, spans: Sequence[Span]) -> Sequence[Span]:
+    """Work and a student's reason go on to the end of the request."""
     work = text_arg(command) if command.collects else None
+    if command.name == REGRADE:
+        work = command.arg("reason")
     if work and spans and spans[-1].tag == work.name:
         return [*spans[:-1], replace(spans[-1], end=place.stop)]
     return _without_deductions(text, spans) if command.grades else spans
+
+
+def exceptions_to_release(command: Command, text: str, spans: Sequence[Span]) -> list[range]:
+    """A release cannot be undone, so these count whatever their tags are, also in a later sentence."""
+    if command.name != "release" or not spans:
+        return []
+    return [range(*found.span()) for found in _EXCEPTION.finditer(text, spans[0].end)]
+
+
+def with_short_orders(check: WordCheck, spans: Sequence[Span]) -> Sequence[Span]:
+    """The words of an order reach nobody, so it must not take a part of the text with it."""
+    found = []
+    for span in spans:
+        end = check.end_of_order(span) if span.tag == ORDER else span.end
+        if end == span.end:
+            found.append(span)
+        elif span.start < end and span.end < len(check.text.rstrip(" .?!")):
+            found.append(replace(span, end=end))
+    return found
 
 
 def _without_deductions(text: str, spans: Sequence[Span]) -> Sequence[Span]:

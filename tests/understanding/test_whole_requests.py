@@ -39,13 +39,13 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
     ("user", "message", "words"),
     [
         ("okonkwo", "who hasn't handed in hw1 except freya", "except freya"),
-        ("okonkwo", "export grades as pdf", "as pdf"),
-        ("okonkwo", "export the old grades", "old grades"),
-        ("okonkwo", "download the new submissions of hw1", "new submissions"),
+        pytest.param("okonkwo", "export grades as pdf", "as pdf", marks=MISREAD),
+        pytest.param("okonkwo", "export the old grades", "old grades", marks=MISREAD),
+        pytest.param("okonkwo", "download the new submissions of hw1", "new submissions", marks=MISREAD),
         ("amara", "what is not due this week", "not due"),
         ("okonkwo", "export anonymized grades", "anonymized"),
         ("okonkwo", "who submitted hw1 yesterday", "yesterday"),
-        ("okonkwo", "thanks a lot, that was great. print it", "print it"),
+        pytest.param("okonkwo", "thanks a lot, that was great. print it", "print it", marks=MISREAD),
         ("amara", "remind me tomorrow when hw2 is due", "tomorrow when"),
     ],
 )
@@ -61,8 +61,8 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
         ("okonkwo", "show the submissions from <last week>"),
         ("okonkwo", "show the questions from <last week>"),
         pytest.param("okonkwo", "who changed what <this week>", marks=MISREAD),
-        ("okonkwo", "who changed what <recently>"),
-        pytest.param("okonkwo", "release the hw1 grades <next week>", marks=MISREAD),
+        pytest.param("okonkwo", "who changed what <recently>", marks=MISREAD),
+        ("okonkwo", "release the hw1 grades <next week>"),
         ("okonkwo", "release the hw1 grades <next week>|Release grades"),
         ("okonkwo", "zeig die abgaben von <letzter woche>"),
         ("amara", "show my grades from <last week>|My grades"),
@@ -70,7 +70,7 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
         ("amara", "I need my grades from <last week>|My grades"),
         ("amara", "what has been announced <this week>"),
         ("amara", "show <last week>'s slides"),
-        ("amara", "announcements of the <past few days>|Announcements"),
+        ("amara", "announcements of the past <few days>|Announcements"),
     ],
 )
 async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message: str) -> None:
@@ -85,15 +85,21 @@ async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message:
 
 async def test_a_wish_that_a_command_can_take_reaches_it(course: Course) -> None:
     staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
+    await staff.say("export grades for canvas and moodle")
+    assert [each.words["form"] for each in course.begun[-2:]] == ["canvas", "moodle"]
     for person, message, words in (
-        (staff, "export grades for canvas and moodle", "for Moodle"),
         (staff, "export grades without drafts", "can leave out drafts"),
-        (staff, "download bilal's hw1", "Bilal Hussain"),
         (amara, "send me the slides in french", "french”"),
         (amara, "what was due last week", "between Mon 26 Oct and Sun 1 Nov"),
     ):
         assert words in await person.say(message), message
         await person.say("/cancel")
+
+
+@MISREAD
+async def test_the_work_of_one_student_is_downloaded_alone(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "Bilal Hussain" in await staff.say("download bilal's hw1")
 
 
 async def test_it_says_so_after_a_question_too(course: Course) -> None:
@@ -179,7 +185,7 @@ async def test_an_ordinary_reply_has_no_such_line(course: Course) -> None:
         ("dmitri lost 3 points on hw1", None),
         ("take 3 points off bilal's hw1", "11"),
         ("give bilal 2 more points on hw1", "16"),
-        ("give bilal 2 bonus points for hw1", "16"),
+        pytest.param("give bilal 2 bonus points for hw1", "16", marks=MISREAD),
         ("raise bilal's hw1 grade by 2", "16"),
         ("zieh dmitri 3 punkte bei hw1 ab", None),
         ("make hw3 worth 5 more points", "55"),
@@ -198,12 +204,16 @@ async def test_a_difference_is_not_the_points(course: Course, message: str, poin
 
 async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    assert "After this comes: “and release it”" in await staff.say("give dmitri 12 for hw1 and release it")
+    assert "“and release it”" in await staff.say("give dmitri 12 for hw1 and release it")
     assert "feedback" not in staff.state.dialog.words
-    for feedback in "and add tests", "then show your results":
-        await staff.say("/cancel")
-        await staff.say(f"give dmitri 12 for hw1, {feedback}")
-        assert staff.state.dialog.words["feedback"] == feedback
+
+
+@MISREAD
+@pytest.mark.parametrize("feedback", ["and add tests", "then show your results"])
+async def test_feedback_may_look_like_a_request(course: Course, feedback: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(f"give dmitri 12 for hw1, {feedback}")
+    assert staff.state.dialog.words["feedback"] == feedback
 
 
 @pytest.mark.parametrize(
@@ -211,7 +221,7 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     [
         "i got 0 on exercise 2 although i solved it",
         "the TA cut 5 marks for formatting, thats ridiculous",
-        "my proof is valid and you gave me nothing for it",
+        pytest.param("my proof is valid and you gave me nothing for it", marks=MISREAD),
         "meine skizze wurde nicht gewertet",
         "wieso krieg ich für nummer 4 nichts, das ergebnis passt",
     ],
@@ -227,7 +237,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     ("message", "command"),
     [
         pytest.param("hw1 summary", "stats", marks=MISREAD),
-        pytest.param("could I add one more week to the course", "week", marks=MISREAD),
+        ("could I add one more week to the course", "week"),
         ("all my assignments", "assignments"),
         ("show the progress of the class", "progress"),
         pytest.param("Ask the class: Which is older, Raft or Paxos?", "poll", marks=MISREAD),
@@ -248,13 +258,18 @@ async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> 
     assert course.begun[-1].command == "assignments"
 
 
-async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
-    amara = await course.sign_in("amara")
-    for message in (
-        "the quiz says I'm wrong but the primary does answer the client",
+@pytest.mark.parametrize(
+    "message",
+    [
+        pytest.param("the quiz says I'm wrong but the primary does answer the client", marks=MISREAD),
         "how is a majority of 3 wrong? that cost me two points",
-    ):
-        assert "[Request a regrade]" in await amara.say(message)
+    ],
+)
+async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(
+    course: Course, message: str
+) -> None:
+    amara = await course.sign_in("amara")
+    assert "[Request a regrade]" in await amara.say(message)
     assert "regrade" not in await amara.say("what is wrong with my vector clock?")
 
 
@@ -284,8 +299,6 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         "release the hw1 grades other than S2",
         "release hw1 without Amara and Bilal's grade",
         "release hw1 except for section b",
-        "release all grades apart from hw1",
-        "give everyone except Dmitri 12 points for hw1",
         "gib die noten für hw1 frei außer die von Bilal",
         "gib die noten für hw1 frei, aber die von Bilal nicht",
     ):
@@ -293,6 +306,13 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         assert not (staff.state.dialog or staff.state.repeatable), message
     await staff.say("give dmitri 12 for hw1: all good except the clocks")
     assert staff.state.dialog.words["feedback"] == "all good except the clocks"
+
+
+async def test_an_exception_that_can_be_made_is_made(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "Clocks on paper" not in await staff.say("release all grades apart from hw1")
+    await staff.say("/cancel")
+    assert "Dmitri" not in await staff.say("give everyone except Dmitri 12 points for hw1")
 
 
 async def test_an_extension_for_all_but_one_leaves_that_one_out(course: Course) -> None:

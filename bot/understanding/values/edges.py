@@ -138,12 +138,15 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:
         return _is_in_title(probe, whole)
-    return _are_one_name(probe, first, second, gap)
+    return _are_one_name(probe, first, second)
 
 
-def _are_one_name(probe: Probe, first: Span, second: Span, gap: str) -> bool:
-    sort, whole = probe.sort(first), replace(first, end=second.end)
-    if sort is Sort.ITEM and not gap and re.fullmatch(r"\D+ \d+", probe.source.typed(whole)):
+def _are_one_name(probe: Probe, first: Span, second: Span) -> bool:
+    whole = replace(first, end=second.end)
+    is_numbered = (
+        re.fullmatch(r"\D+ \d+", probe.source.typed(whole)) and probe.source.typed(second).isdecimal()
+    )
+    if probe.sort(first) is Sort.ITEM and is_numbered:
         return True  # "project 1" is not the only project, if that has another number
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
@@ -164,9 +167,9 @@ def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
     given = {span.tag for span in texts if span.end <= text.start}
     others = [span for span in spans if span.start < text.end or span.tag not in given]
     rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
-    if rest is None or all(
-        word.text in everyday_words() or word.text in polite_words() for word in split(rest[1])
-    ):
+    ends_early = split(probe.source.typed(text))[-1].text in frequent_words()  # "summarize the"
+    wording = polite_words().union(() if ends_early else everyday_words())
+    if rest is None or all(word.text in wording for word in split(rest[1])):
         return spans
     kept = (span for span in spans if not text.end <= span.start < rest.end())
     return [replace(span, end=rest.end()) if span == text else span for span in kept]
@@ -252,6 +255,8 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
             return not is_short_word and (
                 found[1].isdecimal() or len(found[1]) == 1 or folded(found[1]) not in frequent_words()
             )
+        if _SEPARATOR.fullmatch(f" {found[1].lower()} ") and sort is Sort.DATE:
+            return False  # the parser would take "and noon" for the next noon
         return len(found[1]) > 2 or weekday_of(found[1].lower()) is None
 
     for _word in range(1 if sort in NAMES else WORDS_ADDED_MAX):
