@@ -47,8 +47,9 @@ REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 REVIVING_MIN = 0.9
 """A less likely correction does not bring back the values of a cancelled card."""
-NAMED_WORK_MIN = 0.5
-_ON_OWN_WORK = frozenset({"assignments.due", "grades", "progress.needed", "progress.supposed"})
+OWN_WORK_MIN = 0.5
+_ON_OWN_WORK = frozenset({"assignments", "grades", "progress", "submissions"})
+_ON_NAMED_WORK = frozenset({"assignments.due", "grades", "progress.needed", "progress.supposed"})
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """Looks like the answer to a question of a quiz or a dialog that is no longer open."""
 
@@ -193,14 +194,20 @@ def _is_clear(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
     if message.chat.line_below and not whole.intent.saves:
         # Weak signs of distress make a request less sure, and would be stored with a question for the tutor.
         return whole.is_likely_command
-    if dialog is None and _asks_about_named_work(message, whole):
+    if dialog is None and _asks_about_own_work(message, whole):
         return True
     return whole.starts_command and not _asks_about_missing_work(message, whole)
 
 
-def _asks_about_named_work(message: Message, whole: Guess) -> bool:
-    """A student's likely question on a deadline or score is sure enough if it names an assignment."""
-    if whole.is_staff or whole.intent.name not in _ON_OWN_WORK or whole.probability < NAMED_WORK_MIN:
+def _asks_about_own_work(message: Message, whole: Guess) -> bool:
+    """A student's likely question on a deadline or score is sure enough if it names an assignment, or has
+    only the commonest words of requests, and so no term of the subject."""
+    if whole.is_staff or whole.family not in _ON_OWN_WORK or whole.probability < OWN_WORK_MIN:
+        return False
+    words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
+    if words <= frequent_words() | {whole.family} and not _asks_about_missing_work(message, whole):
+        return True
+    if whole.intent.name not in _ON_NAMED_WORK:
         return False
     return any(len(ids) == 1 for ids in message.assignments_named(whole, whole.intent.name))
 
