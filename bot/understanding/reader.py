@@ -35,6 +35,7 @@ from bot.understanding.study import new_attempt, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
 from bot.understanding.unused import NEGATIONS
+from bot.understanding.values.quotations import is_quoted
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import everyday_words, example_words, frequent_words
 from protos.shared.typed_text import has_code
@@ -95,8 +96,10 @@ class Reader:
             return correction
         if _LATE_ANSWER.fullmatch(line):
             return None
+        if all(is_quoted(line, part.request.start) for part in parts[1:]):
+            parts = []
         whole = _adjusted(message, whole, allowed)
-        reading = await _new_request(message, whole, parts if len(parts) > 1 else [], open_dialog)
+        reading = await _new_request(message, whole, parts, open_dialog)
         return Reading(Sense.SECRET, 1.0) if reading and leaves_password(message, whole, reading) else reading
 
     async def card(self, chat: Chat, dialog: Dialog) -> Reply | None:

@@ -19,8 +19,9 @@ from bot.understanding.unused import NEGATIONS
 from bot.understanding.values.conditions import with_comparison
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
 from bot.understanding.values.names import without_possessive
-from bot.understanding.values.number_words import NUMBER, POINTS
+from bot.understanding.values.number_words import NUMBER, POINTS, read_number
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe
+from bot.understanding.values.quotations import with_whole_quotations
 from bot.understanding.values.slot import Source
 from bot.understanding.wording import everyday_words, frequent_words, polite_words
 from protos.shared.names_nouns import KINDS
@@ -44,7 +45,7 @@ _QUOTES = '"“”„'
 
 def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
     probe = Probe(source, command)
-    trimmed = (_trimmed(probe, span) for span in sorted(spans, key=lambda span: span.start))
+    trimmed = (_trimmed(probe, span) for span in with_whole_quotations(probe, spans))
     found = [span for span in trimmed if span.start < span.end]
     if len(found) > SPANS_MAX:
         return found
@@ -134,6 +135,11 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         today = probe.source.chat.calendar.now().date()
         is_one_value = both.is_valid(today) or read_stretch(both.day, today)
         return not gap and bool(is_one_value or not (one.day and other.day))
+    if sort is Sort.SIGNED_POINTS:  # "half a"
+        return not gap and read_number(probe.source.typed(whole)) is not None
+    if sort is Sort.WORD:  # "as ada" are not two names
+        arg = probe.command.arg(first.tag)
+        return bool(arg and arg.takes("anybody")) and _as_one_word(probe, whole).start == second.start
     if sort not in NAMES:
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:

@@ -26,6 +26,7 @@ from bot.understanding.values.number_words import (
 from bot.understanding.values.slot import Slot, records
 
 SHARES = {"full": "100%", "half": "50%"}
+_SIGN = re.compile(r"\b(?:(?P<plus>bonus)|(?P<minus>deduction|abzug)) (?:of|von) $", re.IGNORECASE)
 
 
 def _amount(slot: Slot, typed: str) -> Decimal | None:
@@ -94,12 +95,18 @@ async def read_grade(slot: Slot) -> list[str]:
     return [*map(as_grade, slot.words(""))]
 
 
+def _sign_before(slot: Slot) -> str:
+    """ "A bonus of 2" is +2."""
+    found = _SIGN.search(slot.job.source.text, 0, slot.spans[0].start) if slot.has("") else None
+    return (found and found.lastgroup) or ""
+
+
 async def read_signed_points(slot: Slot) -> list[str]:
     """A number without a sign keeps that of the present value."""
     current = re.fullmatch(r"(.*?)([-+]?)([\d.]+)", await slot.current())
     name, sign, amount = current.groups() if current and "," not in current[1] else ("", "", "")
-    sign = {"minus": "-", "plus": "+"}.get(slot.one("sign"), sign)
-    number = read_number(slot.one()) if slot.one().isalpha() else None
+    sign = {"minus": "-", "plus": "+"}.get(slot.one("sign") or _sign_before(slot), sign)
+    number = read_number(slot.one()) if re.fullmatch(r"[^\W\d]+(?: a)?", slot.one()) else None
     said = in_figures(slot.one()) if number is None else written(number)
     amounts = [said] if slot.has("") else _changed(slot, read_number(amount))
     return [f"{name}{sign}{each}" if each[:1].isdecimal() else each for each in amounts]

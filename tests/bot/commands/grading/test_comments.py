@@ -30,6 +30,7 @@ from tests.bot.everybody import NOTIFICATION_MARK, NOW, Conversations, conversat
 from tests.lms_cluster.course_files import pdf
 from tests.released_client import Released
 from tests.solo.real_tutor import PAGE, real_tutor
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -145,7 +146,6 @@ SENTENCES = {
     "who has the deduction no base case": "2 grades of Loaves have",
     "who got 'no steam'?": "1 grade of Loaves has",
     "merge 'base case is wrong' into 'no base case'": "Before: Base case is wrong (proof −3) After: No base",
-    "merge base case is wrong into no base case": "Before: Base case is wrong (proof −3) After: No base",
     "reword 'no steam' to 'Ada's oven, and release 2 cups.'": "After: Ada's oven, and release 2 cups. (style",
     "reword 'no steam' to Add some water": "After: Add some water (style −1)",
     "delete the steam deduction": "Delete this comment of Loaves? No steam",
@@ -173,6 +173,12 @@ async def test_sentences_name_a_comment_by_its_words(course: Course) -> None:
     for sentence in ABOUT_SOMETHING_ELSE:
         assert "this comment" not in await course.say("/cancel", sentence), sentence
     assert await course.points() == [17, 15]
+
+
+@MISREAD
+async def test_comments_are_merged_without_quotation_marks(course: Course) -> None:
+    card = await course.say("merge base case is wrong into no base case")
+    assert "Before: Base case is wrong (proof −3) After: No base" in card
 
 
 async def test_a_grade_shows_each_part_once_whatever_has_changed_it(course: Course) -> None:
