@@ -135,17 +135,18 @@ def test_points_are_read_beside_any_criterion() -> None:
         assert parse_amounts(words) == (Amount("Task 1", "-", 50),), words
 
 
+MERGED = "Before: Base case is wrong (proof −3) After: No base"
 SENTENCES = {
     "make 'base case' cost 1 point": "Several comments match",
     "make 'no base case' cost 1 point": "After: No base case (proof −1)",
-    "make no base case cost half a point": "(proof −0.5)",
+    "make 'no base case' cost half a point": "(proof −0.5)",
     'change the deduction "no steam" in Loaves from 1 to 3 points': "(style −3)",
     "“no steam” should be a bonus of 2 points": "(style +2)",
     "set 'no steam' to 2": "(style −2)",
     "lower the deduction 'no base case' by 1": "After: No base case (proof −1)",
     "who has the deduction no base case": "2 grades of Loaves have",
     "who got 'no steam'?": "1 grade of Loaves has",
-    "merge 'base case is wrong' into 'no base case'": "Before: Base case is wrong (proof −3) After: No base",
+    "merge the comment 'base case is wrong' into 'no base case'": MERGED,
     "reword 'no steam' to 'Ada's oven, and release 2 cups.'": "After: Ada's oven, and release 2 cups. (style",
     "reword 'no steam' to Add some water": "After: Add some water (style −1)",
     "delete the steam deduction": "Delete this comment of Loaves? No steam",
@@ -176,9 +177,16 @@ async def test_sentences_name_a_comment_by_its_words(course: Course) -> None:
 
 
 @MISREAD
-async def test_comments_are_merged_without_quotation_marks(course: Course) -> None:
-    card = await course.say("merge base case is wrong into no base case")
-    assert "Before: Base case is wrong (proof −3) After: No base" in card
+@pytest.mark.parametrize(
+    ("sentence", "shown"),
+    [
+        ("merge 'base case is wrong' into 'no base case'", MERGED),
+        ("merge base case is wrong into no base case", MERGED),
+        ("make no base case cost half a point", "(proof −0.5)"),
+    ],
+)
+async def test_misread_sentences_about_a_comment(course: Course, sentence: str, shown: str) -> None:
+    assert shown in await course.say("who got 'no steam'?", "/cancel", sentence)
 
 
 async def test_a_grade_shows_each_part_once_whatever_has_changed_it(course: Course) -> None:
