@@ -15,7 +15,7 @@ from bot.core.chat_state import NEXT_MESSAGE, Dialog
 from bot.understanding.intents import QUESTION, family, intents
 from tests.understanding.course import Course, Person
 
-MISREAD = pytest.mark.xfail(reason="a known failure: the model starts no command", strict=True)
+MISREAD = pytest.mark.xfail(reason="a known failure: the tagger misreads it", strict=True)
 """Marks a sentence of a test that the shipped model misreads. Never add an example that resembles it."""
 TEXT_SURPLUS_MAX = 12
 """Characters around the expected text, in what goes to students."""

@@ -22,6 +22,7 @@ from bot.understanding.values.names import without_possessive
 from bot.understanding.values.number_words import NUMBER, POINTS
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe
 from bot.understanding.values.slot import Source
+from bot.understanding.values.text_starts import start_of_text
 from bot.understanding.wording import everyday_words, frequent_words, polite_words
 from protos.shared.names_nouns import KINDS
 from protos.shared.person_names import people_called
@@ -49,7 +50,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     if len(found) > SPANS_MAX:
         return found
     found = _joined(probe, _with_rows(probe, found))
-    found = _with_whole_texts(probe, _with_short_weeks(probe, found))
+    found = _with_whole_texts(probe, _with_first_words(probe, _with_short_weeks(probe, found)))
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
         found[at] = _as_one_word(probe, _shrunk(probe, _grown(probe, span, found)))
@@ -173,6 +174,16 @@ def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
         return spans
     kept = (span for span in spans if not text.end <= span.start < rest.end())
     return [replace(span, end=rest.end()) if span == text else span for span in kept]
+
+
+def _with_first_words(probe: Probe, spans: list[Span]) -> list[Span]:
+    long, found = {arg.name for arg in probe.command.args if arg.kind is Kind.TEXT}, spans[:1]
+    for before, span in pairwise(spans):
+        start = span.start
+        if span.tag in long and before.tag != span.tag:
+            start = before.end + start_of_text(probe.source.text[before.end : span.start])
+        found.append(replace(span, start=start))
+    return found
 
 
 def _with_short_weeks(probe: Probe, spans: Sequence[Span]) -> list[Span]:

@@ -16,6 +16,7 @@ from bot.understanding.values.names import names_like, texts_about
 from bot.understanding.values.number_words import in_figures, read_number, written
 from bot.understanding.values.numbers import SHARES
 from bot.understanding.values.slot import Job, Slot
+from bot.understanding.values.text_starts import end_of_order
 from bot.understanding.wording import example_words
 from protos.shared.words import split
 
@@ -51,8 +52,10 @@ def message_of(job: Job) -> str:
             break
         if free_words(start, span.start) < min(3, max(1, free_words(span.end, end))):
             start = span.end
-    for span in reversed(orders):
-        if span.start >= start and free_words(span.end, end) < 3 and not is_needed(span.end, end):
+    orders_at_end = [span for span in orders if span.start >= start]
+    start = place.start + end_of_order(text[place.start : start])
+    for span in reversed(orders_at_end):
+        if free_words(span.end, end) < 3 and not is_needed(span.end, end):
             end = span.start
     message = text[start:end].strip()
     if start > place.start:

@@ -1,0 +1,48 @@
+"""Keeps the first words of a text that the tagger took for a part of the order.
+
+Without "I doubt that", a text says the opposite. A word too many does no such harm.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from bot.understanding.examples.expansion import PLACEHOLDER, fillings
+from bot.understanding.unused import NEGATIONS
+from bot.understanding.wording import frequent_words, is_known
+from protos.shared.words import split, words_of
+
+CLAUSE_WORDS_MAX = 5
+_LINK = re.compile(r":(?!\d)| [-–—] |\b(?:that|dass)\b")
+_SUBJECTS = words_of("i ich we wir it you nobody niemand")
+
+
+@cache
+def _recipients() -> frozenset[str]:
+    lines = (*fillings()["instructor"], *fillings()["dozent"])
+    words = (word.text for line in lines for word in split(PLACEHOLDER.sub("", line)))
+    return frozenset(word for word in words if len(word) > 3 and not word.startswith(("mein", "unser")))
+
+
+def end_of_order(order: str) -> int:
+    """After the recipient, an order ends with its first link, or where a new clause begins."""
+    words = split(order)
+    named = next((at for at, word in enumerate(words) if word.text in _recipients()), None)
+    if named is None or named == len(words) - 1:
+        return len(order)
+    if words[named + 1].text in _SUBJECTS:
+        return words[named].end
+    link = _LINK.search(order, words[named].end)
+    return link.end() if link else len(order)
+
+
+def start_of_text(gap: str) -> int:
+    """`gap` has the words between another value and the text. A short statement there belongs to the text."""
+    start = len(gap) - len(gap.lstrip(" ,:"))
+    words = [word.text for word in split(gap[start:])]
+    if not 0 < len(words) <= CLAUSE_WORDS_MAX or not all(word.isalnum() for word in words):
+        return len(gap)
+    rare = [word for word in words if is_known(word) and word not in frequent_words()]
+    is_statement = words[0] in _SUBJECTS and (rare or NEGATIONS.intersection(words))
+    return start if is_statement or words[0].isdecimal() else len(gap)
