@@ -7,9 +7,8 @@ from dataclasses import replace
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.conversation import ChatConversation
 from bot.core.messages import FileRef, Mark, Reply
-from bot.core.registry import Registry
 from bot.core.richtext import plain
-from tests.bot.place import Chatting
+from tests.bot.place import Chatting, registry
 
 
 async def test_a_typed_answer_removes_the_buttons_of_its_question(chatting: Chatting) -> None:
@@ -100,9 +99,9 @@ async def test_several_messages_go_on_where_the_bot_stopped(chatting: Chatting) 
     saved = [ChatState()]
     for count in (2, 3):  # the bot stops after the second message, and then runs the command again
         conversation = ChatConversation(
-            Registry(), chatting.place, chatting.incoming("/quiz"), saved[-1], saved.append
+            registry(chatting.classroom), chatting.place, chatting.incoming("/show"), saved[-1], saved.append
         )
-        conversation.running = Dialog("quiz", "0123", "grace", 0.0)
+        conversation.running = Dialog("show", "0123", "grace", 0.0)
         for number in range(count):
             await conversation.send_once(Reply(plain(f"Question {number + 1}")))
     said = [reply.text.plain for _, reply in chatting.place.said]
