@@ -119,7 +119,7 @@ def _whole_title(probe: Probe, first: Span, second: Span) -> Span | None:
     """Words in an unknown language look like a person, also within a title."""
     for person, item in ((first, second), (second, first)):
         whole = replace(item, start=first.start, end=second.end)
-        if probe.sort(person) is Sort.PEOPLE and _is_in_title(probe, whole) and not probe.values(person):
+        if probe.sort(person) is Sort.PEOPLE and is_in_title(probe, whole) and not probe.values(person):
             return whole
     return None
 
@@ -144,7 +144,7 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
     if sort not in NAMES:
         return gap != "," and bool(probe.values(whole))
     if gap not in {"", ":", "-", "/", "'s"}:
-        return _is_in_title(probe, whole)
+        return is_in_title(probe, whole)
     return _are_one_name(probe, first, second)
 
 
@@ -158,7 +158,7 @@ def _are_one_name(probe: Probe, first: Span, second: Span) -> bool:
     together, apart = probe.values(whole), (probe.values(first), probe.values(second))
     are_two = all(len(each) == 1 for each in apart) and apart[0] != apart[1]
     repeats = not set(probe.source.typed(first).split()).isdisjoint(probe.source.typed(second).split())
-    return len(together) == 1 and not repeats and (not are_two or _is_in_title(probe, whole))
+    return len(together) == 1 and not repeats and (not are_two or is_in_title(probe, whole))
 
 
 def _with_whole_texts(probe: Probe, spans: list[Span]) -> list[Span]:
@@ -204,7 +204,7 @@ def _with_short_weeks(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     return found
 
 
-def _is_in_title(probe: Probe, span: Span) -> bool:
+def is_in_title(probe: Probe, span: Span) -> bool:
     course, typed = probe.source.course, folded(probe.source.typed(span))
     titles = [*(each.title for each in course.assignments), *(each.title for each in course.materials)]
     return probe.sort(span) is Sort.ITEM and any(typed in folded(title) for title in titles)
@@ -236,7 +236,7 @@ def _divided(probe: Probe, span: Span, spans: Sequence[Span]) -> list[Span]:
     if sort is not Sort.ITEM:
         return pieces if not probe.values(span) and any(map(probe.values, pieces)) else [span]
     are_items = all(probe.values(piece) or probe.source.typed(piece).isdecimal() for piece in pieces)
-    is_one = _is_in_title(probe, span) or set.intersection(*map(probe.values, pieces))
+    is_one = is_in_title(probe, span) or set.intersection(*map(probe.values, pieces))
     return pieces if are_items and not is_one else [span]
 
 
@@ -253,7 +253,7 @@ def _grown(probe: Probe, span: Span, spans: Sequence[Span]) -> Span:
         if sort not in NAMES:
             if values and values != own and wider.start <= span.start and wider.end >= span.end:
                 span, own = wider, values
-        elif len(values) == 1 and (values < own or (sort is Sort.ITEM and _is_in_title(probe, wider))):
+        elif len(values) == 1 and (values < own or (sort is Sort.ITEM and is_in_title(probe, wider))):
             return wider
     return span
 

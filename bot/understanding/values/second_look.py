@@ -11,8 +11,9 @@ from bot.core.command import Command
 from bot.core.inputs import Kind
 from bot.core.meanings import Sort
 from bot.core.messages import Role
-from bot.understanding.tags import OLD, Span
+from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.catalog import TEXT_CHARACTERS_COMPARED, entries
+from bot.understanding.values.edges import is_in_title
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
@@ -55,6 +56,23 @@ def _with_needed_item(probe: Probe, spans: list[Span]) -> list[Span]:
         as_item = replace(span, tag=needed.name)
         if probe.sort(span) is Sort.TEXT and counts[span.arg] == 2 and len(probe.values(as_item)) == 1:
             return [as_item if each == span else each for each in spans]
+    return _with_strangers_as_item(probe, spans, needed.name)
+
+
+def _with_strangers_as_item(probe: Probe, spans: list[Span], tag: str) -> list[Span]:
+    """A title in an unknown language looks like the names of people, whom the course does not have."""
+    strangers = [
+        span
+        for span in spans
+        if span.tag != EXCEPT and probe.sort(span) is Sort.PEOPLE and not probe.values(span)
+    ]
+    if not strangers:
+        return spans
+    item = Span(tag, strangers[0].start, strangers[-1].end)
+    others = [span for span in spans if span not in strangers]
+    has_person = any(span.tag == strangers[0].tag for span in others)
+    if has_person and is_in_title(probe, item) and len(probe.values(item)) == 1:
+        return sorted([*others, item], key=lambda span: span.start)
     return spans
 
 

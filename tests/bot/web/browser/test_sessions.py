@@ -56,7 +56,7 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await refuse_sign_out(ada)
     await expect(ada.box).to_have_value("A private thought")
     await ada.attach("private.txt", b"private")
-    await ada.say("A private thought", "private")
+    await ada.say("A private thought", "Hand in, or get help?")
     await ada.own().get_by_role("button", name="Open private.txt").click()
     await expect(ada.panel).to_be_visible()
     await ada.box.fill("/password old horse")
