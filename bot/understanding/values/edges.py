@@ -136,16 +136,21 @@ def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> 
         today = probe.source.chat.calendar.now().date()
         is_one_value = both.is_valid(today) or read_stretch(both.day, today)
         return not gap and bool(is_one_value or not (one.day and other.day))
+    if sort not in NAMES:
+        return _are_one_value(probe, first, second, gap)
+    if gap not in {"", ":", "-", "/", "'s"}:
+        return is_in_title(probe, whole)
+    return _are_one_name(probe, first, second)
+
+
+def _are_one_value(probe: Probe, first: Span, second: Span, gap: str) -> bool:
+    sort, whole = probe.sort(first), replace(first, end=second.end)
     if sort is Sort.SIGNED_POINTS:  # "half a"
         return not gap and read_number(probe.source.typed(whole)) is not None
     if sort is Sort.WORD:  # "as ada" are not two names
         arg = probe.command.arg(first.tag)
         return bool(arg and arg.takes("anybody")) and _as_one_word(probe, whole).start == second.start
-    if sort not in NAMES:
-        return gap != "," and bool(probe.values(whole))
-    if gap not in {"", ":", "-", "/", "'s"}:
-        return is_in_title(probe, whole)
-    return _are_one_name(probe, first, second)
+    return gap != "," and bool(probe.values(whole))
 
 
 def _are_one_name(probe: Probe, first: Span, second: Span) -> bool:
