@@ -18,7 +18,7 @@ GERMAN = "1,0 ab 95; 1,7 ab 85; 2,0 ab 80; 2,3 ab 75; 4,0 ab 50; 5,0 ab 0"
     ("message", "goal"),
     [
         ("What do I need on the final for a B?", "B"),
-        pytest.param("what do i need for an a", "A", marks=MISREAD),
+        ("what do i need for an a", "A"),
         pytest.param("can i get a b+ with a good essay", "B+", marks=MISREAD),
         ("can I still get an A-?", "A-"),
         pytest.param("points for A minus", "A-", marks=MISREAD),
