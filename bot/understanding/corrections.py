@@ -22,6 +22,8 @@ from protos.shared.words import split
 
 LIKELY = 0.5
 SENTENCE_WORDS_MIN = 3
+WITHIN_WORK_MIN = 0.95
+"""A less likely correction that ends like a sentence is a part of the work that is being handed in."""
 STUDENTS = "students"
 LISTS_OF_STUDENTS = {STUDENTS: {}, "outstanding": {"state": "outstanding"}, "behind": {"behind": "yes"}}
 """For each command, the conditions with which /students lists the same people."""
@@ -45,9 +47,10 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if intent is None or (asked and not any(map(str.isalpha, message.text))):
         return None  # the command itself reads "8+1" and "17/20"
     may_be_text = command.collects or (dialog.confirmed and not guess.is_staff)
-    corrects = guess.intent.name == CORRECTION and guess.probability >= (
-        FLOOR if may_be_text else STAFF_FLOOR
-    )
+    floor = FLOOR if may_be_text else STAFF_FLOOR
+    if command.collects and message.text.endswith("."):
+        floor = WITHIN_WORK_MIN
+    corrects = guess.intent.name == CORRECTION and guess.probability >= floor
     spans = message.tagged.spans(guess.request, f"/{command.name}")
     is_at_card = not (dialog.confirmed or asked or command.collects)
     is_meant = corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))
