@@ -164,6 +164,9 @@ async def _new_request(
         return studying
     elif _is_clear(message, whole, dialog):
         reading, offers = await message.reading(whole), await message.offers(whole, besides=whole.intent.name)
+        is_on_own_work = message.chat.role is Role.STUDENT and whole.intent.name == "submissions.arrived"
+        if is_on_own_work and all(offer.command != "submit" for offer in offers):
+            offers += await new_attempt(message, whole)
     elif dialog is None and (name := _leading_with_values(message, whole)):
         reading, offers = await message.reading(whole, name), await message.offers(whole, besides=name)
     else:

@@ -54,7 +54,9 @@ async def note_shown(chat: Chat, assignment: Assignment, quiz: Quiz, place: int)
 def may_be_work(chat: Chat, reading: Reading) -> bool:
     """For a message for which the chat has no open question."""
     if reading.sense is Sense.COMMAND:
-        return not is_short(chat.incoming.text.strip()) or reading.command in LETTER_COMMANDS
+        text = chat.incoming.text.strip()
+        is_verbatim = text.startswith("`") and text.endswith("`")
+        return is_verbatim or not is_short(text) or reading.command in LETTER_COMMANDS
     return reading.sense in {Sense.QUESTION, Sense.UNCLEAR}
 
 
