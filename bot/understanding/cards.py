@@ -31,7 +31,7 @@ _LABELS = {
     "change": N_("Change"),
     "choices": N_("Choices"),
     "close": N_("Close"),
-    "code": N_("Code"),
+    "code": N_("Access code"),
     "comment": N_("Comment"),
     "count": N_("Number"),
     "day": N_("Day"),
