@@ -251,7 +251,7 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     assert (staff.state.dialog or course.begun[-1]).command == command
 
 
-@pytest.mark.parametrize("verb", ["list", pytest.param("show", marks=MISREAD)])
+@pytest.mark.parametrize("verb", ["list", "show"])
 async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> None:
     amara = await course.sign_in("amara")
     await amara.say(f"{verb} my assignments")
