@@ -19,6 +19,7 @@ from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedRe
 from bot.core.prompts import NOTHING
 from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.core.understanding import Recent
 from tests.world import PEOPLE
 
 
@@ -161,6 +162,10 @@ class Chat:
         """The value with usernames in the place of names, as the core passes it on."""
         command = self.command(name)
         return await self.registry.titles.value(self, command, command.arg(arg), words)
+
+    @property
+    def recent(self) -> Recent:
+        return Recent()
 
     async def run_again(self, name: str, **values: Any) -> Reply:
         """Run a command with the request id of the one before."""
