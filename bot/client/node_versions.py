@@ -12,8 +12,8 @@ from protos.problems import in_english, too_old_for_bot
 
 log = logging.getLogger(__name__)
 
-RELEASE_MIN = "0.8.0"
-RULES_VERSION_MIN = 14
+RELEASE_MIN = "0.9.0"
+RULES_VERSION_MIN = 15
 """What a node of RELEASE_MIN reports in its status."""
 NODES_OUTDATED = "NODES_OUTDATED"
 UPGRADE_FIRST = N_(
