@@ -17,6 +17,11 @@ class ExtractionError(Exception):
         self.reason = reason
         self.values = values
 
+    @property
+    def may_be_temporary(self) -> bool:
+        """Whether a busy machine can have caused it."""
+        return self.reason in {CRASHED, TOO_SLOW}
+
 
 class CannotCheck(Exception):
     """The file may have hidden parts, but it is broken or too large to remove them."""

@@ -43,7 +43,16 @@ T = TypeVar("T")
 
 COPY_SECONDS = 5.0
 """A card waits so long for a students' copy that the nodes are still making."""
-ONLY_ABOUT_FILE = frozenset({"BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"})
+ONLY_ABOUT_FILE = frozenset(
+    {
+        "BUCKET_DOWN",
+        "FILE_NOT_CHECKED",
+        "FILE_NOT_ANONYMOUS",
+        "FILE_NOT_PREPARED",
+        "NO_ROOM_FOR_COPY",
+        "PREPARING_COPY",
+    }
+)
 
 PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from bot.client import Assignment
 from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button
+from bot.core.messages import Button, FileRef
 from bot.replies import button
+from documents.formats import Format, format_of
+from documents.reviewed_files import may_keep_metadata
 
 
 def reviews_button(item_id: str) -> Button:
@@ -40,9 +42,22 @@ def reviews_to_write(assignments: Iterable[Assignment], calendar: Calendar) -> L
     )
 
 
-def hand_in_notes(assignment: Assignment) -> list[str]:
+def hand_in_notes(assignment: Assignment, files: Sequence[FileRef] = ()) -> list[str]:
     if not assignment.rules.reviews:
         return []
     if assignment.rules.review_names:
         return [_("Other students will review this work, and see your name.")]
-    return [_("Other students will review this work anonymously. Do not write your name in it.")]
+    return [
+        _("Other students will review this work anonymously. Do not write your name in it."),
+        *(_metadata_warning(file.name) for file in files if may_keep_metadata(file.name, file.size)),
+    ]
+
+
+def _metadata_warning(name: str) -> str:
+    if format_of(name) is Format.ZIP:
+        return _(
+            "Reviewers can download {file} unchanged. Check that your name is not in the names of its "
+            "folders and files, in their properties, or in a Git history.",
+            file=name,
+        )
+    return _("Reviewers may get {file} with its properties. Check that your name is not in them.", file=name)

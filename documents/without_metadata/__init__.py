@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 import re
+import struct
 from contextlib import suppress
+from functools import partial
 
-from documents.archives import ArchiveError
+from documents.archives import Archive, ArchiveError
 from documents.large_files import Content, Output
 from documents.photo_pages import UNREADABLE, whole
 from documents.text_files import decode
+from documents.without_metadata.drawings import bare_drawing
 from documents.without_metadata.notebooks import bare_notebook
 from documents.without_metadata.office import bare_office_file
-from documents.without_metadata.pictures import encoded_again
+from documents.without_metadata.opendocument import bare_opendocument, is_opendocument
+from documents.without_metadata.pictures import bare_embedded, encoded_again
 from documents.without_metadata.recordings import bare_recording
 
+_UNPACKED_BYTES_MAX = 100 * 1024 * 1024
+_ZIP_START = b"PK\3\4"
+_FAILURES = *UNREADABLE, ArchiveError, LookupError, struct.error
 _OF_EDITORS = re.compile(
     r"""name=["']?author|urn:schemas-microsoft|schemas\.openxml|urn:oasis|<rdf:|<metadata|sodipodi|data:image/""",
     re.IGNORECASE,
@@ -21,41 +28,58 @@ _OF_EDITORS = re.compile(
 """Other HTML and XML is code, which its author has read."""
 
 
-def write_without_metadata(content: Content, output: Output) -> str:
+def write_without_metadata(content: Content, output: Output, *, for_review: bool = False) -> str:
     """Writes the content, which can be too large for a worker's result, and returns a picture's type."""
-    picture_type, bare = without_metadata(content)
+    picture_type, bare = without_metadata(content, for_review=for_review)
     output.write(bare)
     return picture_type
 
 
-def keeps_metadata(content: Content) -> bool:
-    """Whether the metadata cannot be removed."""
-    return not without_metadata(content)[1]
-
-
-def without_metadata(content: Content) -> tuple[str, bytes]:
+def without_metadata(content: Content, *, for_review: bool = False) -> tuple[str, bytes]:
     """Returns the new media type of a picture, and the new content. That is empty if the metadata cannot be
-    removed. The result is deterministic, so that a retry is the same request."""
+    removed. The result is deterministic, so that a retry is the same request.
+
+    The author of a post can send another file, but that of reviewed work cannot. So `for_review`, an office
+    file loses the parts that cannot be cleaned, and any markup counts as text."""
     data = whole(content)
-    with suppress(*UNREADABLE, ArchiveError, LookupError):
+    with suppress(*_FAILURES):
         if data.lstrip().startswith(b"%PDF"):
             from documents.without_metadata.pdf import bare_pdf  # noqa: PLC0415 -- only workers load pypdf
 
             return "", bare_pdf(data)
-        if data.startswith(b"PK\3\4"):
-            return "", bare_office_file(data)
+        if data.startswith(_ZIP_START):
+            return "", _bare_document(data, for_review=for_review)
         if (text := _text_of(data)) is None:
             return encoded_again(data) or ("", bare_recording(data))
         if text.startswith("{") and '"nbformat"' in text:
             return "", bare_notebook(text)
-        if not (text.startswith(("%!PS", "{\\rtf")) or (text.startswith("<") and _OF_EDITORS.search(text))):
+        is_of_editor = not for_review and text.startswith("<") and _OF_EDITORS.search(text)
+        if not (is_of_editor or text.startswith(("%!PS", "{\\rtf"))):
             return "", data
     return "", b""
 
 
+def _bare_document(data: bytes, *, for_review: bool, is_embedded: bool = False) -> bytes:
+    archive = Archive(data, _UNPACKED_BYTES_MAX)
+    bare_part = partial(_part_for_review, is_embedded=is_embedded) if for_review else bare_embedded
+    return (bare_opendocument if is_opendocument(archive) else bare_office_file)(archive, bare_part)
+
+
+def _part_for_review(part: bytes, *, is_embedded: bool) -> bytes:
+    """Macros, videos and the objects of other programs become empty. A document has a picture of each such
+    object."""
+    with suppress(*_FAILURES):
+        return bare_embedded(part)
+    with suppress(*_FAILURES):
+        if part.startswith(_ZIP_START) and not is_embedded:  # such as the workbook of a chart
+            return _bare_document(part, for_review=True, is_embedded=True)
+        return picture[1] if (picture := encoded_again(part)) else bare_drawing(part)
+    return b""
+
+
 def _text_of(data: bytes) -> str | None:
     try:
-        text = decode(data).text.lstrip()
+        text = decode(data).text
     except UnicodeDecodeError:
-        return None
-    return None if "\0" in text else text
+        text = data.decode("latin-1")  # a text has no metadata in any code page
+    return None if "\0" in text else text.lstrip()

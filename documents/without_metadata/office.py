@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from io import BytesIO
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo  # noqa: TID251 -- it only writes
 
 from lxml import etree
 
 from documents.archives import Archive
-from documents.without_metadata.pictures import bare_embedded
 
-_UNPACKED_BYTES_MAX = 100 * 1024 * 1024
 _DROPPED_PART = re.compile(
     r"(?:^|/)(?:docProps/|docMetadata/|customXml/|printerSettings/|changesInfos/|\[trash\]/|package/services/"
     r"|(?:people|revisionInfo)\.xml$|metadata$)",
@@ -24,13 +23,12 @@ _OF_PEOPLE = frozenset({"author", "initials", "userId", "userName", "refreshedBy
 _PEOPLE = frozenset({"author", "cmAuthor", "person", "userInfo", "customWorkbookView"})
 _PICTURES = frozenset({"docPr", "cNvPr", "imagedata"})
 """Their descriptions are often the path of the inserted file."""
-_NOBODY = "Author"
+NOBODY = "Author"
 
 
-def bare_office_file(data: bytes) -> bytes:
-    """Raises ValueError for another archive and for a part that cannot be cleaned, such as a macro. Raises
-    ArchiveError and SyntaxError for a damaged file."""
-    archive = Archive(data, _UNPACKED_BYTES_MAX)
+def bare_office_file(archive: Archive, bare_part: Callable[[bytes], bytes]) -> bytes:
+    """`bare_part` cleans the parts that are not XML. Raises ValueError for another archive, and ArchiveError
+    and SyntaxError for a damaged file."""
     if "[Content_Types].xml" not in archive:
         raise ValueError("no office file")
     with ZipFile(copy := BytesIO(), "w") as target:
@@ -41,7 +39,7 @@ def bare_office_file(data: bytes) -> bytes:
             if member.is_xml or member.path.endswith(".vml"):
                 part = _bare_xml(part)
             elif "/fonts/" not in member.path:
-                part = bare_embedded(part)
+                part = bare_part(part)
             target.writestr(ZipInfo(member.path), part, ZIP_DEFLATED)
     return copy.getvalue()
 
@@ -56,11 +54,11 @@ def _bare_xml(part: bytes) -> bytes:
         elif tag in _DROPPED_ELEMENTS or _DROPPED_PART.search(target):
             next(element.iterancestors()).remove(element)
         if tag == "author" and element.text and not element.text.startswith("tc="):  # that is a thread's id
-            element.text = _NOBODY
+            element.text = NOBODY
         for key in element.attrib:
             name = etree.QName(key).localname
             if name in _OF_PEOPLE or (tag in _PEOPLE and name in {"name", "displayName"}):
-                element.set(key, _NOBODY)
+                element.set(key, NOBODY)
             elif tag in _PICTURES and name in {"name", "descr", "title"}:
                 element.set(key, "")
             elif name.startswith("rsid") or (tag, name) == ("pageSetup", "id"):

@@ -21,6 +21,7 @@ from lms_cluster.api.upload_pace import CHUNKS_OF_NODE_MAX, UploadPace
 from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.peer_review.items import shows_names
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of, visible_files
@@ -168,8 +169,9 @@ class FileTransfers:
             return
         file, principal = await self._find(request, token_sha256)
         pieces = self._reader.contents.read(file.sha256, request.offset, request.length)
-        if ids.REVIEW.number(request.item_id) is not None:
-            copy = await self._student_files.for_reviewer(file)
+        if (review := ids.REVIEW.number(request.item_id)) is not None:
+            is_named = self._reader.read_now(partial(shows_names, review))
+            copy = await self._student_files.for_reviewer(file, shows_names=is_named)
         else:
             copy = None if _gets_original(request, principal) else await self._student_files.copy_of(file)
         if copy:

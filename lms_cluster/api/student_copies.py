@@ -21,7 +21,7 @@ from cachetools import LRUCache
 
 from documents import worker
 from documents.errors import CannotCheck, ExtractionError
-from documents.formats import Format, format_of
+from documents.formats import format_of
 from documents.large_files import MB, Content, Output
 from documents.student_copy import LARGE_LIMITS, can_hide_parts, needs_worker, write_filtered
 from documents.worker.limits import USUAL_LIMITS
@@ -113,8 +113,8 @@ class StudentCopies:
         return result
 
     async def without_metadata(self, file: lms.File) -> StudentCopy | None:
-        """None if the metadata cannot be removed. Raises LmsError."""
-        if file.size > FILE_BYTES_MAX or format_of(file.name) is Format.CODE:
+        """None if the content or the size of the file does not allow it. Raises LmsError."""
+        if file.size > FILE_BYTES_MAX:
             return None
         key = _ANONYMOUS, file.sha256
         try:
@@ -178,12 +178,16 @@ class StudentCopies:
                 # Imported late, because it loads parsers that a node without peer review never needs.
                 from documents.without_metadata import write_without_metadata  # noqa: PLC0415
 
-                await worker.run_async(partial(write_without_metadata, original, Output(write)), USUAL_LIMITS)
+                await worker.run_async(
+                    partial(write_without_metadata, original, Output(write), for_review=True)
+                )
             elif needs_worker(format_, original):
                 await worker.run_async(job, LARGE_LIMITS if is_large else USUAL_LIMITS)
             else:
                 await asyncio.to_thread(job)
-        except ExtractionError:
+        except ExtractionError as error:
+            if format_ == _ANONYMOUS and error.may_be_temporary:
+                raise lms_error("FILE_NOT_PREPARED", file=name) from None
             return CannotCheck
         return copy if copy.size else None
 

@@ -22,7 +22,8 @@ from cachetools import LRUCache
 from google.protobuf.message import Message
 
 from documents.errors import CannotCheck
-from documents.formats import format_of
+from documents.formats import Format, format_of
+from documents.reviewed_files import may_keep_metadata
 from documents.student_copy import IN_PROCESS_BYTES_MAX, can_hide_parts
 from lms_cluster.api.student_copies import (
     WAITING_MAX,
@@ -98,9 +99,15 @@ class StudentFiles:
         except CannotCheck:
             raise lms_error("FILE_NOT_CHECKED", file=file.name) from None
 
-    async def for_reviewer(self, file: lms.File) -> StudentCopy | None:
-        """None if the file stays as it is, since it has to be reviewed. Raises LmsError."""
-        return await self._copies.without_metadata(file)
+    async def for_reviewer(self, file: lms.File, *, shows_names: bool) -> StudentCopy | None:
+        """None if the reviewer gets the original: it is code, the reviewer knows its author, or the hand-in
+        card has warned of it. Raises LmsError."""
+        if format_of(file.name) is Format.CODE:
+            return None
+        copy = await self._copies.without_metadata(file)
+        if copy or shows_names or not file.size or may_keep_metadata(file.name, file.size):
+            return copy
+        raise lms_error("FILE_NOT_ANONYMOUS", file=file.name)
 
     def forget_copies(self) -> None:
         self._copies.forget()

@@ -27,6 +27,15 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "You can no longer review this work. /review gives you another.",
     ),
+    "FILE_NOT_PREPARED": (
+        Code.FAILED_PRECONDITION,
+        "{file} could not be prepared for the review. Try again in a minute, or tell the instructors.",
+    ),
+    "FILE_NOT_ANONYMOUS": (
+        Code.FAILED_PRECONDITION,
+        "{file} is damaged or protected, so its author's name cannot be removed. Review the rest of the "
+        "work, or tell the instructors.",
+    ),
     "REVIEW_NOT_SENT": (Code.FAILED_PRECONDITION, "This review is not written yet."),
     "NO_REVIEWS": (Code.FAILED_PRECONDITION, "Nobody has written a review for {assignment} yet."),
 }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import struct
 import wave
 from base64 import b64decode, b64encode
 from io import BytesIO
@@ -68,6 +69,11 @@ def test_other_files_cannot_be_cleaned(content: bytes) -> None:
 def test_plain_text_stays_as_it_is(encoding: str) -> None:
     for text in ("BMI = weight / größe**2", "<p>Why is it red?</p>"):
         assert without_metadata(text.encode(encoding)) == ("", text.encode(encoding))
+
+
+def test_text_in_another_alphabet_stays_as_it_is() -> None:
+    text = "Семь цапель".encode("cp1251")
+    assert without_metadata(text) == ("", text)
 
 
 def bare(signed: bytes) -> bytes:
@@ -143,6 +149,65 @@ def test_office_files_keep_their_text_and_comments() -> None:
     assert [each.text for each in docx.Document(cleaned(text)).comments] == ["Right?"]
     assert openpyxl.load_workbook(cleaned(book)).active["A1"].comment.text == "Right?"
     assert pptx.Presentation(cleaned(deck)).slides[0].shapes.title.text == "My proof"
+
+
+_PREFIXES = " ".join(
+    f'xmlns:{each}="urn:oasis:names:tc:opendocument:xmlns:{each}:1.0"' for each in ("office", "text", "meta")
+)
+SIGNED_TEXT = f"""<office:document-content {_PREFIXES} xmlns:dc="http://purl.org/dc/elements/1.1/"
+ xmlns:xlink="http://www.w3.org/1999/xlink"><office:body><office:text><text:p>My proof
+<office:annotation><dc:creator>Lovelace</dc:creator><meta:creator-initials>Lovelace</meta:creator-initials>
+<text:p>Right?</text:p></office:annotation><text:author-name>Lovelace</text:author-name>
+<text:a xlink:href="../Lovelace/a.txt"/><text:a xlink:href="file:///home/Lovelace"/>
+<text:a xlink:href="https://example.edu/"/></text:p></office:text></office:body></office:document-content>"""
+SIGNED_SVG = b"""<svg xmlns="http://www.w3.org/2000/svg" xmlns:e="urn:editor" e:path="Lovelace">
+<metadata>Lovelace</metadata><e:view>Lovelace</e:view><image href="/Lovelace"/><text>drawn</text></svg>"""
+SIGNED_EMF = (
+    struct.pack("<II32x4s16xII20x8s", 1, 96, b" EMF", 4, 88, NAME)
+    + struct.pack("<III8s", 70, 20, 8, NAME)
+    + struct.pack("<III12s", 70, 24, 12, b"EMF+drawn")
+)
+
+
+def signed_odt(text: bytes = SIGNED_TEXT.encode(), part: bytes = b"") -> bytes:
+    parts = {"content.xml": text, "Pictures/1": part or signed_picture("JPEG")}
+    parts |= dict.fromkeys(("meta.xml", "settings.xml", "Thumbnails/thumbnail.png", "manifest.rdf"), NAME)
+    entries = "".join(f'<file-entry full-path="{path}"/>' for path in parts)
+    with ZipFile(packed := BytesIO(), "w") as archive:
+        archive.writestr("mimetype", "application/vnd.oasis.opendocument.text")
+        archive.writestr("META-INF/manifest.xml", f"<manifest>{entries}</manifest>")
+        for path, content in parts.items():
+            archive.writestr(path, content)
+    return packed.getvalue()
+
+
+def parts_of(document: bytes) -> dict[str, bytes]:
+    archive = ZipFile(BytesIO(document))
+    return {path: archive.read(path) for path in archive.namelist()}
+
+
+def test_an_opendocument_file_keeps_its_text_comments_and_pictures() -> None:
+    parts = parts_of(bare(signed_odt()))
+    assert list(parts) == ["mimetype", "META-INF/manifest.xml", "content.xml", "Pictures/1"]
+    assert not any(NAME in each for each in parts.values())
+    assert all(each in parts["content.xml"] for each in (b"My proof", b"Right?", b"https://example.edu/"))
+    assert parts["META-INF/manifest.xml"].count(b"<file-entry") == 2
+
+
+@pytest.mark.parametrize(
+    ("part", "kept"),
+    [(SIGNED_SVG, b"drawn"), (SIGNED_EMF, b"drawn"), (signed_picture("GIF"), b"PNG"), (b"macro" + NAME, b"")],
+    ids=["svg", "emf", "gif", "macro"],
+)
+def test_an_unusual_part_stops_a_post_but_not_a_review(part: bytes, kept: bytes) -> None:
+    assert without_metadata(signed_odt(part=part)) == ("", b"")
+    cleaned = parts_of(without_metadata(signed_odt(part=part), for_review=True)[1])["Pictures/1"]
+    assert (kept in cleaned, NAME in cleaned) == (True, False)
+
+
+def test_a_document_in_reviewed_work_is_cleaned_too() -> None:
+    _type, outer = without_metadata(signed_odt(part=signed_odt()), for_review=True)
+    assert parts_of(outer)["Pictures/1"] == bare(signed_odt())
 
 
 def ogg_page(segments: list[int], body: bytes) -> bytes:

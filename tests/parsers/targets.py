@@ -70,7 +70,14 @@ from tests.bot.quiz_formats import test_limits_groups_pictures as exams
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
-from tests.documents.test_without_metadata import signed_mp4, signed_ogg
+from tests.documents.test_without_metadata import (
+    SIGNED_EMF,
+    SIGNED_SVG,
+    SIGNED_TEXT,
+    signed_mp4,
+    signed_odt,
+    signed_ogg,
+)
 from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
@@ -381,6 +388,18 @@ PARSERS = (
     Parser("thread-title", title_of, ["Is $x_1$ in `f`?\n```c\nf()\n```"], str),
     Parser("metadata", without_metadata, [samples.NOTEBOOK, drawn_pdf.document("").decode()]),
     Parser("metadata-docx", without_metadata, [samples.WORD], _as_member("word/document.xml")),
+    Parser(
+        "metadata-odt",
+        without_metadata,
+        [SIGNED_TEXT],
+        lambda text: signed_odt(text.encode(errors="replace")),
+    ),
+    Parser(
+        "metadata-drawing",
+        lambda part: without_metadata(signed_odt(part=part), for_review=True),
+        [each.decode("latin-1") for each in (SIGNED_SVG, SIGNED_EMF)],
+        lambda text: text.encode("latin-1", "replace"),
+    ),
     Parser(
         "metadata-recording",
         without_metadata,

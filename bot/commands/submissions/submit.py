@@ -30,7 +30,6 @@ from bot.content.autograder.exercises import hand_in_lines
 from bot.content.autograder.runs import receipt_lines
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work, too_many, with_fewer_photos
-from bot.content.files.reviewed_files import metadata_warnings
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -212,8 +211,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
     attached = _("Files"), lines(*describe_files(files))
     content: list[Content] = [
-        *hand_in_notes(assignment),
-        *await metadata_warnings(chat, assignment, files),
+        *hand_in_notes(assignment, files),
         *await hand_in_lines(chat, assignment, files, words or ""),
         *filter(None, [too_many(files)]),
         *_same_name_warnings(files),

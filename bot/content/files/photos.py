@@ -127,7 +127,9 @@ async def upload_anonymously(
     uploads = []
     for file in files:
         ready = await ready_file(chat, file)
-        picture_type, bare = await asyncio.wrap_future(_converting.submit(_without_metadata, ready.content))
+        picture_type, bare = await asyncio.wrap_future(
+            _converting.submit(_without_metadata, file, ready.content)
+        )
         if bare:
             ending = ".jpg" if picture_type == JPEG else ".png"
             name = PurePath(file.name).stem + ending if picture_type else file.name
@@ -144,11 +146,17 @@ async def upload_anonymously(
     return await upload_ready(chat, uploads)
 
 
-def _without_metadata(content: Content) -> tuple[str, Content]:
+def _without_metadata(file: FileRef, content: Content) -> tuple[str, Content]:
+    """The content is empty if the file itself is the obstacle. Raises FileUnavailable otherwise."""
     spool = Spool()
     try:
         return worker.run(partial(write_without_metadata, content, Output(spool.file.write))), spool.finish()
-    except ExtractionError:
+    except ExtractionError as error:
+        if error.may_be_temporary:
+            why = _(
+                "I could not remove your name from {name} just now. Please send it again.", name=file.name
+            )
+            raise FileUnavailable(why, file) from error
         return "", b""
 
 

@@ -31,6 +31,15 @@ def reviews_of(student: str) -> ModelSelect[PeerReview]:
     return PeerReview.select().where((PeerReview.reviewer == student) | is_received)
 
 
+def shows_names(review: int) -> bool:
+    return (
+        PeerReview.select()
+        .join(Assignment)
+        .where(PeerReview.number == review, Assignment.review_names)
+        .exists()
+    )
+
+
 def _is_about(student: str) -> Expression:
     pieces = Submission.select(PIECE).where(Submission.student == student, Submission.attempt > 0)
     condition: Expression = PeerReview.piece.in_(pieces)

@@ -14,6 +14,8 @@ from bot.adapters.web import drawing
 from bot.commands.questions import ask
 from bot.core.messages import FileRef, FileUnavailable
 from bot.replies import code_check
+from documents import worker
+from documents.errors import TOO_SLOW, ExtractionError
 from protos.tutor_pb2 import ANSWER_MODE_FREE, GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.documents.test_without_metadata import NAME, signed_ogg
 from tests.solo.real_tutor import real_tutor
@@ -314,3 +316,14 @@ async def test_a_voice_note_reaches_the_staff_under_a_pseudonym(course: Course) 
     assert "file-1.ogg" in await amara.press("Send")
     await amara.say("/questions Q4")
     assert NAME not in received(amara)["file-1.ogg"]
+
+
+async def test_a_busy_server_sends_no_file_with_its_metadata(course: Course, monkeypatch) -> None:
+    def fail(*_job: object) -> None:
+        raise ExtractionError(TOO_SLOW)
+
+    monkeypatch.setattr(worker, "run", fail)
+    amara = await course.sign_in("amara")
+    await amara.say("/ask instructor How do I solve this?", "notes.txt")
+    assert "could not remove your name from notes.txt just now" in await amara.press("Send")
+    assert "ask" not in course.saved

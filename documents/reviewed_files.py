@@ -1,0 +1,29 @@
+"""Which files of a hand-in can reach anonymous reviewers with their metadata.
+
+The hand-in card names these files, and the nodes give reviewers the original of no other. Both decide by the
+name and the size alone, so neither depends on the time that a server has.
+"""
+
+from __future__ import annotations
+
+from pathlib import PurePath
+
+from documents.formats import Format, format_of
+from protos.limits import FILE_BYTES_MAX
+
+_TEXTS = frozenset({Format.TEXT, Format.MARKDOWN, Format.LATEX, Format.RST, Format.CSV})
+_CLEANED_ENDINGS = frozenset(
+    {
+        *(".pdf", ".docx", ".pptx", ".xlsx", ".odt", ".odp", ".ods", ".odg", ".ipynb"),
+        *(".jpg", ".jpeg", ".png", ".heic", ".heif", ".json", ".yaml", ".yml", ".toml", ".bib"),
+    }
+)
+
+
+def may_keep_metadata(name: str, size: int) -> bool:
+    format_ = format_of(name)
+    if format_ is Format.CODE:  # it has none
+        return False
+    return size > FILE_BYTES_MAX or not (
+        format_ in _TEXTS or PurePath(name.lower()).suffix in _CLEANED_ENDINGS
+    )
