@@ -17,14 +17,16 @@ from bot.client import (
     AssignmentRules,
     AutograderSettings,
     File,
+    Part,
     Receipt,
     RubricLine,
 )
 from bot.client.derived import LatePolicy
 from bot.client.quizzes import encoded_assignment
+from bot.client.teams import team_change
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, team_size
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, add_resit_rule, resit_line
 from bot.commands.routing import menu_button
@@ -152,6 +154,8 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     shown = _publication_card(chat, content, template.rules.files, template.questions, doubts)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
+    for line in await _teams_of_copy(chat, template):
+        shown = shown.with_line(line)
     if values["resit"] is not None:
         shown = shown.with_line(await resit_line(chat, template, values["resit"]))
     content = default_penalty.for_request(content, await default_penalty.read(chat.lms))
@@ -184,10 +188,20 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     receipt = await chat.lms.add_copy(chat.request_id, template.id, copy)
     if tests is not None:
         await chat.lms.set_autograder(f"{chat.request_id}-tests", receipt.item.id, tests)
+    if template.team_max > 1:
+        change = team_change(receipt.item.id, (), template.team_max)
+        await chat.lms.set_teams(f"{chat.request_id}-teams", change)
+        receipt = replace(receipt, item=replace(receipt.item, team_max=template.team_max))
     most = values["resit"]
     in_total = None if most is None else await add_resit_rule(chat, template, receipt.item, most)
     reply = await _published(chat, receipt, in_total)
     return reply if tests is None else reply.with_line(_("It has the same tests."))
+
+
+async def _teams_of_copy(chat: Chat, template: Assignment) -> list[str]:
+    has_teams = (await chat.lms.teams_part(template.id, Part(0, 1))).total
+    left_out = [_("The teams are not copied. You can set them afterwards.")] if has_teams else []
+    return [*team_size(template), *left_out]
 
 
 async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings | None:
