@@ -136,9 +136,14 @@ def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
 
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
-    closes = chat.calendar.until(assignment.closes or assignment.due)
+    closes = assignment.closes or assignment.due
+    late_period = [
+        _("Due {when}", when=chat.calendar.until(assignment.due)),
+        _("An answer after the due date makes the whole quiz late."),
+    ]
     return [
-        _("{quiz} closes {when}", quiz=assignment.label, when=closes),
+        _("{quiz} closes {when}", quiz=assignment.label, when=chat.calendar.until(closes)),
+        *(late_period if closes > assignment.due else []),
         _("Each answer is saved at once, and you can change it until you hand in.")
         if quiz.can_change and not quiz.practice
         else _("Each answer is saved at once, and cannot be changed."),

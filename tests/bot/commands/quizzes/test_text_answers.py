@@ -244,6 +244,18 @@ async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
     assert "[Save, and make the quiz late]" in (await ada.say("leader"))[0]
 
 
+async def test_a_quiz_that_closes_after_its_due_date_names_both_before_the_first_answer(ada, clock):
+    warning = "An answer after the due date makes the whole quiz late."
+    assert warning not in (await ada.say("/quiz A1"))[-1]
+    await ada.say("/login grace", chat="staff")
+    await ada.say("correct horse grace", chat="staff")
+    await ada.say(f"/changeassignment A1 cutoff {CLOSES + timedelta(days=2):%F}", chat="staff")
+    await ada.press("Confirm", "staff")
+    clock.time = CLOSES + timedelta(hours=3)
+    reply = (await ada.say("/quiz A1"))[-1]
+    assert f"(3 hours ago) {warning}" in " ".join(reply.split())
+
+
 async def test_a_request_has_its_own_button(ada, stored):
     await ada.say(MORE_TIME)
     _, reply = await ada.press("Ask for more time")
