@@ -9346,7 +9346,9 @@ class CopiedAssignment(_message.Message):
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
-    def opens(self) -> _timestamp_pb2.Timestamp: ...
+    def opens(self) -> _timestamp_pb2.Timestamp:
+        """Absent: it is open at once. `move_weeks` leaves it out for work on paper that has no opening date, instructions, files or rubric."""
+
     @_builtins.property
     def cutoff(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(

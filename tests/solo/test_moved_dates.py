@@ -117,6 +117,25 @@ async def test_a_new_term_moves_all_dates_by_weeks_and_once(client: Client) -> N
     assert on_the_clock((await client.assignment("grace", "A6")).cutoff) == ["2027-04-05 12:00"]
 
 
+@pytest.mark.parametrize(
+    ("task", "waits"),
+    [
+        ({}, False),
+        ({"instructions": "Prove it."}, True),
+        ({"rubric": [{"criterion": "induction", "points": 10}]}, True),
+        ({"opens": at("2026-11-20 08:00")}, True),
+    ],
+)
+async def test_a_new_term_gives_no_opening_date_to_a_mere_column_of_grades(
+    client: Client, task: dict[str, Any], waits: bool
+) -> None:
+    column = {"title": "Attendance", "points": 10, "due": at("2026-11-20 10:00"), "on_paper": True}
+    await client.post(assignment={**column, **task})
+    await client.post(term={"name": "Next", "starts": at("2027-02-22"), "move_weeks": 20})
+    copy = await client.assignment("grace", "A4")
+    assert (copy.title, copy.HasField("opens")) == ("Attendance", waits)
+
+
 async def test_dates_that_cannot_be_moved_are_refused_with_the_field(client: Client) -> None:
     term = {"name": "Next", "starts": at("2027-02-22"), "move_weeks": 20}
     change = {"assignment_id": "A1", "move_cutoff": True}

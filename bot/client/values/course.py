@@ -28,7 +28,7 @@ class Announcement:
 class CopiedAssignment:
     assignment_id: str = ""
     due: datetime
-    opens: datetime
+    opens: datetime | None = None
     cutoff: datetime | None = None
 
 

@@ -156,8 +156,8 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Co
 
 
 def _copy_row(calendar: Calendar, copy: MovedAssignment) -> Row:
-    opens, due = calendar.absolute(copy.dates.opens), calendar.deadline(copy.dates.due)
-    return Row(copy.title, [f"{_('opens')} {opens}", f"{_('due')} {due}"])
+    opens = [f"{_('opens')} {calendar.absolute(copy.dates.opens)}"] if copy.dates.opens else []
+    return Row(copy.title, [*opens, f"{_('due')} {calendar.deadline(copy.dates.due)}"])
 
 
 def _monday(day: date) -> date:

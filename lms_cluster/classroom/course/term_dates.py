@@ -13,7 +13,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared.dates import moved
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, AssignmentFile, RubricLine
 from storage.state.models.course import CourseTerm
 
 
@@ -52,6 +52,14 @@ def assignments_in_term(past_term: int) -> ModelSelect[Assignment]:
     return rows.order_by(Assignment.number)
 
 
+def _is_only_a_column(row: Assignment) -> bool:
+    """Such as the one for attendance. It takes no work and has no task, so there is nothing to open."""
+    if not row.on_paper or row.opens_ms is not None or row.instructions:
+        return False
+    parts = (AssignmentFile, RubricLine)
+    return not any(part.select().where(part.assignment == row.number).exists() for part in parts)
+
+
 def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInfo) -> lms.CopiedAssignment:
     """Without an opening date, the copy opens in the same week in which the assignment was created. It opens
     before the term starts only if it is due before."""
@@ -62,7 +70,8 @@ def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInf
         opens = starts  # The publication of its week decides.
     dates = lms.CopiedAssignment(assignment_id=ids.ASSIGNMENT.id(row.number))
     dates.due.FromDatetime(due)
-    dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))
+    if not _is_only_a_column(row):
+        dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))
     if row.cutoff_ms is not None:
         dates.cutoff.FromDatetime(max(due, moved(utc(row.cutoff_ms), by, zone)))
     return dates
