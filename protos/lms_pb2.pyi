@@ -5595,6 +5595,7 @@ class Regrade(_message.Message):
     MESSAGES_FIELD_NUMBER: _builtins.int
     REQUESTED_AT_FIELD_NUMBER: _builtins.int
     WITHDRAWN_FIELD_NUMBER: _builtins.int
+    STUDENT_DISABLED_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     assignment_title: _builtins.str
     submission_id: _builtins.str
@@ -5603,6 +5604,8 @@ class Regrade(_message.Message):
     resolved: _builtins.bool
     withdrawn: _builtins.bool
     """The student has withdrawn it. It is resolved too."""
+    student_disabled: _builtins.bool
+    """The student cannot sign in. Only set by Get."""
     @_builtins.property
     def messages(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegradeMessage]: ...
     @_builtins.property
@@ -5619,10 +5622,11 @@ class Regrade(_message.Message):
         messages: _abc.Iterable[Global___RegradeMessage] | None = ...,
         requested_at: _timestamp_pb2.Timestamp | None = ...,
         withdrawn: _builtins.bool = ...,
+        student_disabled: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["requested_at", b"requested_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "messages", b"messages", "requested_at", b"requested_at", "resolved", b"resolved", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "messages", b"messages", "requested_at", b"requested_at", "resolved", b"resolved", "student", b"student", "student_disabled", b"student_disabled", "student_name", b"student_name", "submission_id", b"submission_id", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6576,6 +6580,7 @@ class Thread(_message.Message):
     QUERY_FIELD_NUMBER: _builtins.int
     WAITING_SINCE_FIELD_NUMBER: _builtins.int
     STAFF_REPLY_FIELD_NUMBER: _builtins.int
+    STUDENT_DISABLED_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     """The beginning of the question, in one line."""
     audience: Global___ThreadAudience.ValueType
@@ -6607,6 +6612,8 @@ class Thread(_message.Message):
     """Only for staff: a post is held or reported."""
     started_for_class: _builtins.bool
     """Also if it is private now. KIND_QUERY does not have such a thread, and NewAnswer and NewFollowUp refuse it."""
+    student_disabled: _builtins.bool
+    """Only for staff: the thread's student cannot sign in. Never set under a pseudonym, where it would show who has asked."""
     @_builtins.property
     def posts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ThreadPost]:
         """Oldest first. A list has only the question, without files."""
@@ -6655,10 +6662,11 @@ class Thread(_message.Message):
         query: Global___Query | None = ...,
         waiting_since: _timestamp_pb2.Timestamp | None = ...,
         staff_reply: Global___ThreadPost | None = ...,
+        student_disabled: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "query", b"query", "staff_reply", b"staff_reply", "time_request", b"time_request", "waiting_since", b"waiting_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "answered_by_staff", b"answered_by_staff", "audience", b"audience", "closed", b"closed", "endorsed", b"endorsed", "excerpt", b"excerpt", "following", b"following", "may_reply", b"may_reply", "me_too", b"me_too", "merged_into", b"merged_into", "needs_review", b"needs_review", "own", b"own", "own_name", b"own_name", "pinned", b"pinned", "posts", b"posts", "query", b"query", "reply_count", b"reply_count", "staff_reply", b"staff_reply", "started_for_class", b"started_for_class", "subject_id", b"subject_id", "time_request", b"time_request", "title", b"title", "unanswered", b"unanswered", "unread", b"unread", "waiting_since", b"waiting_since"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["active_at", b"active_at", "answered_by_staff", b"answered_by_staff", "audience", b"audience", "closed", b"closed", "endorsed", b"endorsed", "excerpt", b"excerpt", "following", b"following", "may_reply", b"may_reply", "me_too", b"me_too", "merged_into", b"merged_into", "needs_review", b"needs_review", "own", b"own", "own_name", b"own_name", "pinned", b"pinned", "posts", b"posts", "query", b"query", "reply_count", b"reply_count", "staff_reply", b"staff_reply", "started_for_class", b"started_for_class", "student_disabled", b"student_disabled", "subject_id", b"subject_id", "time_request", b"time_request", "title", b"title", "unanswered", b"unanswered", "unread", b"unread", "waiting_since", b"waiting_since"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -228,6 +228,7 @@ class Regrade:
     messages: tuple[RegradeMessage, ...] = ()
     requested_at: datetime
     withdrawn: bool = False
+    student_disabled: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

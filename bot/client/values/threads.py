@@ -8,10 +8,7 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from bot.client.derived import Answer
-    from bot.client.derived import Citation
-    from bot.client.derived import Query
-    from bot.client.derived import TimeRequest
+    from bot.client.derived import Answer, Citation, Query, TimeRequest
     from bot.client.values.files import File
 
 
@@ -74,6 +71,7 @@ class ThreadFields:
     query: Query | None = None
     waiting_since: datetime | None = None
     staff_reply: ThreadPost | None = None
+    student_disabled: bool = False
 
 
 class ThreadAudience(Enum):

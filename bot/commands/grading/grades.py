@@ -24,7 +24,7 @@ from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choic
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import lines, quote
+from bot.core.richtext import Text, bold, lines, quote
 from bot.replies import (
     FILE_NUMBER,
     NAME_SEARCH,
@@ -43,6 +43,7 @@ from bot.replies import (
 )
 from bot.replies.admissions import own_admission
 from bot.replies.commented_work import commented_document, commented_pdf_buttons
+from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.grade_lines import (
     grade_details,
     grade_points,
@@ -434,7 +435,10 @@ def regrade_thread(chat: Chat, regrade: Regrade) -> Reply:
         for each in regrade.messages
     ]
     shown = card(
-        _regrade_headline(chat, regrade), Listing(messages), buttons=_request_buttons(regrade, chat.role)
+        _regrade_headline(chat, regrade),
+        Listing(messages),
+        *([] if regrade.resolved else _not_read(regrade)),
+        buttons=_request_buttons(regrade, chat.role),
     )
     if chat.role is Role.INSTRUCTOR and not regrade.resolved:
         return replace(shown, on_reply=f"resolve:{regrade.id}:close=no")
@@ -447,20 +451,28 @@ class ResolveArgs(TypedDict):
     text: str | None
 
 
-async def ask_before_closing(chat: Chat, values: ResolveArgs) -> Reply | None:
-    """A card if the student would hear that the request is closed, and still see the old grade."""
-    if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR or values["close"] is False:
+async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
+    """A card if the student would hear that the request is closed and still see the old grade, or would not
+    read the reply."""
+    if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR:
         return None
     regrade = await chat.lms.regrade(values["item"])
-    draft = None if regrade.resolved else await _draft(chat, regrade)
-    if draft is None:
-        return None
-    return card(
-        _("Close the request about {work} without the new grade?", work=_work(regrade)),
-        *([quote(values["text"])] if values["text"] else []),
-        _not_released(draft),
-        buttons=[release_one_button(draft, regrade.student_name)],
-    )
+    draft = None if regrade.resolved or values["close"] is False else await _draft(chat, regrade)
+    reply = [quote(values["text"]), *_not_read(regrade)] if values["text"] else []
+    if draft is not None:
+        return card(
+            _("Close the request about {work} without the new grade?", work=_work(regrade)),
+            *reply,
+            _not_released(draft),
+            buttons=[release_one_button(draft, regrade.student_name)],
+        )
+    if reply and regrade.student_disabled and not chat.incoming.may_be_program:
+        return card(_("Answer the request about {work}?", work=_work(regrade)), *reply)
+    return None
+
+
+def _not_read(regrade: Regrade) -> list[Text]:
+    return [bold(REPLY_NOT_READ)] if regrade.student_disabled else []
 
 
 async def _draft(chat: Chat, regrade: Regrade) -> Grade | None:

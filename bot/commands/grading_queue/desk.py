@@ -33,6 +33,7 @@ from bot.core.command import MAY_RELEASE, BadValue
 from bot.core.context import using
 from bot.core.previews.effects import CONSENT
 from bot.core.richtext import lines, quote, with_formulas
+from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.mark_lines import amounts, comment_line, price, signed
 
 
@@ -176,6 +177,7 @@ def _part(part: PiecePart, assignment: Assignment) -> DeskPart:
 async def _regrade(chat: Chat, piece: Piece, work: Work) -> DeskRegrade | None:
     if not work.scope.is_regrade:
         return None
+    regrade = await chat.lms.regrade(piece.regrade_id)
     messages = [
         DeskMessage(
             author=piece_cards.author_of(chat, each),
@@ -184,11 +186,13 @@ async def _regrade(chat: Chat, piece: Piece, work: Work) -> DeskRegrade | None:
             mark_id=each.mark.id if each.mark else "",
             mark=comment_line(each.mark.comment) if each.mark else "",
         )
-        for each in (await chat.lms.regrade(piece.regrade_id)).messages
+        for each in regrade.messages
     ]
     may_release, outcome = bool(chat.roles & MAY_RELEASE), ""
     if may_release:
         # The desk must also show a piece that cannot be saved as it is.
         with using(CONSENT, None), suppress(LmsError):
             outcome = await released_scores(chat, piece, work)
+    if regrade.student_disabled:
+        outcome = f"{outcome} {REPLY_NOT_READ}".lstrip()
     return DeskRegrade(messages, may_release, outcome)

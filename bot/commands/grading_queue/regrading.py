@@ -25,6 +25,7 @@ from bot.core.messages import Reply
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.core.richtext import lines, quote
 from bot.replies import PAGE_ITEMS, button, card
+from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.grade_lines import grade_points
 from protos.limits import COMMENT_CHARACTERS_MAX
 
@@ -65,6 +66,7 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
         request_lines(chat, regrade),
         *([lines(_("Your answer:"), quote(text))] if text else []),
         outcome,
+        *([REPLY_NOT_READ] if regrade.student_disabled else []),
         buttons=[confirm.primary, *others],
     )
     return unapplied_lines.not_applied(chat, reply, work) if text else reply

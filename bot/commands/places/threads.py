@@ -39,6 +39,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
 from bot.replies import button
+from bot.replies.disabled_students import REPLY_NOT_READ
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 MEMBERS = STUDENTS | STAFF
@@ -162,6 +163,7 @@ class ThreadView:
     offers_passage: bool
     characters_max: int
     """Of a reply."""
+    reply_warning: str
     first_post_max: int = POST_CHARACTERS_MAX
 
 
@@ -207,6 +209,7 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         is_staff,
         is_staff and thread.unanswered and not (query and query.is_personal),
         TEXT_CHARACTERS_MAX if is_staff else POST_CHARACTERS_MAX,
+        str(REPLY_NOT_READ) if thread.student_disabled else "",
     )
 
 

@@ -62,6 +62,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content, bold
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
+from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.settings.course import FORUM
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
@@ -181,10 +182,12 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
 
 
 async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | NoCard:
-    if thread.own_name and not (values["files"] or chat.began_plainly or _was_private(thread)):
+    warns = thread.student_disabled and not chat.incoming.may_be_program
+    if thread.own_name and not (values["files"] or chat.began_plainly or _was_private(thread) or warns):
         return NoCard(_AS_BEFORE if thread.audience is ThreadAudience.CLASS else _PRIVATE)
     headline = _("Send this as a reply to {thread}?", thread=label_of(thread))
-    return await _post_card(chat, headline, values, thread, readers_of(thread))
+    readers = f"{readers_of(thread)} {REPLY_NOT_READ}" if thread.student_disabled else readers_of(thread)
+    return await _post_card(chat, headline, values, thread, readers)
 
 
 async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: bool = False) -> Reply:

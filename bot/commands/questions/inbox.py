@@ -64,6 +64,7 @@ from bot.replies import (
     searched,
     upload_files,
 )
+from bot.replies.disabled_students import REPLY_NOT_READ
 from protos.limits import REVEAL_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _IN_FAQ = N_("It is in the FAQ, without names, and the tutor uses it for answers.")
@@ -145,6 +146,7 @@ async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Repl
     return card(
         _("Send the tutor's answer as yours?"),
         quote(draft),
+        *_not_read(thread),
         *file_lines(values["files"]),
         *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
         *(await names_warning(chat, thread.public_question, draft) if values["faq"] else ()),
@@ -159,16 +161,17 @@ class AnswerContent(TypedDict):
 
 async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = True) -> Reply | None:
     """While the card for files is open, more can be added."""
-    if not values["files"]:
-        return await names_card(chat, values["question"], values["text"]) if for_faq else None
     thread = await chat.lms.thread(values["question"])
+    if not (values["files"] or (thread.student_disabled and not chat.incoming.may_be_program)):
+        return await names_card(chat, values["question"], values["text"]) if for_faq else None
     if (query := thread.query) is None:
         return None
     return card(
         _("Send this answer to {query}?", query=personal_threads.list_label(query)),
         quote(phrases.excerpt(values["text"], INBOX_EXCERPT_CHARACTERS)),
         *file_lines(values["files"]),
-        _FILES_STAY,
+        *([_FILES_STAY] if values["files"] else []),
+        *_not_read(thread),
         *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
         *(
             await names_warning(chat, query.public_text, values["text"])
@@ -176,6 +179,14 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
             else ()
         ),
     )
+
+
+def _not_read(thread: Thread) -> list[Text]:
+    return [bold(REPLY_NOT_READ)] if thread.student_disabled else []
+
+
+def _notice(thread: Thread) -> AnyText:
+    return REPLY_NOT_READ if thread.student_disabled else _("The student is notified.")
 
 
 async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
@@ -215,8 +226,8 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     FILES,
     confirm=preview_answer,
     confirms=N_(
-        "Asks for confirmation before it sends files or the tutor's answer, or adds a question to the FAQ "
-        "that names a student."
+        "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled student, "
+        "or adds a question to the FAQ that names a student."
     ),
     lists=("inbox",),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
@@ -240,7 +251,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
             receipt,
             _("Answered {student}", student=query.pseudonym),
             quote(words),
-            _("The student is notified."),
+            _notice(thread),
             *([_("The request for more time still waits for your decision.")] if decisions else []),
             buttons=[*decisions, menu_button("inbox")],
         )
@@ -250,7 +261,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
         _("Sent your answer to this question:"),
         quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
         # An older answer can already be in the FAQ. This one replaces it only if it is published.
-        _IN_FAQ if values["faq"] else _("The student is notified."),
+        _IN_FAQ if values["faq"] else _notice(thread),
         buttons=[*publish, menu_button("inbox")],
     )
 
@@ -394,7 +405,7 @@ async def correct(chat: Chat, values: CorrectArgs) -> Reply:
         receipt,
         _("Corrected the tutor's answer to {query}", query=label_of(thread)),
         quote(values["text"]),
-        _("The student is notified."),
+        _notice(thread),
         _STAYS_PRIVATE if thread.is_private else _IN_FAQ,
         buttons=[
             *([] if thread.is_private else [withdraw_button(thread.id)]),
@@ -422,6 +433,7 @@ def _inbox_card(chat: Chat, thread: Thread) -> Reply:
             f"{personal_threads.headline(query)}, {since}",
             *personal_threads.message_lines(query, chat.calendar, is_preview=True),
             *_reasons(query),
+            *_not_read(thread),
             buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query.id)],
         )
     has_draft = query and tutor_draft(query)

@@ -7,7 +7,7 @@ from bot.chat import Chat
 from bot.client import PAGE_SIZE, Part, Rating
 from bot.commands.grading.grades import (
     ResolveArgs,
-    ask_before_closing,
+    ask_before_reply,
     open_regrades,
     reply_to_regrade,
     withdraw_regrade,
@@ -129,8 +129,10 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     ),
     arguments.yes_no_option("close", N_("Close the request as well: yes or no?")),
     arguments.text_arg("text", N_("What is your reply?"), TEXT_CHARACTERS_MAX, required=False),
-    confirm=ask_before_closing,
-    confirms=N_("Asks first if the new grade of a regrade request is not released."),
+    confirm=ask_before_reply,
+    confirms=N_(
+        "Asks first if the new grade of a regrade request is not released, or its student is disabled."
+    ),
     lists=("questions", "regrades"),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
     title=N_("Close a request"),

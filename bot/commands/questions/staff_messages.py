@@ -18,7 +18,9 @@ from bot.commands.questions.threads import typed_text
 from bot.core.command import MAY_ANNOUNCE, STAFF, BadValue, ButtonOption
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
+from bot.core.richtext import bold
 from bot.replies import button, card, saved_card
+from bot.replies.disabled_students import message_not_read
 from bot.replies.student_actions import name_lines, name_or_count
 from protos.limits import POST_CHARACTERS_MAX
 
@@ -60,6 +62,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
         _("Send this to {students}?", students=name_or_count(names)),
         typed_text(values["text"]),
         *name_lines(names),
+        *map(bold, message_not_read(await chat.lms.users_among(names))),
         *([_("Each gets a thread of their own, and does not see the others.")] if len(names) > 1 else []),
         message_readers(
             _("that student") if len(names) > 1 else name_or_count(names),

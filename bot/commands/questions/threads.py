@@ -37,6 +37,7 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, Text, code, italic, lines, quote
 from bot.replies import PAGE_ITEMS, button, card, in_rows, paginate
+from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.unfenced_code import prose_and_code
 from protos.shared import fences
 
@@ -221,6 +222,7 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
         *([_("Not answered yet.")] if is_unanswered else []),
         *_readers_lines(thread),
         *remarks(thread),
+        *([REPLY_NOT_READ] if thread.student_disabled and thread.may_reply else []),
         *entry,
         buttons=[*links(thread), *_step_buttons(chat.role, thread, listed.items), *changes],
     )

@@ -167,7 +167,11 @@ def find_regrades(search: Search) -> list[lms.Item]:
     query = search.since(query, Regrade.requested_ms)
     if search.filter.pending:
         query = query.where(Regrade.resolved == 0)
-    return _regrade_items(list(search.page(query, Regrade.number)))
+    rows = list(search.page(query, Regrade.number))
+    items = _regrade_items(rows)
+    for row, item in zip(rows, items, strict=True):
+        item.regrade.student_disabled = row.submission.student.disabled
+    return items
 
 
 def _regrade_items(rows: Sequence[Regrade]) -> list[lms.Item]:

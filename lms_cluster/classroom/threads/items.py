@@ -69,6 +69,11 @@ _listed = CompiledSelect(
 _staff = CompiledSelect(
     User.select(User.username).where(User.username.in_(LIST_PARAMETER), User.role.in_(sorted(STAFF)))
 )
+_disabled = CompiledSelect(
+    User.select(User.username).where(
+        User.username.in_(LIST_PARAMETER), User.disabled, User.role == lms.ROLE_STUDENT
+    )
+)
 
 
 def title_of(question: str) -> str:
@@ -155,6 +160,8 @@ class _Page:
         named = [reader.username, *(post.author_id for post in shown if post.shows_name and post.author_id)]
         self._names = shown_names(named)
         self._staff = {username for (username,) in _staff.tuples(named)}
+        askers = [each.row.asker_id for each in threads]
+        self._disabled = {username for (username,) in _disabled.tuples(askers)} if reader.is_staff else set()
         self._files = files_by_post(numbers if self._is_whole else [])
         # The tutor's answers and requests for more time depend on the reader and on the present dates.
         private = [thread.row.number for thread in threads if not thread.row.for_class]
@@ -191,6 +198,7 @@ class _Page:
             ),
             started_for_class=row.for_class,
             query=self._questions.get(thread.id),
+            student_disabled=row.asker_id in self._disabled and _names_student(thread),
         )
         if by_staff := [each for each in current if each.post.is_staff_reply and each.post.text]:
             item.staff_reply.CopyFrom(self._post(thread, by_staff[-1], unread))
@@ -257,6 +265,12 @@ class _Page:
             item.endorsed |= bool(given.endorsed_by)
             item.citations.extend(given.citations)
         return item
+
+
+def _names_student(thread: LoadedThread) -> bool:
+    """A deleted question of a class thread shows no author."""
+    question = thread.posts[0]
+    return question.shows_name and bool(question.text or not thread.row.for_class)
 
 
 def _audience(row: Thread) -> lms.ThreadAudience.ValueType:

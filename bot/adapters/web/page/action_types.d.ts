@@ -1367,6 +1367,7 @@ export interface ThreadView {
   isStaff: boolean;
   offersPassage: boolean;
   charactersMax: number;
+  replyWarning: string;
   firstPostMax: number;
 }
 

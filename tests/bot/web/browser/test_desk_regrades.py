@@ -52,6 +52,28 @@ async def test_a_regrade_changes_the_total_or_one_question(site: Site, width: in
     await student.screenshot(f"regraded-{width}")
 
 
+async def test_the_desk_and_a_thread_say_that_a_disabled_student_reads_no_reply(site: Site) -> None:
+    course = await pile(site, rubric=RUBRIC)
+    grace, ada = await course.of("grace"), await course.of("ada")
+    tab = await site.open("grace", viewport={"width": 390, "height": 768})
+    await tab.send("/gradenext A1")
+    await tab.desk_shows("S1")
+    await tab.page.locator("#desk-total").fill("5")
+    await tab.page.locator("#desk-total").press("Control+Enter")
+    await tab.desk_shows("S2")
+    await grace.release(uuid4().hex, "A1")
+    await ada.request_regrade(uuid4().hex, "A1", "It is on page 2.")
+    await grace.message_students(uuid4().hex, ["ada"], "Please come by.")
+    await (await course.of("root")).set_disabled(uuid4().hex, "ada", True)
+    tab = await site.open("grace", fragment="#questions/Q1", viewport={"width": 390, "height": 768})
+    await expect(tab.view.locator(".post-form")).to_contain_text("will not read your reply")
+    await tab.screenshot("thread-disabled")
+    tab = await site.open("grace")
+    await tab.send("/gradenext request=R1")
+    await expect(tab.page.locator(".desk-outcome")).to_contain_text("will not read your reply")
+    await tab.screenshot("desk-disabled")
+
+
 async def test_a_first_grade_has_a_field_for_each_criterion_too(site: Site) -> None:
     course = await pile(site, rubric=RUBRIC)
     tab = await site.open("grace")

@@ -233,6 +233,7 @@ function Reply({ opened: { thread, view, announce } }) {
   return html`
     <${PostForm} draft=${{ ...draft, change }} label=${label} submit=${isPrivate ? _("Reply privately") : _("Reply to the class")}
       limit=${view.charactersMax} send=${send} isAnonymous=${chooses ? !named : view.hasPseudonym}>
+      ${view.replyWarning && html`<p class="field-error">${view.replyWarning}</p>`}
       ${chooses && html`<${NameChoice} draft=${draft} />`}
       ${isPrivate && view.forClass && html`<${Tick} draft=${draft} name="isPrivate" label=${_("Reply privately")} />`}
     <//>
