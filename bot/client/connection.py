@@ -25,6 +25,7 @@ import grpc
 from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
+from bot.client.classmates import note_classmates, shows_classmates
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
@@ -743,4 +744,7 @@ def item_of(kind: type[T], item: lms_pb2.Item) -> T:
     message = getattr(item, item.WhichOneof("data") or "", item)
     if message.DESCRIPTOR.name != kind.__name__:
         raise unexpected_answer()
-    return from_message(kind, message, id=item.id)
+    value = from_message(kind, message, id=item.id)
+    if shows_classmates(value):
+        note_classmates()
+    return value

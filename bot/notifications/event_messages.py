@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.client import Assignment, Event, Extension, TestRun, Trial
+from bot.client.classmates import shows_classmates
 from bot.commands.routing import Notice, notifications
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
@@ -26,7 +27,9 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
     if declared is None or not isinstance(event.item, declared.item):
         return None
     notice = declared.write(event, event.item, calendar)
-    return None if notice is None else as_message(notice)
+    if notice is None:
+        return None
+    return replace(as_message(notice), shows_classmates=shows_classmates(event.item))
 
 
 def as_message(notice: Notice) -> Reply:
@@ -89,6 +92,7 @@ def digest(messages: Sequence[Reply]) -> Reply:
     on_replies = {each.on_reply for each in messages if each.on_reply}
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
     reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
+    reply = replace(reply, shows_classmates=any(each.shows_classmates for each in messages))
     # None of several notifications is the next step.
     return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
 

@@ -34,6 +34,8 @@ CHECK_SECONDS_MAX = 5.0
 LATE_SECONDS = 60.0
 """A message that is written so long after an erasure can still name the person."""
 _USERNAME = re.compile(r"[\w.-]*\w")
+_CRITERION = re.compile(r"\.\d+$")
+"""It follows the user name in the call that rates a teammate."""
 
 Turn = Callable[[str], AbstractAsyncContextManager[None]]
 """Engine.turn."""
@@ -136,9 +138,13 @@ class ErasedPeople:
         chats = self._chats()
         await self._forget_in_each([each for each in chats if _usernames(*each) & gone], gone)
         # What staff have read can be about anybody, and an unused user name may have a new owner by now.
-        self._store.history.keep_only(students, erased_ms / 1000 + LATE_SECONDS)
+        until = erased_ms / 1000 + LATE_SECONDS
+        self._store.history.keep_only(students, until)
         in_use = {handle for store, chat in chats for handle in store.files_in_use([chat])}
         self._store.files.keep_only(students, in_use)
+        with self._store.transaction():
+            for key in self._store.history.forget_classmates(until) - in_use:
+                self._store.files.remove(key)
         if self._history.exists():
             self._history.write_bytes(b"")
 
@@ -191,7 +197,8 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
     """Others lose only dialogs that name an erased person."""
 
     def names_gone(texts: Iterable[str]) -> bool:
-        return any(not gone.isdisjoint(_USERNAME.findall(text)) for text in texts)
+        words = (word for text in texts for word in _USERNAME.findall(text))
+        return any(word in gone or _CRITERION.sub("", word) in gone for word in words)
 
     def kept(dialog: Dialog | None) -> Dialog | None:
         # A draft is somebody's work.
@@ -216,6 +223,9 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
             each
             for each in state.later
             if each.username not in gone and not any(names_gone(row.values()) for row in each.rows)
+        ),
+        prompts=tuple(
+            replace(each, key="", call="") if names_gone([each.call]) else each for each in state.prompts
         ),
         account_proofs={name: proof for name, proof in state.account_proofs.items() if name not in gone},
     )

@@ -25,6 +25,10 @@ Json = dict[str, Any]
 
 _VISIBLE = "adapter = ? AND chat = ? AND username IN ('', ?)"
 _AMONG = "(SELECT value FROM json_each(?))"
+_SHOWING_CLASSMATES = (
+    "SELECT id FROM message WHERE id < ? AND NOT json_extract(document, '$.own')"
+    " AND json_extract(document, '$.shows_classmates') IS NOT 0"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +55,8 @@ class Message:
     place: Json | None = None
     task: Json | None = None
     """Set if its request began in a place of the page, and not in the conversation."""
+    shows_classmates: bool = True
+    """A reply may have their names or words. So may all those that earlier releases have stored."""
 
     @property
     def text(self) -> str:
@@ -146,6 +152,22 @@ class History:
         """Deletes the messages of everybody else from before this time, of all adapters."""
         statement = f"DELETE FROM message WHERE id < ? AND username NOT IN {_AMONG}"  # noqa: S608
         self._database.execute(statement, (int(before_seconds * IDS_PER_SECOND), json.dumps(list(usernames))))
+
+    def forget_classmates(self, before_seconds: float) -> set[str]:
+        """Deletes the replies from before this time that may show a classmate, and their quotes in other
+        messages, of all adapters. Returns the keys of their kept files."""
+        before, rows = (int(before_seconds * IDS_PER_SECOND),), _SHOWING_CLASSMATES
+        files = "SELECT json_extract(value, '$.key') FROM message, json_each(document, '$.files')"
+        keys = {
+            key for (key,) in self._database.execute(f"{files} WHERE message.id IN ({rows})", before) if key
+        }
+        self._database.execute(
+            "UPDATE message SET document = json_set(document, '$.reply_to', NULL)"  # noqa: S608
+            f" WHERE json_extract(document, '$.reply_to.id') IN ({rows})",
+            before,
+        )
+        self._database.execute(f"DELETE FROM message WHERE id IN ({rows})", before)  # noqa: S608
+        return keys
 
     def _select(self, condition: str, *values: object) -> list[Message]:
         rows = self._database.execute(f"SELECT id, username, document FROM message WHERE {condition}", values)  # noqa: S608

@@ -202,6 +202,8 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     " served_at REAL NOT NULL, PRIMARY KEY (adapter, chat))",
     # Only the documents change: a message has `task`.
     "SELECT 1",
+    # Only the documents change: a message has `shows_classmates`.
+    "SELECT 1",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -673,10 +675,12 @@ class BotStore:
         return int(row[0]) if row else 0
 
     def finish_erasure(self, time_ms: int) -> None:
-        """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names."""
+        """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names. So do
+        the copies of the tutor's unfinished answers, which can quote a post."""
         clear_text_caches()
         self.converted.clear()
         self.database.execute("DELETE FROM sent_file")
+        self.database.execute("DELETE FROM unfinished")
         for aside in self.database.path.parent.glob(f"{ASIDE_PREFIX}*"):
             rmtree(aside)
         self.files.remove_forgotten()

@@ -156,7 +156,22 @@ def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_ag
     store = BotStore(path, "web")
     (kept,) = store.load("1").drafts
     assert (kept, kept.words["text"], kept.timing.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
-    assert store.database.execute("PRAGMA user_version").fetchone() == (11,)
+    assert store.database.execute("PRAGMA user_version").fetchone() == (12,)
+
+
+def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_words_after_it(
+    tmp_path: Path,
+) -> None:
+    path = tmp_path / "bot.db"
+    BotStore(path, "web").close()
+    with sqlite3.connect(path) as database:
+        database.execute("PRAGMA user_version=11")
+        for row in ((1, '{"own": false}'), (2, '{"own": true, "reply_to": {"id": 1, "text": "Linus"}}')):
+            database.execute("INSERT INTO message VALUES (?, 'web', '1', 'ada', ?)", row)
+    history = BotStore(path, "web").history
+    assert [each.id for each in history.before("1", "ada", 9, 9)] == [1, 2]
+    history.forget_classmates(1.0)
+    assert [(each.id, each.reply_to) for each in history.before("1", "ada", 9, 9)] == [(2, None)]
 
 
 def test_only_chats_with_a_session_are_listed(tmp_path: Path) -> None:

@@ -26,6 +26,7 @@ from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LivePoll, LmsClient
+from bot.client.classmates import ON_CLASSMATES
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.context import PROGRESS_LINE
 from bot.core.conversation import ChatConversation
@@ -100,6 +101,10 @@ class _Turn:
     """The message whose form was sent. The reply takes its place."""
     step: tasks.Step | None = None
     """Set while a request of a task is handled."""
+    has_read_classmates: bool = False
+
+    def note_classmates(self) -> None:
+        self.has_read_classmates = True
 
 
 _turn: ContextVar[_Turn | None] = ContextVar("turn", default=None)
@@ -306,6 +311,7 @@ class WebAdapter:
     async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
+        ON_CLASSMATES.set(turn.note_classmates)
         PROGRESS_LINE.set(partial(self._show_progress, chat))
         try:
             with self.idle_time.busy():
@@ -420,7 +426,10 @@ class WebAdapter:
             return sent
         new = replace(await self._message(chat, reply), id=old.id, opened_by=old.opened_by)
         if reply.finishes:
-            new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons)
+            shows = old.shows_classmates or new.shows_classmates
+            new = replace(
+                old, spans=new.spans, blocks=new.blocks, buttons=new.buttons, shows_classmates=shows
+            )
         if turn := _turn.get():
             turn.edited.add(message)
         else:
@@ -516,6 +525,7 @@ class WebAdapter:
             place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
+            shows_classmates=reply.shows_classmates or bool(turn and turn.has_read_classmates),
             task=turn.step.stamp(reply) if turn and turn.step and not is_notification(reply) else None,
         )
 

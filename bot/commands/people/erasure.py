@@ -52,8 +52,14 @@ async def preview_erasure(chat: Chat, values: EraseArgs) -> Card:
         *(_of_students(erasure) if is_student else _OF_STAFF),
         _("Full names and user names in the texts of others are replaced by [erased]."),
         *_in_materials(erasure),
-        _("In the web chat, only other students who are signed in keep their history."),
-        _("Backups, downloaded files and messages in Telegram do not change."),
+        _(
+            "In the web chat, only other students who are signed in keep their history, without the "
+            "messages that show classmates. A name that somebody has typed there stays."
+        ),
+        _(
+            "Backups, downloaded files, sent e-mails, calendar apps and messages in Telegram do not change. "
+            "A phone deletes its offline copy when it next connects."
+        ),
         _("This cannot be undone."),
     )
     return Card(reply, erasure.request)
@@ -86,8 +92,12 @@ def _of_students(erasure: Erasure) -> list[AnyText]:
             files=ngettext("{count} file", "{count} files", erasure.files),
         ),
         _(
-            "These stay without the name: points, quiz answers, the audit log, and FAQ entries that were "
-            "rephrased."
+            "It also deletes posts, personal messages, attendance, votes, a final grade that was set by "
+            "hand, the texts of peer reviews, and comments on the team."
+        ),
+        _(
+            "These stay without the name: points, the scores in peer reviews and team ratings, quiz "
+            "answers, the audit log, and FAQ entries that were rephrased."
         ),
         _(
             "Instructors should first download the gradebook if they must keep it, and /rephrase the FAQ "
