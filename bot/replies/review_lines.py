@@ -53,6 +53,19 @@ def hand_in_notes(assignment: Assignment, files: Sequence[FileRef] = ()) -> list
     ]
 
 
+def unwarned_authors(old: Assignment, new: Assignment) -> list[str]:
+    """For the card that turns on anonymous reviews of work that was handed in without `hand_in_notes`."""
+    was_anonymous, is_anonymous = (each.rules.reviews and not each.rules.review_names for each in (old, new))
+    if was_anonymous or not (is_anonymous and old.submissions):
+        return []
+    return [
+        _(
+            "Students who have already handed in were not told to leave out their names. Reviewers may find "
+            "them in the text, or in files such as zip archives."
+        )
+    ]
+
+
 def _metadata_warning(name: str) -> str:
     if format_of(name) is Format.ZIP:
         return _(

@@ -63,6 +63,7 @@ from bot.core.richtext import bold
 from bot.replies import card, saved_card, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
+from bot.replies.review_lines import unwarned_authors
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.kinds import DateKind
 from bot.settings.setting import NONE, means_none
@@ -134,6 +135,7 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
         *opens_at_night(content.rules.opens if "opens" in changes else None, chat.calendar),
         *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
+        *unwarned_authors(assignment, changed.assignment),
         *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),
         *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
         *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),

@@ -13,6 +13,7 @@ from bot.client import AssignmentContent, AssignmentRules, LmsError, assignment_
 from documents import reviewed_files, worker
 from documents.errors import CRASHED, TOO_SLOW, ExtractionError
 from tests.bot.web.client import text_of
+from tests.bot.web.room import set_assignment
 from tests.documents.test_without_metadata import NAME, parts_of, signed_odt, signed_pdf
 from tests.world import sign_in
 
@@ -81,3 +82,18 @@ async def test_a_reviewer_gets_a_name_only_after_a_warning(room, monkeypatch) ->
 async def test_a_review_with_names_needs_no_warning_and_withholds_nothing(room) -> None:
     warned, copy_of = await handed_in(room, contents(), review_names=True)
     assert (warned, await copy_of("broken.pdf")) == (set(), contents()["broken.pdf"])
+
+
+async def test_the_instructor_is_told_of_authors_who_had_no_warning(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+
+    async def warns(setting: str, label: str = "Confirm") -> bool:
+        card = text_of(await grace.say(f"/changeassignment A1 {setting}"))
+        await grace.press(label)
+        return "not told to leave out their names" in card
+
+    assert not await warns("reviews=1", "Cancel")
+    await ada.say("/submit A1 By Ada.")
+    await ada.press("Hand in")
+    assert (await warns("reviews=1"), await warns("reviews=2")) == (True, False)
