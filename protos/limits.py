@@ -55,6 +55,8 @@ JOIN_CHECKS_MAX: Final = 500
 # Assignments and grades
 POINTS_MAX: Final = 1_000
 ATTEMPTS_MAX: Final = 1_000
+REVIEW_DAYS: Final = 7
+"""Peer reviews without a date of their own end so long after the due date."""
 REVIEWS_MAX = 10
 RUBRIC_LINES_MAX: Final = 20
 CRITERION_CHARACTERS_MAX: Final = 100
@@ -77,6 +79,8 @@ ANSWER_DELAY_MAX_MS: Final = 60_000
 """The delay that an answer to a quiz may have, without files to wait for. Right answers are hidden as
 long."""
 GROUPS_MAX: Final = 20
+DROPPED_MAX: Final = 99
+"""The lowest grades that a group of the course total drops."""
 GROUP_NAME_MAX: Final = 50
 TOTAL_RULES_MAX: Final = 30
 FINAL_REASON_CHARACTERS_MAX: Final = 200

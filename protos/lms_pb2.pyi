@@ -904,6 +904,31 @@ REPLACED_LOWEST_IF_ALL_TAKEN: Replaced.ValueType  # 5
 """The same, unless one of the assignments is excused or has 0 points."""
 Global___Replaced: _TypeAlias = Replaced  # noqa: Y015
 
+class _WhyNoTotal:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _WhyNoTotalEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_WhyNoTotal.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    WHY_NO_TOTAL_UNSPECIFIED: _WhyNoTotal.ValueType  # 0
+    WHY_NO_TOTAL_UNGROUPED: _WhyNoTotal.ValueType  # 1
+    """There is a score that would count if its assignment were in a group."""
+    WHY_NO_TOTAL_NO_WEIGHT: _WhyNoTotal.ValueType  # 2
+    """The scores are extra credit, in groups with the weight 0, or for work without points."""
+    WHY_NO_TOTAL_EXCUSED: _WhyNoTotal.ValueType  # 3
+    """The student is excused from all graded work."""
+
+class WhyNoTotal(_WhyNoTotal, metaclass=_WhyNoTotalEnumTypeWrapper): ...
+
+WHY_NO_TOTAL_UNSPECIFIED: WhyNoTotal.ValueType  # 0
+WHY_NO_TOTAL_UNGROUPED: WhyNoTotal.ValueType  # 1
+"""There is a score that would count if its assignment were in a group."""
+WHY_NO_TOTAL_NO_WEIGHT: WhyNoTotal.ValueType  # 2
+"""The scores are extra credit, in groups with the weight 0, or for work without points."""
+WHY_NO_TOTAL_EXCUSED: WhyNoTotal.ValueType  # 3
+"""The student is excused from all graded work."""
+Global___WhyNoTotal: _TypeAlias = WhyNoTotal  # noqa: Y015
+
 class _MinimumState:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -2879,6 +2904,7 @@ class Assignment(_message.Message):
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     CLOSED_BY_GRADE_FIELD_NUMBER: _builtins.int
     AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -2956,6 +2982,8 @@ class Assignment(_message.Message):
     """For a student: that setting is why they have no attempt left."""
     awaited_week_id: _builtins.str
     """It is unpublished: students learn nothing of it until this Week is published."""
+    group: _builtins.str
+    """The name of the GradeGroup in which it counts. Empty: none."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -3109,10 +3137,11 @@ class Assignment(_message.Message):
         final_grade: _builtins.bool = ...,
         closed_by_grade: _builtins.bool = ...,
         awaited_week_id: _builtins.str = ...,
+        group: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -7904,6 +7933,8 @@ class CourseTotal(_message.Message):
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     CALCULATED_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     FAILED_FIELD_NUMBER: _builtins.int
+    WHY_MISSING_FIELD_NUMBER: _builtins.int
+    UNGROUPED_FIELD_NUMBER: _builtins.int
     percent_hundredths: _builtins.int
     """In hundredths of a percent, rounded half up once: 8350 is 83.5 %. Absent if no grade counts yet."""
     letter: _builtins.str
@@ -7912,6 +7943,8 @@ class CourseTotal(_message.Message):
     """The result of the groups, if a minimum or `final_grade` has replaced it."""
     failed: _builtins.bool
     """`letter` is below the pass mark of the scale, or a minimum with `keeps_grade` is not met."""
+    why_missing: Global___WhyNoTotal.ValueType
+    """Why there is no `percent_hundredths` although the student has a grade."""
     @_builtins.property
     def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupTotal]:
         """In the order of GradeWeights."""
@@ -7922,6 +7955,10 @@ class CourseTotal(_message.Message):
 
     @_builtins.property
     def final_grade(self) -> Global___FinalGrade: ...
+    @_builtins.property
+    def ungrouped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The assignments for which the student has a score, but which are in no group and no rule."""
+
     def __init__(
         self,
         *,
@@ -7932,10 +7969,12 @@ class CourseTotal(_message.Message):
         final_grade: Global___FinalGrade | None = ...,
         calculated_hundredths: _builtins.int | None = ...,
         failed: _builtins.bool = ...,
+        why_missing: Global___WhyNoTotal.ValueType = ...,
+        ungrouped: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "calculated_hundredths", b"calculated_hundredths", "final_grade", b"final_grade", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "applied", b"applied", "calculated_hundredths", b"calculated_hundredths", "failed", b"failed", "final_grade", b"final_grade", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "applied", b"applied", "calculated_hundredths", b"calculated_hundredths", "failed", b"failed", "final_grade", b"final_grade", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "ungrouped", b"ungrouped", "why_missing", b"why_missing"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__calculated_hundredths: _TypeAlias = _typing.Literal["calculated_hundredths"]  # noqa: Y015
     _WhichOneofArgType__calculated_hundredths: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths"]  # noqa: Y015
@@ -9027,6 +9066,7 @@ class NewAssignment(_message.Message):
     PASS_PERCENT_FIELD_NUMBER: _builtins.int
     LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -9051,6 +9091,8 @@ class NewAssignment(_message.Message):
     """Instead of LateDayBudget.per_assignment. 0: no late days can be spent on it."""
     final_grade: _builtins.bool
     """A student whose work has a released grade has no further attempt, unless staff allow one. Not for a quiz."""
+    group: _builtins.str
+    """The name of the GradeGroup in which it counts. Empty: none. Ignored in a change, which has NewAssignmentChange.group."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -9103,10 +9145,11 @@ class NewAssignment(_message.Message):
         pass_percent: _builtins.int = ...,
         late_days_max: _builtins.int | None = ...,
         final_grade: _builtins.bool = ...,
+        group: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz", "ratings_due", b"ratings_due", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -9234,6 +9277,7 @@ class NewAssignmentChange(_message.Message):
     DRY_RUN_FIELD_NUMBER: _builtins.int
     MOVE_CUTOFF_FIELD_NUMBER: _builtins.int
     RESCORING_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     version: _builtins.int
     """The version that this change is based on. Fails with ABORTED if there is a newer one."""
@@ -9242,6 +9286,10 @@ class NewAssignmentChange(_message.Message):
     move_cutoff: _builtins.bool
     """Instead of `assignment.cutoff`: the cut-off moves with the due date, by the same time on the course's clock."""
     rescoring: Global___Rescoring.ValueType
+    group: _builtins.str
+    """Moves it to this GradeGroup, or to none if it is empty. Absent: it stays. This changes GradeWeights, so it makes no new version,
+    and only the response has it in Assignment.changes.
+    """
     @_builtins.property
     def assignment(self) -> Global___NewAssignment:
         """The whole assignment after the change."""
@@ -9255,12 +9303,15 @@ class NewAssignmentChange(_message.Message):
         dry_run: _builtins.bool = ...,
         move_cutoff: _builtins.bool = ...,
         rescoring: Global___Rescoring.ValueType = ...,
+        group: _builtins.str | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_group", b"_group", "assignment", b"assignment", "group", b"group"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "move_cutoff", b"move_cutoff", "rescoring", b"rescoring", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_group", b"_group", "assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "group", b"group", "move_cutoff", b"move_cutoff", "rescoring", b"rescoring", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__group: _TypeAlias = _typing.Literal["group"]  # noqa: Y015
+    _WhichOneofArgType__group: _TypeAlias = _typing.Literal["_group", b"_group"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__group) -> _WhichOneofReturnType__group | None: ...
 
 Global___NewAssignmentChange: _TypeAlias = NewAssignmentChange  # noqa: Y015
 
@@ -9302,6 +9353,7 @@ class NewTerm(_message.Message):
     ASSIGNMENTS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     MOVE_WEEKS_FIELD_NUMBER: _builtins.int
+    LATER_DATES_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     ended_name: _builtins.str
     """A name for the term that ends, if it has none."""
@@ -9321,6 +9373,10 @@ class NewTerm(_message.Message):
     def assignments(self) -> _containers.RepeatedCompositeFieldContainer[Global___CopiedAssignment]:
         """All assignments of the term that ends, without withdrawn ones. Fails with ABORTED if there are others."""
 
+    @_builtins.property
+    def later_dates(self) -> _containers.RepeatedCompositeFieldContainer[Global___LaterDates]:
+        """Filled in for `move_weeks`. Without an entry, these dates are as many hours after the due date as in the original."""
+
     def __init__(
         self,
         *,
@@ -9331,14 +9387,44 @@ class NewTerm(_message.Message):
         assignments: _abc.Iterable[Global___CopiedAssignment] | None = ...,
         dry_run: _builtins.bool = ...,
         move_weeks: _builtins.int = ...,
+        later_dates: _abc.Iterable[Global___LaterDates] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["starts", b"starts"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "move_weeks", b"move_weeks", "name", b"name", "starts", b"starts"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "later_dates", b"later_dates", "move_weeks", b"move_weeks", "name", b"name", "starts", b"starts"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewTerm: _TypeAlias = NewTerm  # noqa: Y015
+
+@_typing.final
+class LaterDates(_message.Message):
+    """The dates of a copy for peer reviews and ratings. Each counts only if the original has it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    REVIEWS_UNTIL_FIELD_NUMBER: _builtins.int
+    RATINGS_DUE_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    @_builtins.property
+    def reviews_until(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def ratings_due(self) -> _timestamp_pb2.Timestamp: ...
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        reviews_until: _timestamp_pb2.Timestamp | None = ...,
+        ratings_due: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ratings_due", b"ratings_due", "reviews_until", b"reviews_until"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "ratings_due", b"ratings_due", "reviews_until", b"reviews_until"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LaterDates: _TypeAlias = LaterDates  # noqa: Y015
 
 @_typing.final
 class CopiedAssignment(_message.Message):
@@ -14948,6 +15034,7 @@ class TermEffects(_message.Message):
     MATERIALS_FIELD_NUMBER: _builtins.int
     COPIES_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
+    LATER_DATES_FIELD_NUMBER: _builtins.int
     students: _builtins.int
     """Students who leave the class."""
     ungraded: _builtins.int
@@ -14966,6 +15053,10 @@ class TermEffects(_message.Message):
     def copies(self) -> _containers.RepeatedCompositeFieldContainer[Global___MovedAssignment]:
         """Only with NewTerm.move_weeks."""
 
+    @_builtins.property
+    def later_dates(self) -> _containers.RepeatedCompositeFieldContainer[Global___LaterDates]:
+        """With NewTerm.move_weeks: what the cluster has filled in."""
+
     def __init__(
         self,
         *,
@@ -14976,10 +15067,11 @@ class TermEffects(_message.Message):
         materials: _abc.Iterable[_builtins.str] | None = ...,
         copies: _abc.Iterable[Global___MovedAssignment] | None = ...,
         scheduled: _builtins.int = ...,
+        later_dates: _abc.Iterable[Global___LaterDates] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["copies", b"copies", "drafts", b"drafts", "materials", b"materials", "scheduled", b"scheduled", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copies", b"copies", "drafts", b"drafts", "later_dates", b"later_dates", "materials", b"materials", "scheduled", b"scheduled", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

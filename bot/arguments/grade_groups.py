@@ -15,7 +15,7 @@ from bot.core.command import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.parsing.parser import quote
-from protos.limits import GROUP_NAME_MAX, GROUPS_MAX
+from protos.limits import DROPPED_MAX, GROUP_NAME_MAX, GROUPS_MAX
 from protos.shared.numbers import parse_percent
 
 EXAMPLE = '/weights Homework 40 drop 1: "Clocks" "Logs" "Votes"; Exam 60: "Final exam"'
@@ -36,10 +36,10 @@ def parse_groups(words: str, existing: Collection[str]) -> list[GradeGroup]:
 
 
 def _group(name: str, words: str, existing: Collection[str]) -> GradeGroup:
-    """`name` is given if it was in quotes. Only then can the group be empty."""
+    """`name` is given if it was in quotes. A group without assignments ends with its colon."""
     found = _GROUP.fullmatch(f"… {words}" if name else words)
     rest = "" if found is None else _IDS.sub("", found["ids"]).strip(" ,\t")
-    if found is None or rest or not (name or found["ids"]):
+    if found is None or rest:
         raise BadValue(
             _(
                 "I cannot read the group “{group}”. It needs a name, a weight, and the exact titles of its "
@@ -91,7 +91,9 @@ def group_rows(assignments: Sequence[Assignment] = ()) -> Rows:
         Column(
             N_("Assignments"), Kind.SEVERAL, arguments.item_id("A"), tuple(titles.items()), required=False
         ),
-        Column(N_("Lowest grades to drop"), Kind.NUMBER, arguments.whole_number(0, 99), required=False),
+        Column(
+            N_("Lowest grades to drop"), Kind.NUMBER, arguments.whole_number(0, DROPPED_MAX), required=False
+        ),
         Column(N_("Extra credit"), Kind.SWITCH, arguments.one_of("yes"), required=False, leaves_sum=True),
     )
     hint = N_("The weights add up to 100. Extra credit comes on top.")

@@ -49,20 +49,31 @@ class ChangedAssignment:
 
 
 def assignment_change(
-    assignment_id: str, version: int, content: AssignmentContent, *, move_cutoff: bool = False
+    assignment_id: str,
+    version: int,
+    content: AssignmentContent,
+    *,
+    move_cutoff: bool = False,
+    group: str | None = None,
 ) -> str:
     """A request for `change_assignment`, as a text that a dialog can store. `version` is the one that is
-    changed. With `move_cutoff`, the cut-off moves with the due date."""
+    changed. With `move_cutoff`, the cut-off moves with the due date. Only `group` changes the group."""
     new = new_assignment(content.title, content.instructions, content.points, content.due, content.rules)
-    return encoded_change(assignment_id, version, new, move_cutoff=move_cutoff)
+    return encoded_change(assignment_id, version, new, move_cutoff=move_cutoff, group=group)
 
 
 def encoded_change(
-    assignment_id: str, version: int, new: lms_pb2.NewAssignment, *, move_cutoff: bool = False
+    assignment_id: str,
+    version: int,
+    new: lms_pb2.NewAssignment,
+    *,
+    move_cutoff: bool = False,
+    group: str | None = None,
 ) -> str:
     change = lms_pb2.NewAssignmentChange(
-        assignment_id=assignment_id, version=version, assignment=new, move_cutoff=move_cutoff
+        assignment_id=assignment_id, version=version, assignment=new, move_cutoff=move_cutoff, group=group
     )
+    change.assignment.ClearField("group")
     return to_text(change)
 
 

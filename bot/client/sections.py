@@ -33,10 +33,15 @@ class SectionCalls(Calls):
         return receipt(response, None)
 
     async def set_section_due(
-        self, request_id: str, assignment_id: str, section: str, due: datetime
+        self, request_id: str, assignment_id: str, section: str, due: datetime, cutoff: datetime | None = None
     ) -> Receipt[MovedDue]:
-        """Sets a section's due date, and moves its cut-off by the same time."""
-        new = lms_pb2.NewSectionDue(assignment_id=assignment_id, sections=[section], due=to_timestamp(due))
+        """Sets a section's due date. Without `cutoff`, that moves by the same time."""
+        new = lms_pb2.NewSectionDue(
+            assignment_id=assignment_id,
+            sections=[section],
+            due=to_timestamp(due),
+            cutoff=to_timestamp(cutoff),
+        )
         response = await self._post(post_request(request_id, new))
         return receipt(response, from_message(MovedDue, response))
 

@@ -55,5 +55,6 @@ class TermCalls(Calls):
         effects = from_message(TermEffects, response.term_effects)
         request.dry_run, request.move_weeks = False, 0
         request.assignments.extend(each.dates for each in response.term_effects.copies)
+        request.later_dates.extend(response.term_effects.later_dates)
         started = StartedTerm(item_of(Term, response.item), effects, to_text(request))
         return receipt(response, started)

@@ -16,6 +16,7 @@ from bot.client import (
     RubricScore,
     StudentRow,
     Submission,
+    WhyNoTotal,
 )
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, Tone, facts
@@ -244,3 +245,21 @@ def total_and_letter(total: CourseTotal) -> str:
 def open_work_button(submission: Submission, *, for_staff: bool) -> Button:
     label = _("Open {item}", item=submission_label(submission, for_staff=for_staff))
     return button(label, "submissions", submission.id)
+
+
+def why_no_total(total: CourseTotal) -> str:
+    """The reason for a missing total of a student who has grades; otherwise it is empty."""
+    match total.why_missing:
+        case WhyNoTotal.UNGROUPED:
+            return _("the graded work is in no group")
+        case WhyNoTotal.NO_WEIGHT:
+            return _("the graded work is extra credit or has no weight")
+        case WhyNoTotal.EXCUSED:
+            return _("excused from all graded work")
+    return ""
+
+
+def total_or_reason(total: CourseTotal) -> str:
+    """ "83.5% (B)", or "no total: the graded work is in no group"."""
+    why = "" if total.letter else why_no_total(total)
+    return _("no total: {reason}", reason=why) if why else total_and_letter(total)

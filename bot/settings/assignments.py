@@ -9,12 +9,15 @@ from bot.arguments.pass_or_fail import parse_pass_percent
 from bot.client import AssignmentContent
 from bot.core.blocks import FactPair
 from bot.core.dates import Calendar
+from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.settings import kinds
 from bot.settings.setting import Setting, no_line
 from bot.settings.table import SettingTable
 from protos.limits import (
     ATTEMPTS_MAX,
+    GROUP_NAME_MAX,
     LATE_DAYS_MAX,
     POINTS_MAX,
     REVIEWS_MAX,
@@ -90,6 +93,21 @@ ASSIGNMENT_SETTINGS = SettingTable(
         required=True,
         card_label=N_("Due"),
         card_line=no_line,
+    ),
+    Setting(
+        "group",
+        "rules.group",
+        replace(
+            kinds.line(GROUP_NAME_MAX, may_be_empty=True),
+            input=Input(Kind.LINE, meaning=Meaning(Sort.OFFERED)),
+        ),
+        N_("Group in the course total"),
+        N_("In which group of the course total does it count?"),
+        example="Labs",
+        default="",
+        default_text=N_("no group"),
+        is_prominent=True,
+        card_label=N_("Counts in"),
     ),
     Setting(
         "opens",

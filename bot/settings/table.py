@@ -52,9 +52,9 @@ class SettingTable:
         """The arguments for a command that calls `with_values`. `own` replaces some of them, by name."""
         return [*({setting.name: setting.arg() for setting in self} | own).values()]
 
-    def change_options(self) -> list[Callable[[Calendar], Arg]]:
-        """The options for a command that calls `with_words`."""
-        return [setting.change_option for setting in self]
+    def change_options(self, **own: Callable[[Calendar], Arg]) -> list[Callable[[Calendar], Arg]]:
+        """The options for a command that calls `with_words`. `own` replaces some of them, by name."""
+        return [*({setting.name: setting.change_option for setting in self} | own).values()]
 
     def given(self, values: Mapping[str, object]) -> dict[str, Any]:
         """Those of a command's values that are settings, and are not missing."""

@@ -27,6 +27,7 @@ from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SEC
 from bot.understanding.hidden_requests import may_create_assignment, with_hidden_request
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
+from bot.understanding.named_group import corrected_group, with_named_group
 from bot.understanding.passwords import (
     is_password,
     is_unlearned,
@@ -103,7 +104,7 @@ class Reader:
         if whole.family == CORRECTION and whole.probability < REVIVING_MIN and _was_given_up(chat, dialog):
             return await self.read(chat, line)
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
-        if dialog and may_correct and (correction := await correction_of(dialog, message, whole)):
+        if dialog and may_correct and (correction := await _correction(dialog, message, whole)):
             return correction
         if dialog is None and (chosen := await answer_to_choice(message, whole)):
             return chosen
@@ -119,13 +120,17 @@ class Reader:
             whole, parts = meant, []
         reading = await _new_request(message, whole, parts, open_dialog)
         reading = reading and _for_replaced_sheet(message, reading, allowed)
-        return reading and await self._checked(message, whole, reading, allowed)
+        return await self._checked(message, whole, reading, allowed)
 
-    async def _checked(self, message: Message, whole: Guess, reading: Reading, allowed: Set[str]) -> Reading:
-        """The words that a reading leaves unused may be a password, or a further request."""
-        if leaves_password(message, whole, reading):
+    async def _checked(
+        self, message: Message, whole: Guess, reading: Reading | None, allowed: Set[str]
+    ) -> Reading | None:
+        """The words that a reading leaves unused may be a password, a group, or a further request."""
+        if reading and leaves_password(message, whole, reading):
             return Reading(Sense.SECRET, 1.0)
-        if not may_create_assignment(whole, message.chat.registry.commands):
+        if CHANGE_ASSIGNMENT in allowed and message.course.groups:
+            reading = await with_named_group(message, reading, partial(self._read_part, message, allowed))
+        if reading is None or not may_create_assignment(whole, message.chat.registry.commands):
             return reading
         read = partial(self._read_part, replace(message, recent=Recent()), allowed)
         return await with_hidden_request(reading, message.text, read, message.chat.registry.commands)
@@ -152,6 +157,11 @@ class Reader:
             async with self._encoding:
                 known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)
         return known[line, situation]
+
+
+async def _correction(dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
+    group = None if dialog.confirmed else corrected_group(message, dialog)
+    return group or await correction_of(dialog, message, whole)
 
 
 async def _opened_assignment(chat: Chat, line: str, dialog: Dialog | None) -> str:

@@ -72,7 +72,7 @@ LENGTHS: Mapping[str, int] = {
         ("hand_in", "folder", "unread_file", "readable_solution", "Exercise.root", *_OF_EXERCISES),
         limits.HAND_IN_CHARACTERS_MAX,
     ),
-    "group_names": NAME,
+    **dict.fromkeys(("group", "group_names"), NAME),
     "instructions": limits.TEXT_CHARACTERS_MAX,
     "introduction": limits.INTRODUCTION_CHARACTERS_MAX,
     "invited": limits.QUESTION_CHARACTERS_MAX,
@@ -119,7 +119,6 @@ LENGTHS: Mapping[str, int] = {
     "Origin.content": NAME,
     "Origin.entry_id": limits.TITLE_CHARACTERS_MAX,
     "Origin.settings": limits.SYNC_SETTINGS_BYTES_MAX,
-    "QuizQuestion.group": NAME,
     "QuizQuestion.items": limits.QUIZ_CHOICE_CHARACTERS_MAX,
     "QuizQuestion.text": limits.QUIZ_QUESTION_CHARACTERS_MAX,
     "RunFinding.text": NAME,
@@ -140,7 +139,7 @@ _SHORT_LISTS = (
 )
 _LONG_LISTS = (
     *("rows", "usernames", "teams", "approvals", "rejections"),
-    *("assignments", "assignment_ids", "same_query_ids", "dismissed_ids"),
+    *("assignments", "assignment_ids", "later_dates", "same_query_ids", "dismissed_ids"),
 )
 
 COUNTS: Mapping[str, int] = {

@@ -190,3 +190,5 @@ RESIT_REMINDERS_VERSION: Final = 14
 """A student who cannot gain from a resit is not reminded of it."""
 KEPT_REASONS_VERSION: Final = 14
 """An upgrade takes zeros as ones for missing work only if the former rules stored no reason for them."""
+ASSIGNMENT_GROUPS_VERSION: Final = 15
+"""An assignment names its group in the course total. A group can drop more grades than it has so far."""

@@ -97,6 +97,7 @@ __all__ = [
     "LateDayBudget",
     "LateDays",
     "Lateness",
+    "LaterDates",
     "Lecture",
     "Letter",
     "LetterScale",
@@ -213,4 +214,5 @@ __all__ = [
     "Tutoring",
     "Week",
     "WeekItem",
+    "WhyNoTotal",
 ]

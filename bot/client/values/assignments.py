@@ -37,6 +37,7 @@ class AssignmentRules:
     pass_percent: int = 0
     late_days_max: int | None = None
     final_grade: bool = False
+    group: str = ""
 
 
 class Access(Enum):

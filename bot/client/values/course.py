@@ -33,6 +33,13 @@ class CopiedAssignment:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class LaterDates:
+    assignment_id: str = ""
+    reviews_until: datetime | None = None
+    ratings_due: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class NewAnnouncement:
     text: str = ""
     sections: tuple[str, ...] = ()

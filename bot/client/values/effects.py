@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from bot.client.values.course import CopiedAssignment
+    from bot.client.values.course import LaterDates
     from bot.client.values.grading import Rescoring
 
 
@@ -47,3 +48,4 @@ class TermEffects:
     materials: tuple[str, ...] = ()
     copies: tuple[MovedAssignment, ...] = ()
     scheduled: int = 0
+    later_dates: tuple[LaterDates, ...] = ()

@@ -131,6 +131,8 @@ class CourseTotal:
     final_grade: FinalGrade | None = None
     calculated_hundredths: int | None = None
     failed: bool = False
+    why_missing: WhyNoTotal | None = None
+    ungrouped: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -454,3 +456,9 @@ class TotalRule:
     admits_to: RuleWork | None = None
     below: int = 0
     keeps_grade: bool = False
+
+
+class WhyNoTotal(Enum):
+    UNGROUPED = "ungrouped"
+    NO_WEIGHT = "no_weight"
+    EXCUSED = "excused"

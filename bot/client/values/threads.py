@@ -8,7 +8,10 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from bot.client.derived import Answer, Citation, Query, TimeRequest
+    from bot.client.derived import Answer
+    from bot.client.derived import Citation
+    from bot.client.derived import Query
+    from bot.client.derived import TimeRequest
     from bot.client.values.files import File
 
 

@@ -9,6 +9,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.assignment_rules import rubric_text, with_moved_ratings
+from bot.arguments.total_groups import find_group
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -28,6 +29,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
+from bot.commands.assignments.group_move import move_lines
 from bot.commands.assignments.new_assignment import (
     opens_at_night,
 )
@@ -55,14 +57,16 @@ from bot.core.command import (
     Prepared,
     Present,
 )
+from bot.core.dates import Calendar
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _, unless_zero
 from bot.core.messages import FileRef, Reply
 from bot.core.phrases import plain_points
 from bot.core.richtext import bold
-from bot.replies import card, saved_card, upload_files
+from bot.replies import card, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
+from bot.replies.review_dates import review_lines, with_time_for_reviews
 from bot.replies.review_lines import unwarned_authors
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.kinds import DateKind
@@ -124,14 +128,21 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
             content,
             rules=with_moved_ratings(chat.calendar, content.rules, assignment.everybodys_due, content.due),
         )
+    if "due" in changes and "reviewsuntil" not in changes:
+        content = with_time_for_reviews(chat.calendar, assignment.content, content)
+    group = None
+    if "group" in changes:
+        weights = await chat.lms.grade_weights()
+        group = find_group(content.rules.group, weights, "value" if field == "group" else "group")
     moves = "due" in changes and "cutoff" not in changes and assignment.rules.cutoff is not None
-    prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
+    prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves, group=group)
     prepared, changed = await try_change(chat, prepared, chosen_rescoring(values), "value" if field else "")
     instructions = content.instructions if "instructions" in changes else ""
     now = chat.calendar.now()
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
-        *_described(chat, changed),
+        *_described(chat, changed, assignment),
+        *await move_lines(chat, assignment, changed.assignment.rules.group),
         *opens_at_night(content.rules.opens if "opens" in changes else None, chat.calendar),
         *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
@@ -180,6 +191,13 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
         "files": ", ".join(file.name for file in rules.files),
     }
     given = _with_minimum_apart(_changes(values))
+    if not ("group" in given or await total_group.group_choices(chat)):
+        del words["group"]
+    elif values["field"] == "group" and not (given or values["files"]):
+        likely = rules.group or await total_group.by_title(
+            chat, assignment.title, is_quiz=bool(assignment.questions)
+        )
+        return Present({"group": rules.group}, {"group": likely})
     if means_none(given.pop("files", NEW)):
         given["nofiles"] = "yes"
     if values["field"] == "rubric" and not (given or values["files"]):
@@ -216,21 +234,32 @@ def _files_question(words: Mapping[str, str]) -> AnyText:
     return _SEND_FILES if is_wanted else ""
 
 
+def _file_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
+    if chat.incoming.may_be_program:
+        return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
+    removal = [] if values["files"] else [Choice(NONE, _("Remove them"))]
+    return [Choice(NEW, _("Replace them")), *removal, Choice(ADD, _("Add to them"))]
+
+
 async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
     """Scripts press buttons by number, so a question for a number must not get a new one."""
     match values["field"]:
-        case "files" if chat.incoming.may_be_program:
-            return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
         case "files":
-            removal = [] if values["files"] else [Choice(NONE, _("Remove them"))]
-            return [Choice(NEW, _("Replace them")), *removal, Choice(ADD, _("Add to them"))]
+            return _file_choices(chat, values)
         case "cutoff" | "attempts":
             return [Choice(NONE, _("No limit"))]
         case "late" | "rubric" | "instructions":
             return [Choice(NONE, _("None"))]
+        case "group":
+            return await total_group.choices_with_none(chat)
         case "opens":
             return [Choice(NONE, _("Immediately"))]
     return []
+
+
+def _group_option(calendar: Calendar) -> Arg:
+    hint = N_("Without a group, it does not count.")
+    return replace(total_group.GROUP.change_option(calendar), choices=total_group.group_choices, hint=hint)
 
 
 @router.command(
@@ -259,7 +288,7 @@ async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[C
         replaced_by=_OPTIONS,
     ),
     OptionalFiles("files", _SEND_FILES, unasked=True, asked_for=_files_question, label=N_("Files")),
-    *ASSIGNMENT_SETTINGS.change_options(),
+    *ASSIGNMENT_SETTINGS.change_options(group=_group_option),
     replace(
         arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files")),
         parse=_removes_files,
@@ -376,12 +405,14 @@ def _changed(
     return changed
 
 
-def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
+def _described(chat: Chat, changed: ChangedAssignment, before: Assignment | None = None) -> list[str]:
+    """The card has the assignment as it is `before` the change."""
     change = changed.assignment.changes[-1]
     is_past = "due" in change.fields and chat.calendar.is_past(change.after.due)
     return [
         *describe_change(change, chat.calendar),
         *([_("The due date is in the past.")] if is_past else []),
+        *(review_lines(chat.calendar, before.content, changed.assignment.content) if before else []),
         *describe_effects(changed.effects),
         _("The students are notified.")
         if changed.effects.notified

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
+from typing import Any
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.assignment_rules import with_moved_ratings
 from bot.arguments.weeks import parse_week_id
 from bot.chat import Chat
 from bot.client import (
@@ -27,6 +27,7 @@ from bot.client.teams import team_change
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, team_size
+from bot.commands.assignments.copied_dates import copy_section_dates, moved_rules, section_lines
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, add_resit_rule, resit_line
 from bot.commands.routing import menu_button
@@ -45,18 +46,17 @@ from bot.core.command import (
     Prepared,
 )
 from bot.core.dates import Calendar
-from bot.core.errors import BadArguments, unless_failed
+from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.parsing.date_phrases import END_OF_DAY
 from bot.core.richtext import Content, Text, bold, lines, quote
-from bot.replies import button, card, saved_card, upload_files
+from bot.replies import button, card, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
 from bot.replies.scheduled import waits_for_week
 from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
-from protos.shared.dates import moved_cutoff
 
 IN_WEEK = ButtonOption("week", parse_week_id, submit_label=N_("Add to the week"))
 """Adds the new assignment or quiz to this week, unpublished."""
@@ -67,6 +67,7 @@ class NewAssignmentArgs(Prepared):
     title: str
     points: int
     due: datetime
+    group: str | None
     opens: datetime | None
     cutoff: datetime | None
     attempts: int | None
@@ -100,15 +101,22 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
+async def _likely_group(chat: Chat, values: Mapping[str, Any]) -> str:
+    return await total_group.by_title(chat, values["title"])
+
+
 async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     default = await default_penalty.read(chat.lms)
-    content = _content(values, default)
+    group = await total_group.choose(chat, values["group"], await _likely_group(chat, values))
+    content = _content(values, default, group.name)
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
-    shown = _publication_card(chat, content, values["files"], doubts=doubts)
+    shown = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
+    if values["group"] is None and (group.name or group.notes):
+        shown = replace(shown, only_repeats_input=False)
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
         shown = shown.with_line(_("To add instructions, send text or files now."))
-    return Card(shown, default_penalty.encoded(default))
+    return Card(shown, default_penalty.encoded(default) + (group.name and f"\n{group.name}"))
 
 
 @router.command(
@@ -116,7 +124,9 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     N_("create an assignment"),
     '/newassignment "Elections" 20 "fri 18:00" cutoff=+10d late=10%/day Explain PreVote.',
     MAY_ASSIGN,
-    *ASSIGNMENT_SETTINGS.without("instructions").args(due=_due_or_exam_arg, **default_penalty.args()),
+    *ASSIGNMENT_SETTINGS.without("instructions").args(
+        due=_due_or_exam_arg, group=total_group.arg(_likely_group), **default_penalty.args()
+    ),
     IN_WEEK,
     ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True, grows_on_card=True),
     OptionalFiles(
@@ -130,8 +140,9 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
 )
 async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     files = await upload_files(chat, values["files"])
-    default = default_penalty.decoded(values.get(PREPARED) or "")
-    content = default_penalty.for_request(_content(values, default), default)
+    penalty, _break, group = (values.get(PREPARED) or "").partition("\n")
+    default = default_penalty.decoded(penalty)
+    content = default_penalty.for_request(_content(values, default, group), default)
     task = content.title, content.instructions, content.points, content.due
     return await _published(
         chat, await chat.lms.add_assignment(chat.request_id, *task, replace(content.rules, files=files))
@@ -143,15 +154,28 @@ class CopyAssignmentArgs(Prepared):
     title: str
     due: datetime
     opens: datetime | None
+    group: str | None
     resit: int | None
+
+
+async def _group_of_original(chat: Chat, values: Mapping[str, Any]) -> str:
+    """That of a past term may be gone."""
+    if not values["assignment"] or values["resit"] is not None or chat.incoming.may_be_program:
+        return ""
+    name = (await chat.lms.assignment(values["assignment"])).rules.group
+    return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")
 
 
 async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     template = await find_assignment(chat, values["assignment"])
-    content = _copied(chat, template, values)
+    group = await total_group.choose(chat, values["group"], await _group_of_original(chat, values))
+    if group.name and values["resit"] is not None:
+        raise BadArgument("group", _("A resit has no group, because it counts in place of the first try."))
+    content = total_group.GROUP.put(_copied(chat, template, values), group.name)
+    notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
     quiz = await chat.lms.quiz(template.id) if template.questions else None
     doubts = await doubts_about_copy(chat, content.title, template)
-    shown = _publication_card(chat, content, template.rules.files, template.questions, doubts)
+    shown = _publication_card(chat, content, template.rules.files, notes, template.questions, doubts)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
     for line in await _teams_of_copy(chat, template):
@@ -175,7 +199,8 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     ),
     ASSIGNMENT_SETTINGS["title"].arg(prompt=N_("What is the title of the new assignment?"), is_name=True),
     ASSIGNMENT_SETTINGS["due"].arg(),
-    ASSIGNMENT_SETTINGS["opens"].arg(),
+    ASSIGNMENT_SETTINGS["opens"].arg(hint=N_("Empty: as long before the due date as the original.")),
+    total_group.arg(_group_of_original),
     RESIT,
     confirm=preview_copy,
     title=N_("Copy an assignment"),
@@ -192,6 +217,7 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
         change = team_change(receipt.item.id, (), template.team_max)
         await chat.lms.set_teams(f"{chat.request_id}-teams", change)
         receipt = replace(receipt, item=replace(receipt.item, team_max=template.team_max))
+    await copy_section_dates(chat, template, receipt.item)
     most = values["resit"]
     in_total = None if most is None else await add_resit_rule(chat, template, receipt.item, most)
     reply = await _published(chat, receipt, in_total)
@@ -216,17 +242,10 @@ async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings 
 def _copied(chat: Chat, template: Assignment, values: CopyAssignmentArgs) -> AssignmentContent:
     """Raises LmsError if the copy would open after its due date."""
     due = values["due"]
-    # A copy that opened at once would show students the task of a template that has not opened.
-    opens = values["opens"] or assignment_rules.opens_later(template.rules, chat.calendar.now())
-    if wrong := _late_opening(chat, opens, due):
+    rules = moved_rules(chat.calendar, template, due)
+    rules = replace(rules, opens=values["opens"] or rules.opens)
+    if wrong := _late_opening(chat, rules.opens, due):
         raise BadArguments(wrong)
-    if until := template.rules.reviews_until:
-        until = moved_cutoff(until, template.everybodys_due, due, chat.calendar.course_zone)
-    cutoff = template.rules.cutoff
-    if cutoff is not None:
-        cutoff = moved_cutoff(cutoff, template.everybodys_due, due, chat.calendar.course_zone)
-    rules = replace(template.rules, opens=opens, cutoff=cutoff, reviews_until=until)
-    rules = with_moved_ratings(chat.calendar, rules, template.everybodys_due, due)
     return AssignmentContent(
         values["title"], template.instructions, template.points, due, rules, template.hundredths
     )
@@ -236,6 +255,7 @@ def _publication_card(
     chat: Chat,
     content: AssignmentContent,
     files: Sequence[File | FileRef],
+    notes: Sequence[str],
     questions: int = 0,
     doubts: Sequence[str] = (),
 ) -> Reply:
@@ -247,6 +267,7 @@ def _publication_card(
         if content.rules.awaited_week_id
         else _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
+        *notes,
         *remarks,
         *([] if has_task else [_("No instructions.")]),
         *([quote(content.instructions)] if content.instructions else []),
@@ -259,14 +280,20 @@ async def _published(chat: Chat, receipt: Receipt[Assignment], in_total: str | N
     """`in_total` says how it counts in the course total."""
     assignment = receipt.item
     scans = [button(_("Upload scans"), "scans", assignment.id).in_page] if assignment.rules.on_paper else []
+    notes, to_group = await total_group.offer(chat, assignment.id)
     return saved_card(
         receipt,
         *created_lines(assignment),
         _described(chat, assignment.content, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
-        *([in_total] if in_total else await new_in_no_group(chat)),
+        *([in_total] if in_total else notes),
         *await missing_teams(chat, assignment),
-        buttons=[open_button(assignment), *scans, week_button(assignment) or menu_button("assignments")],
+        buttons=[
+            open_button(assignment),
+            *scans,
+            week_button(assignment) or menu_button("assignments"),
+            *to_group,
+        ],
     )
 
 
@@ -329,17 +356,10 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs, *, has_penalty: b
         raise BadArguments(wrong)
 
 
-def _content(values: NewAssignmentArgs, default: LatePolicy | None) -> AssignmentContent:
+def _content(values: NewAssignmentArgs, default: LatePolicy | None, group: str) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
     empty = AssignmentContent("", "", 0, values["due"], AssignmentRules(awaited_week_id=values["week"] or ""))
     minimum = default.minimum_percent if default and values["min"] is None else values["min"]
-    content = default_penalty.applied(ASSIGNMENT_SETTINGS.with_values(empty, values), default, minimum)
+    content = ASSIGNMENT_SETTINGS.with_values(empty, {**values, "group": group})
+    content = default_penalty.applied(content, default, minimum)
     return ASSIGNMENT_SETTINGS["final"].put(content, False) if values["paper"] else content
-
-
-async def new_in_no_group(chat: Chat) -> list[str]:
-    """A hint for the card of a new assignment. Empty if there is no course total, or if it cannot be read,
-    since the assignment is already saved."""
-    if await unless_failed(chat.lms.grade_weights()) is None:
-        return []
-    return [_("It does not count in the course total yet. /weights adds it to a group.")]

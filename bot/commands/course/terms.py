@@ -13,6 +13,7 @@ from bot.client import (
     MovedAssignment,
     Term,
     TermEffects,
+    current_term,
     new_term,
 )
 from bot.commands.course import router
@@ -33,7 +34,7 @@ from bot.core.command import (
 from bot.core.dates import Calendar, date_arg
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, bold
@@ -94,6 +95,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
             receipt.item.effects.students,
         ),
         *_dates(chat, receipt.item.effects.copies, weeks),
+        *await _section_dates(chat),
         *_staying(receipt.item.effects),
         *await _faq_hint(chat),
         *map(bold, await _staying_solutions(chat)),
@@ -153,6 +155,14 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Co
         *phrases.and_more(len(copies) - ASSIGNMENTS_SHOWN),
         _("You can change the dates afterwards. Students are notified when an assignment opens."),
     ]
+
+
+async def _section_dates(chat: Chat) -> list[str]:
+    """An administrator cannot read the assignments."""
+    with current_term():
+        assignments = await unless_failed(chat.lms.assignments(counts=False)) or []
+    note = _("The due dates of sections are not copied, because the sections end with this class.")
+    return [note] if any(each.section_dues and not each.withdrawn for each in assignments) else []
 
 
 def _copy_row(calendar: Calendar, copy: MovedAssignment) -> Row:

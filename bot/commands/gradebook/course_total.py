@@ -27,8 +27,7 @@ from bot.client import (
     weights_change,
 )
 from bot.commands.gradebook import router
-from bot.commands.gradebook.open_work import not_counted, with_open_work
-from bot.commands.gradebook.total_changes import total_changes
+from bot.commands.gradebook.open_work import not_counted, not_counted_for, with_open_work
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, facts
 from bot.core.command import CHANGE, MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
@@ -39,9 +38,10 @@ from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
-from bot.replies.grade_lines import out_of, total_and_letter, total_percent
+from bot.replies.grade_lines import out_of, total_and_letter, total_percent, why_no_total
 from bot.replies.minimum_lines import is_limited_for_now, minimum_list
 from bot.replies.rule_lines import applied_rules, rule_row, set_by_hand
+from bot.replies.total_changes import total_changes
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 
@@ -57,7 +57,8 @@ def standing(progress: Progress) -> str:
     """The course total, or the sum of the points if the course has no total."""
     if (total := progress.total) is not None:
         if total.percent_hundredths is None and not total.letter:
-            return _("Course total: no grades yet")
+            why = why_no_total(total)
+            return _("No course total yet: {reason}", reason=why) if why else _("Course total: no grades yet")
         if is_limited_for_now(total, progress.minimums):
             return _(
                 "Course total: {percent}, limited only while a minimum is not met",
@@ -103,7 +104,8 @@ def total_details(progress: Progress) -> list[Content]:
     """The groups of a total, its formula, and the minimums."""
     total, missing = progress.total, progress.missing
     if total is None or total.percent_hundredths is None:
-        return [*set_by_hand(total.final_grade if total else None), *minimum_list(progress.minimums)]
+        by_hand = set_by_hand(total.final_grade if total else None)
+        return [*by_hand, *not_counted_for(total), *minimum_list(progress.minimums)]
     head = [_("Group"), _("Weight"), _("Points")]
     rows = [[group.name, _weight_text(group), _group_points(group, missing)] for group in total.groups]
     if any(group.dropped for group in total.groups):
@@ -115,6 +117,7 @@ def total_details(progress: Progress) -> list[Content]:
         *set_by_hand(total.final_grade),
         Table(head, rows),
         *from_groups_to_total(total),
+        *not_counted_for(total),
         *minimum_list(progress.minimums),
     ]
 
@@ -194,9 +197,10 @@ def describe_weights(weights: GradeWeights) -> list[Content]:
 
 def _group_row(group: GradeGroup) -> Row:
     dropped = unless_zero("without the lowest grade", "without the {count} lowest grades", group.drop_lowest)
-    return Row(
-        group.name, [phrases.item_labels(group.assignment_ids), *dropped], badge=Badge(_weight_text(group))
-    )
+    if dropped and group.drop_lowest >= len(group.assignment_ids):
+        dropped.append(_("one grade always counts"))
+    titles = [phrases.item_labels(group.assignment_ids)] if group.assignment_ids else []
+    return Row(group.name, [*titles, *dropped], badge=Badge(_weight_text(group)))
 
 
 class WeightsArgs(Prepared):

@@ -158,7 +158,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
     (file,) = values["file"]
     columns = values["columns"] or {}
     if NEW in columns:
-        return new_columns.preview(
+        return await new_columns.preview(
             chat, await _new_titles(chat, values, columns[NEW]), columns.get(POINTS, "")
         )
     checked = await check_sheet(chat, await chat.fetch(file), columns, deduct=values["deduct"])

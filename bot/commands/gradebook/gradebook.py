@@ -46,6 +46,7 @@ from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLi
 from bot.core.richtext import Content, lines, plain
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.charts import Cell, heading_lines, table
+from bot.replies.grade_lines import total_or_reason
 from bot.replies.people_lists import nobody_matches
 from bot.replies.rule_lines import MINIMUMS
 from bot.replies.setting_buttons import change_button
@@ -238,6 +239,8 @@ def _student_row(book: Gradebook, student: Progress) -> Row:
     if not scores:
         return Row(student.student_name, badge=Badge(_("no grades yet")))
     total = Badge(_("total {percent}", percent=total_with_draft_mark(book, student.student)))
+    if (own := book.totals.get(student.student)) and own.why_missing and not own.letter:
+        total = Badge(total_or_reason(own))
     return Row(student.student_name, badge=total, body=plain(SEPARATOR.join(scores)))
 
 

@@ -17,7 +17,7 @@ from bot.core.blocks import Listing, Row
 from bot.core.command import BadValue, Card, Part
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
-from bot.replies import card, saved_card
+from bot.replies import card, saved_card, total_group
 from protos.limits import POINTS_MAX
 
 
@@ -38,32 +38,51 @@ def ask_for_points(titles: Sequence[str], chosen: str) -> Part:
     return Part(question, keep)
 
 
-def preview(chat: Chat, titles: Sequence[str], points: str) -> Card:
+async def preview(chat: Chat, titles: Sequence[str], points: str) -> Card:
     planned = list(zip(titles, _points(points, len(titles)), strict=True))
+    groups = [await total_group.by_title(chat, title) for title in titles]
+    has_total = await chat.lms.grade_weights() is not None
+    rows = [
+        Row(
+            title,
+            [
+                ngettext("{count} point", "{count} points", most),
+                *([total_group.detail(group)] if has_total else []),
+            ],
+        )
+        for (title, most), group in zip(planned, groups, strict=True)
+    ]
     reply = card(
         ngettext(
             "Import {count} column as a new assignment?",
             "Import {count} columns as new assignments?",
             len(planned),
         ),
-        Listing([Row(title, [ngettext("{count} point", "{count} points", most)]) for title, most in planned]),
+        Listing(rows),
         _("Students are notified, and hand in nothing here. You check the grades in the next step."),
     )
     today = chat.calendar.now().astimezone(chat.calendar.zone)
     due = today.replace(hour=0, minute=0, second=0, microsecond=0)
-    return Card(reply, json.dumps([due.isoformat(), planned]))
+    return Card(
+        reply,
+        json.dumps([due.isoformat(), [[*each, group] for each, group in zip(planned, groups, strict=True)]]),
+    )
 
 
 async def create(chat: Chat, prepared: str) -> Reply:
     """Each assignment has its own request id, so a retry creates only the missing ones."""
     due, planned = json.loads(prepared)
-    rules = AssignmentRules(on_paper=True)
+    # The card of an earlier release has no groups.
+    tasks = [
+        (title, points, AssignmentRules(on_paper=True, group="".join(group)))
+        for title, points, *group in planned
+    ]
     with long_work():
         receipts = [
             await chat.lms.add_assignment(
                 f"{chat.request_id}-{number}", title, "", points, datetime.fromisoformat(due), rules
             )
-            for number, (title, points) in enumerate(planned)
+            for number, (title, points, rules) in enumerate(tasks)
         ]
     return saved_card(
         receipts[-1],

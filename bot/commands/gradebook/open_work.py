@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.arguments.all_assignments import all_missing_button, release_all_button
 from bot.chat import Chat
-from bot.client import Assignment, GradeWeights, Part
+from bot.client import Assignment, CourseTotal, GradeWeights, Part
 from bot.commands.assignments import sent_earlier
 from bot.commands.routing import menu_button
 from bot.content.tables.gradebook import counted_without_zeros, zeros_left_out
@@ -21,10 +21,17 @@ BUTTONS_MAX = 3
 
 
 def not_counted(weights: GradeWeights | None) -> list[str]:
-    if weights is None or not weights.ungrouped or not weights.groups:
-        return []
-    titles = phrases.item_labels(weights.ungrouped)
-    return [_("Not in a group, so does not count: {assignments}", assignments=titles)]
+    return _in_no_group(weights.ungrouped if weights and weights.groups else ())
+
+
+def not_counted_for(total: CourseTotal | None) -> list[str]:
+    """Names only the work for which this student has a score."""
+    return _in_no_group(total.ungrouped if total else ())
+
+
+def _in_no_group(assignment_ids: Sequence[str]) -> list[str]:
+    titles = phrases.item_labels(assignment_ids)
+    return [_("Not in a group, so does not count: {assignments}", assignments=titles)] if titles else []
 
 
 async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int = 0) -> Reply:

@@ -16,11 +16,10 @@ from bot.commands.peer_review.scores import out_of
 from bot.core import phrases
 from bot.core.blocks import Table, facts
 from bot.core.command import MAY_ASSIGN, STAFF, Arg, BadValue, Choice
-from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content
-from bot.replies import button, card, saved_card
+from bot.replies import button, card, saved_card, total_group
 from bot.replies.review_lines import reviews_button
 from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
@@ -161,15 +160,15 @@ def _medians(works: Sequence[ReviewedWork], maximum: int) -> list[Content]:
 )
 async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
     receipt = await chat.lms.grade_reviews(chat.request_id, await _request(chat, values))
-    (column_id, count), weights = receipt.item, await unless_failed(chat.lms.grade_weights())
+    column_id, count = receipt.item
     notes = [_("Students see them when you release them.")] if count else []
-    if weights and column_id in weights.ungrouped:
-        notes.append(_("It does not count in the course total yet. /weights adds it to a group."))
+    ungrouped, to_group = await total_group.offer(chat, column_id)
     return saved_card(
         receipt,
         ngettext(
             "Made {count} draft grade from the reviews", "Made {count} draft grades from the reviews", count
         ),
         *notes,
-        buttons=[button(_("Gradebook"), "gradebook"), button(_("Release"), "release", column_id)],
+        *ungrouped,
+        buttons=[button(_("Gradebook"), "gradebook"), button(_("Release"), "release", column_id), *to_group],
     )

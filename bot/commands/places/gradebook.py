@@ -33,7 +33,7 @@ from bot.core.i18n import _
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
 from bot.replies import button
-from bot.replies.grade_lines import out_of, total_and_letter
+from bot.replies.grade_lines import out_of, total_and_letter, why_no_total
 
 AssignmentId = Annotated[str, item_id("A")]
 
@@ -128,6 +128,8 @@ def _scores(row: GridRow) -> StudentScores:
         total = total_and_letter(row.total)
         if row.total.final_grade:
             notes.append(_("set by hand"))
+        elif why := why_no_total(row.total):
+            notes.append(why)
         elif any(each.unmet for each in row.total.applied):
             notes.append(_("a minimum is not met"))
     return StudentScores(row.student, total, notes, row.states, row.cells)

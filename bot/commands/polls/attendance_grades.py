@@ -20,11 +20,10 @@ from bot.client import AttendanceColumn, Register
 from bot.commands.polls import router
 from bot.core.blocks import facts
 from bot.core.command import MAY_ASSIGN, Arg, BadValue, Option
-from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
 from bot.core.phrases import item_label
-from bot.replies import button, card, saved_card
+from bot.replies import button, card, saved_card, total_group
 from protos import lms_pb2 as lms
 from protos.limits import FREE_ABSENCES_MAX, POINTS_MAX
 
@@ -162,19 +161,15 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     )
     receipt = await chat.lms.grade_attendance(chat.request_id, new)
     column = (await find_register(chat, register.id)).column
-    weights = await unless_failed(chat.lms.grade_weights())
-    is_ungrouped = column and weights and column.assignment_id in weights.ungrouped
+    notes, to_group = await total_group.offer(chat, column.assignment_id if column else "")
     return saved_card(
         receipt,
         _("The gradebook has the attendance so far."),
         _("Students see the grades when you release them. Repeat this after further meetings."),
-        *(
-            [_("It does not count in the course total yet. /weights adds it to a group.")]
-            if is_ungrouped
-            else []
-        ),
+        *notes,
         buttons=[
             button(_("Gradebook"), "gradebook"),
             *([button(_("Release"), "release", column.assignment_id)] if column else []),
+            *to_group,
         ],
     )

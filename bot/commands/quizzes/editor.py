@@ -24,13 +24,13 @@ from bot.client import (
 from bot.client.coursework import with_rescoring
 from bot.commands.assignments import rescoring
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz, require_not_withdrawn
-from bot.commands.assignments.new_assignment import new_in_no_group
 from bot.commands.quizzes import router
 from bot.commands.quizzes.new_quiz import (
     QuizPlan,
     change_request,
     describe_correction,
     describe_new,
+    likely_group,
     publish,
     quiz_size,
 )
@@ -45,6 +45,7 @@ from bot.core.messages import MB, FileUnavailable
 from bot.core.previews.effects import Preview, collecting_previews
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Text, lines
+from bot.replies import total_group
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.quizzes import NO_QUIZ, QUIZ_SETTINGS, describe_settings
 from protos.limits import (
@@ -80,6 +81,8 @@ class EditedSettings:
     attempts: str = ""
     best: bool = False
     practice: bool = False
+    group: str = ""
+    """In the course total. Empty: the preview proposes one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,6 +110,8 @@ class QuizEdits(WhichQuiz):
     rescoring: Rescoring | None = None
     week: Annotated[str, parse_week_id] | None = None
     """A new quiz is added to this week, unpublished."""
+    group: str = ""
+    """QuizPreview.group."""
 
     @property
     def uploads(self) -> set[str]:
@@ -123,6 +128,8 @@ class QuizToEdit:
     shown: Sequence[Text]
     """Each question with its right answers."""
     summary: Sequence[str]
+    total_groups: Sequence[str] = ()
+    """The groups of the course total that a new quiz can join."""
     questions_max: int = QUIZ_POOL_MAX
     choices_max: int = QUIZ_CHOICES_MAX
     texts_max: int = QUIZ_TEXTS_MAX
@@ -160,6 +167,8 @@ class QuizPreview:
     """The method that the text names, which Save has to send."""
     rescorings: Sequence[RescoringChoice] = ()
     """What else can happen to graded essays whose maximum changes."""
+    group: str = ""
+    """The group that the text names for a new quiz, which Save has to send."""
 
 
 @router.query("quiz_to_edit", MAY_ASSIGN)
@@ -194,6 +203,7 @@ async def quiz_to_edit(chat: Chat, request: WhichQuiz) -> QuizToEdit:
             *describe_settings(quiz, chat.calendar),
             *describe_groups(quiz.groups, quiz.questions),
         ],
+        [] if request.assignment else [each.value for each in await total_group.group_choices(chat)],
     )
 
 
@@ -204,10 +214,12 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
     if reader.problems:
         return QuizPreview(reader.problems, Text())
     said: list[Content]
-    method, choices = None, []
+    method, choices, group = None, [], ""
     with collecting_previews() as previews:
         if plan:
-            said = [*describe_new(chat, after, plan), *await new_in_no_group(chat)]
+            chosen = await total_group.choose(chat, plan["group"], await likely_group(chat, plan))
+            group = chosen.name
+            said = [*describe_new(chat, after, plan, group), *chosen.notes]
         else:
             effects = (await _change(chat, request, after, dry_run=True)).effects
             said = [f"{before.title} → {after.title}"] if before.title != after.title else []
@@ -226,7 +238,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
         for place, question in enumerate(after.questions)
         if question not in before.questions[place : place + 1]
     ]
-    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}", method, choices)
+    return QuizPreview((), lines(*said), changed, f"{preview.digest:x}", method, choices, group)
 
 
 @router.action("save_quiz", MAY_ASSIGN)
@@ -236,7 +248,7 @@ async def save_edits(chat: Chat, request: QuizEdits) -> WhichQuiz:
     if reader.problems:
         raise BadValue(reader.problems[0].text)
     if plan:
-        return WhichQuiz((await publish(chat, after, plan)).item.id)
+        return WhichQuiz((await publish(chat, after, plan, request.group)).item.id)
     await _change(chat, request, after, dry_run=False)
     return WhichQuiz(request.assignment)
 
@@ -337,6 +349,7 @@ class _Reader:
             week=self._week,
             title=typed.title.strip(),
             closes=closes,
+            group=typed.group or None,
             opens=opens,
             attempts=attempts,
             best=typed.best,

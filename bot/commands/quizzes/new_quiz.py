@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import re
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
-from typing import TypedDict
+from typing import Any, TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -32,7 +33,6 @@ from bot.commands.assignments.change_assignment import send_change, try_change
 from bot.commands.assignments.new_assignment import (
     IN_WEEK,
     created_lines,
-    new_in_no_group,
     opens_at_night,
     week_button,
 )
@@ -72,7 +72,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content
-from bot.replies import button, card, saved_card
+from bot.replies import button, card, saved_card, total_group
 from bot.replies.assignment_changes import describe_effects, early_marks
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.quizzes import (
@@ -108,6 +108,7 @@ class QuizPlan(TypedDict):
     week: str | None
     title: str
     closes: datetime
+    group: str | None
     opens: datetime | None
     attempts: int | None
     best: bool | None
@@ -120,23 +121,30 @@ class QuestionSource(TypedDict):
     files: tuple[FileRef, ...]
 
 
-class NewQuizArgs(QuizPlan, QuestionSource):
+class NewQuizArgs(Prepared, QuizPlan, QuestionSource):
     pass
 
 
-async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
+async def likely_group(chat: Chat, values: Mapping[str, Any]) -> str:
+    return "" if values["practice"] else await total_group.by_title(chat, values["title"], is_quiz=True)
+
+
+async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Card:
     quiz, remarks = await _read_new(chat, values)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
-    return card(
+    group = await total_group.choose(chat, values["group"], await likely_group(chat, values))
+    shown = card(
         _("Add “{title}” to the week?", title=values["title"])
         if values["week"]
         else _("Publish the quiz “{title}”?", title=values["title"]),
-        *describe_new(chat, quiz, values),
+        *describe_new(chat, quiz, values, group.name),
+        *group.notes,
         *remarks,
         describe(quiz.questions),
     )
+    return Card(shown, group.name)
 
 
 def _checked_text(words: str) -> str:
@@ -199,7 +207,8 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
     *_SHARED_OPTIONS.args(
         attempts=_SHARED_OPTIONS["attempts"].arg(
             prompt=N_("How many attempts does a student have? One by default.")
-        )
+        ),
+        group=total_group.arg(likely_group),
     ),
     *QUIZ_SETTINGS.args(),
     IN_WEEK,
@@ -228,31 +237,33 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
 )
 async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     written, _remarks = await _read_new(chat, values)
-    receipt = await publish(chat, written, values)
+    receipt = await publish(chat, written, values, values.get(PREPARED) or "")
     quiz = receipt.item
+    notes, to_group = await total_group.offer(chat, quiz.id)
     return saved_card(
         receipt,
         *created_lines(quiz),
-        *describe_new(chat, written, values),
-        *await new_in_no_group(chat),
-        buttons=[open_button(quiz), week_button(quiz) or button(_("Results"), "quiz", quiz.id)],
+        *describe_new(chat, written, values, quiz.rules.group),
+        *notes,
+        buttons=[open_button(quiz), week_button(quiz) or button(_("Results"), "quiz", quiz.id), *to_group],
     )
 
 
-def _content(plan: QuizPlan) -> AssignmentContent:
+def _content(plan: QuizPlan, group: str) -> AssignmentContent:
     rules = AssignmentRules(
         cutoff=plan["closes"], attempts_max=_attempts(plan), awaited_week_id=plan["week"] or ""
     )
-    return _SHARED_OPTIONS.with_values(AssignmentContent(plan["title"], "", 0, plan["closes"], rules), plan)
+    content = AssignmentContent(plan["title"], "", 0, plan["closes"], rules)
+    return _SHARED_OPTIONS.with_values(content, {**plan, "group": group})
 
 
-async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan) -> Receipt[Assignment]:
+async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan, group: str) -> Receipt[Assignment]:
     return await chat.lms.add_quiz(
         chat.request_id,
         plan["title"],
         "",
         plan["closes"],
-        _content(plan).rules,
+        _content(plan, group).rules,
         quiz.questions,
         practice=bool(plan["practice"]),
         groups=quiz.groups,
@@ -382,7 +393,7 @@ async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     )
 
 
-def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
+def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan, group: str) -> list[Content]:
     opens, attempts = values["opens"], _attempts(values)
     is_held = holds_scores(quiz.settings)
     if values["practice"]:
@@ -403,7 +414,7 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
         (_("Opens"), chat.calendar.due(opens) if opens else None),
         (_("Closes"), chat.calendar.due(values["closes"])),
         (_("Attempts"), str(attempts) if attempts else _("any number")),
-        *_SHARED_OPTIONS.without("attempts").facts(_content(values), chat.calendar),
+        *_SHARED_OPTIONS.without("attempts").facts(_content(values, group), chat.calendar),
     )
     return [
         quiz_size(quiz),

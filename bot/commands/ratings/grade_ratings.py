@@ -28,7 +28,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Content, bold
-from bot.replies import button, card, saved_card
+from bot.replies import button, card, saved_card, total_group
 from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.team_ratings import CAP_PERCENT_MAX
@@ -174,17 +174,15 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
         headline = _("The ratings change no further grade.") if is_done else _("The ratings change no grade.")
         return card(headline, *_left_out(ratings, plan), buttons=[*grade, back])
     receipt = await chat.lms.grade_ratings(chat.request_id, request)
-    target, notes = ratings.id, []
+    target = ratings.id
     if request.column_points:
         target = (await unless_failed(chat.lms.team_ratings(ratings.id)) or ratings).column_id
-        weights = await unless_failed(chat.lms.grade_weights())
-        if weights and target in weights.ungrouped:
-            notes.append(_("It does not count in the course total yet. /weights adds it to a group."))
+    notes, to_group = await total_group.offer(chat, target)
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(
         receipt,
         ngettext("Made {count} draft grade", "Made {count} draft grades", receipt.item),
         _("Students see the grades when you release them."),
         *notes,
-        buttons=[*release, button(_("Gradebook"), "gradebook"), back],
+        buttons=[*release, button(_("Gradebook"), "gradebook"), back, *to_group],
     )

@@ -33,7 +33,7 @@ from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.charts import Bar, bars
-from bot.replies.grade_lines import grade_points, total_and_letter
+from bot.replies.grade_lines import grade_points, total_or_reason
 from bot.replies.people_lists import nobody_matches
 from bot.replies.student_actions import action_buttons
 
@@ -158,7 +158,7 @@ def student_row(progress: Progress) -> Row:
     details = [_("read {share}", share=read), _("handed in {share}", share=handed_in)]
     state = _("{share} points", share=points) if progress.assignments_graded else _("no grades yet")
     if progress.assignments_graded and progress.total is not None:
-        details, state = [*details, state], total_and_letter(progress.total)
+        details, state = [*details, state], total_or_reason(progress.total)
     opening = button(phrases.shorten(progress.student_name), "progress", progress.student)
     return Row(progress.student_name, details, badge=Badge(state), button=opening)
 

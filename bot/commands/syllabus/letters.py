@@ -11,7 +11,6 @@ from bot.arguments.letter_scales import EXAMPLE, scale_in_use, scale_lines, scal
 from bot.chat import Chat
 from bot.client import ChangedRules, LmsError, Receipt
 from bot.commands.gradebook.open_work import with_open_work
-from bot.commands.gradebook.total_changes import total_changes
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import set_rules
@@ -23,6 +22,7 @@ from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import letter_text
 from bot.replies.setting_buttons import change_button, change_buttons
+from bot.replies.total_changes import total_changes
 from bot.settings.course import LETTERS, NUMBERS
 from bot.settings.groups import SettingGroup
 

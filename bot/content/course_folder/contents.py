@@ -79,6 +79,8 @@ class Earlier:
     chosen_tasks: Sequence[tuple[Origin, Assignment]] = ()
     scheduled: Sequence[File] = ()
     file_bytes_max: int = FILE_BYTES_MAX
+    groups: Sequence[str] = ()
+    """Those of the course total, which a course file without groups of its own can name."""
 
 
 def read_contents(
@@ -131,7 +133,7 @@ def read_contents(
     weights, settings = read_weights(file), read_settings(file.top)
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
     chosen = chosen_tasks(folder, earlier.chosen_tasks, earlier.decisions, answers, calendar)
-    assignments = reader.read([group.name for group in weights.groups], chosen)
+    assignments = reader.read([group.name for group in weights.groups] or earlier.groups, chosen)
     weights = with_rules(weights, file.top, assignments)
     embedder.assignment_paths = reader.used
     materials = read_materials(folder, file, weeks, embedder, screening, choices)

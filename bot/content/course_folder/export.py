@@ -18,7 +18,6 @@ from bot.client import (
     Assignment,
     AutograderSettings,
     File,
-    GradeGroup,
     LmsClient,
     NewMaterial,
     Placement,
@@ -132,7 +131,7 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     for assignment, quiz in assignments:
         rules = default_penalty.for_request(assignment.content, default_late).rules
         tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
-        export.add_assignment(replace(assignment, rules=rules), quiz, groups, tests)
+        export.add_assignment(replace(assignment, rules=rules), quiz, tests)
     export.add_weeks(await lms.weeks())
     texts = [(each.announced_at, each.text, each.sections) for each in announcements]
     texts += [
@@ -207,7 +206,6 @@ class _Export:
         self,
         item: Assignment,
         quiz: Quiz | None,
-        groups: Sequence[GradeGroup],
         tests: AutograderSettings | None,
     ) -> None:
         rules = item.rules
@@ -240,7 +238,6 @@ class _Export:
             week=item.placement.week,
             **settings,
             files=[self._store(folder, file.name, _Stored(item.id, file)) for file in rules.files] or None,
-            group=next((group.name for group in groups if item.id in group.assignment_ids), None),
             **(self._tests(folder, item.id, tests) if tests else {}),
         )
 

@@ -58,7 +58,7 @@ from protos.limits import (
     TEXT_CHARACTERS_MAX,
 )
 
-_SHARED_KEYS = ("file", "files", "week", "group", "id")
+_SHARED_KEYS = ("file", "files", "week", "id")
 _KEYS = {
     "assignment": (*_SHARED_KEYS, *ASSIGNMENT_SETTINGS.file_keys, "tests", *TEST_KEYS),
     "quiz": (*_SHARED_KEYS, *SHARED_WITH_QUIZZES.file_keys, *QUIZ_SETTINGS.file_keys),
@@ -76,7 +76,7 @@ class FolderAssignment:
     """Its path, or else its line in the course file."""
     entry_id: str
     group: str | None
-    """None if the folder does not decide it."""
+    """None if the folder does not decide it. The step for the weights sets it, so `content` has none."""
     week: int | None
     questions: tuple[QuizQuestion, ...] = ()
     practice: bool = False
@@ -294,12 +294,12 @@ class AssignmentReader:
         )
         title = content.title or (default_title(source) if source else "")
         return FolderAssignment(
-            replace(content, title=title, rules=replace(content.rules, files=files)),
+            replace(content, title=title, rules=replace(content.rules, files=files, group="")),
             attachments,
             source,
             place,
             id_of(table, place, self._ids),
-            table.get("group", str.strip) or "",
+            content.rules.group.strip(),
             week,
             typed=content.instructions,
         )

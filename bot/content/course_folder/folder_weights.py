@@ -15,7 +15,7 @@ from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
-from protos.limits import WEIGHTS_ROUNDING_MAX
+from protos.limits import DROPPED_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared.numbers import parse_percent
 
 WEIGHT_KEYS = ("group", "rules")
@@ -67,7 +67,7 @@ def _group(table: Table) -> GradeGroup:
     table.allow(("name", "weight", "drop", "extra_credit"))
     table.require("name", "weight")
     weight, hundredths = divmod(table.get("weight", _percent) or 0, 100)
-    drop = table.get("drop", arguments.whole_number(0, 99)) or 0
+    drop = table.get("drop", arguments.whole_number(0, DROPPED_MAX)) or 0
     is_extra = bool(table.get("extra_credit", arguments.yes_or_no))
     return GradeGroup(
         name=table.get("name", str.strip) or "",

@@ -14,6 +14,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
+from bot.arguments.total_groups import open_groups
 from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
 from bot.client.long_work import long_work
 from bot.content.course_folder.answers import Answer, Verb
@@ -77,6 +78,7 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     scheduled, materials, origins = await _read_course(lms)
     assignments = await lms.assignments(counts=False)
     synced = [origins[each.id] for each in assignments if each.id in origins]
+    groups = open_groups(await lms.grade_weights())
     tasks = [(each, await lms.assignment(each.item_id)) for each in synced if is_chosen_task(each)]
     if shared := SHARED_READS.get():
         shared.clear()
@@ -90,7 +92,7 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
     digests = frozenset(file.sha256 for file in files)
     bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)
-    return Earlier(decisions, list(origins.values()), digests, attached, tasks, later, bytes_max)
+    return Earlier(decisions, list(origins.values()), digests, attached, tasks, later, bytes_max, groups)
 
 
 async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material], dict[str, Origin]]:

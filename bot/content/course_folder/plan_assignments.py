@@ -37,9 +37,10 @@ from bot.core.i18n import _, ngettext
 from bot.core.phrases import title_among
 from bot.core.previews.effects import Preview, collecting_previews
 from bot.core.previews.score_changes import change_lines
-from bot.replies import previewed
+from bot.replies import previewed, total_group
 from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
 from bot.replies.early_reading import readable_exam, solutions_before_new_end
+from bot.replies.review_dates import review_lines
 from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.quizzes import (
@@ -51,6 +52,8 @@ from bot.settings.quizzes import (
 )
 
 Existing = tuple[Assignment, Quiz | None]
+_SETTINGS = ASSIGNMENT_SETTINGS.without("group")
+"""The step for the weights sets the group, which may not exist before it."""
 _QUIZ_LABELS = {setting.origin_key: setting.short_label for setting in QUIZ_SETTINGS}
 _LABELS = LABELS | _QUIZ_LABELS
 _SYNCED_FROM_THE_START = frozenset(
@@ -95,7 +98,7 @@ class _Task:
     def settings(self) -> Settings:
         """Values that mean the same to students are equal, so that nobody is notified of them."""
         files = [(file.sha256, portable_name(file.name)) for file in self.content.rules.files]
-        found = digests(ASSIGNMENT_SETTINGS, self.content) | {"files": digest(files)}
+        found = digests(_SETTINGS, self.content) | {"files": digest(files)}
         if self.questions:
             del found["points"]  # they follow from the questions
             found["quiz"] = digest((*self.questions, *self.quiz.groups))
@@ -107,13 +110,13 @@ class _Task:
         """The names of the settings that have their defaults."""
         return {
             setting.origin_key
-            for table, record in ((ASSIGNMENT_SETTINGS, self.content), (QUIZ_SETTINGS, self.quiz))
+            for table, record in ((_SETTINGS, self.content), (QUIZ_SETTINGS, self.quiz))
             for setting in table
             if setting.of(record) == setting.default
         }
 
     def with_settings_of(self, new: _Task, names: Collection[str]) -> _Task:
-        content = ASSIGNMENT_SETTINGS.merged(self.content, new.content, names)
+        content = _SETTINGS.merged(self.content, new.content, names)
         quiz = QUIZ_SETTINGS.merged(self.quiz, new.quiz, names)
         if "files" in names:
             content = replace(content, rules=replace(content.rules, files=new.content.rules.files))
@@ -300,12 +303,22 @@ async def _create(
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
     if content.rules.late and content.rules.late == default_late:
         details.append(_("default late penalty"))
+    details += await _group_detail(plan, new)
     details += describe_settings(_of_folder(new).quiz, calendar)
     details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
     details += readable_exam(content, calendar.now())
     section = Section.SCHEDULE if when else Section.PUBLISH
     return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
+
+
+async def _group_detail(plan: Plan, new: FolderAssignment) -> list[str]:
+    """Work that a rule names, such as a resit, needs no group."""
+    weights = plan.contents.weights
+    works = (work for rule in weights.rules or () for work in (rule.work, rule.source) if work)
+    if not new.group and any(new.place in work.assignment_ids for work in works):
+        return []
+    return [total_group.detail(new.group or "")] if weights.groups or await plan.lms.grade_weights() else []
 
 
 async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existing]) -> bool:
@@ -384,6 +397,7 @@ def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -
     groups = after.quiz.groups
     return [
         *describe_change(change, plan.calendar),
+        *review_lines(plan.calendar, before.content, after.content),
         *describe_changed_settings(before.quiz, after.quiz, plan.calendar),
         *(describe_groups(groups, after.questions) if groups != before.quiz.groups else []),
     ]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -14,6 +13,7 @@ from bot.content.course_folder.origins import Settings, compare, digest, encoded
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import _
 from bot.replies.rule_lines import rule_line
+from bot.settings.table import change_line
 
 _WEIGHTS, _RULES = "weights", "rules"
 
@@ -26,9 +26,15 @@ class _Weights:
         self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup], old_rules: Sequence[TotalRule]
     ) -> None:
         tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
-        wanted = {ids[each.place]: each.group for each in tasks if each.group is not None}
+        declared = plan.contents.weights.groups
+        # In a file without groups of its own, an entry decides only if it names one.
+        wanted = {
+            ids[each.place]: each.group for each in tasks if each.group or (declared and each.group == "")
+        }
         current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
-        settings, stored = _settings(plan.contents.weights.groups, wanted), plan.origins.get(_WEIGHTS)
+        settings, stored = dict(_settings(declared, wanted)), plan.origins.get(_WEIGHTS)
+        if not declared:
+            del settings[_WEIGHTS]
         rules = [_with_ids(each, ids) for each in plan.contents.weights.rules or ()]
         if plan.contents.weights.rules is not None:
             settings = {**settings, _RULES: digest(rules)}
@@ -36,7 +42,7 @@ class _Weights:
         self.differences = compare(settings, in_course, stored, plan.calendar.now())
         self.rules = rules if _RULES in self.differences.from_folder else None
         """None if those of the course stay."""
-        groups = plan.contents.weights.groups if _WEIGHTS in self.differences.from_folder else old
+        groups = declared if _WEIGHTS in self.differences.from_folder else old
         names = {"", *(each.name for each in groups)}
         # Either side can have removed or renamed a group.
         for id_, name in wanted.items():
@@ -69,28 +75,22 @@ def _settings(groups: Sequence[GradeGroup], names_by_id: Mapping[str, str]) -> S
 
 async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     """Adds the step for the weights, if they differ. `ids` is the result of `plan_assignments`."""
-    if not plan.contents.weights.groups:
+    if not (plan.contents.weights.groups or any(each.group for each in plan.contents.assignments)):
         return
     lms, stored = plan.lms, await plan.lms.grade_weights()
     old, old_rules = (stored.groups, stored.rules) if stored else ((), ())
     weights = _Weights(plan, ids, old, old_rules)
     plan.keep(COURSE_FILE, [_("Weights")] if weights.differences.from_chat else [])
-    joining = Counter(each.group for each in plan.contents.assignments if ids.get(each.place) == "")
+    joining = {each.group for each in plan.contents.assignments if ids.get(each.place) == ""}
     is_same = _comparable(weights.groups) == _comparable(old) and weights.rules is None
-    if is_same and not any(joining[each.name] for each in old):
+    if is_same and not any(each.name in joining for each in old):
         plan.remember(weights.origin)
         return
 
     async def preview(request_id: str) -> None:
-        """The new assignments do not exist yet. A group that they make large enough drops none here."""
-        groups = [
-            replace(each, drop_lowest=0)
-            if each.drop_lowest < len(each.assignment_ids) + joining[each.name]
-            else each
-            for each in weights.groups
-        ]
+        """The new assignments do not exist yet."""
         rules = weights.rules and [*filter(_can_be_checked, weights.rules)]
-        await lms.previewing.set_grade_weights(request_id, weights_change(groups, rules))
+        await lms.previewing.set_grade_weights(request_id, weights_change(weights.groups, rules))
 
     async def run(request_id: str) -> None:
         with_new_ids = _Weights(plan, ids, old, old_rules)
@@ -100,12 +100,28 @@ async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     details = [
         f"{each.name} {exact_percent(100 * each.weight + each.weight_hundredths)}" for each in weights.groups
     ]
+    details += _moves(plan, ids, old, weights.groups)
     if weights.rules is not None:
         titles = {each.place: each.content.title for each in plan.contents.assignments}
         details += [rule_line(each, titles) for each in plan.contents.weights.rules or ()] or [_("no rules")]
     details += overwritten([_("Weights")] if weights.differences.from_both else [])
     section = Section.CHANGE if old else Section.PUBLISH
     await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run, decides_points=True), preview)
+
+
+def _moves(
+    plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup], new: Sequence[GradeGroup]
+) -> list[str]:
+    """A line for each existing assignment that changes its group."""
+    before, after = (
+        {id_: each.name for each in groups for id_ in each.assignment_ids} for groups in (old, new)
+    )
+    titles = {ids.get(each.place, ""): each.content.title for each in plan.contents.assignments}
+    return [
+        change_line(title, before.get(id_, _("no group")), after.get(id_, _("no group")))
+        for id_, title in titles.items()
+        if old and before.get(id_) != after.get(id_)
+    ]
 
 
 def _comparable(groups: Sequence[GradeGroup]) -> list[GradeGroup]:

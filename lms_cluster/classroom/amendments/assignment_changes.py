@@ -29,6 +29,7 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.assignments.late_policies import with_changed_policy
 from lms_cluster.classroom.assignments.rating_settings import check_criteria_in_use
+from lms_cluster.classroom.assignments.total_groups import group_names
 from lms_cluster.classroom.autograding.points import follows_maximum
 from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
@@ -36,9 +37,11 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.files import all_attached
+from lms_cluster.classroom.gradebook.weights import move_to_group
 from lms_cluster.classroom.grading.moved_essays import move_comments
 from lms_cluster.classroom.grading.regions import move_regions
 from lms_cluster.classroom.grading.rescoring import Rescoring
+from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -50,6 +53,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in
 from lms_cluster.classroom.quizzes.moved_draws import move_draws
 from lms_cluster.classroom.quizzes.quiz_grades import regrade_quiz
 from lms_cluster.classroom.rules_versions import (
+    ASSIGNMENT_GROUPS_VERSION,
     CORRECTIONS_VERSION,
     FAIR_POINTS_VERSION,
     MARKS_VERSION,
@@ -57,7 +61,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.standing.grade_versions import EARNED, IS_SCORE_OF_GRADE, LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
-from lms_cluster.classroom.times import instant_ms
+from lms_cluster.classroom.times import instant_ms, timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
@@ -100,6 +104,7 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     new_fields={
         "NewAssignmentChange.move_cutoff": 9,
         "NewAssignmentChange.rescoring": 13,
+        "NewAssignmentChange.group": ASSIGNMENT_GROUPS_VERSION,
         **NEW_CONTENT_FIELDS,
     },
 )
@@ -113,9 +118,36 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     rescoring = _rescoring(data, before, assignment) if context.version >= CORRECTIONS_VERSION else None
     keeps_points = rescoring is None or not rescoring.moves_points
     after = _checked(data.assignment, before, assignment, context, keeps_points=keeps_points)
-    fields = changed_fields(before, after)
-    if not fields:
+    group = group_names(0).get(id_, "")
+    moves = data.HasField("group") and data.group != group
+    if changed_fields(before, after):
+        response = _replace(assignment, version, before, after, rescoring, context)
+    elif moves:
+        change = lms.AssignmentChange(changed_at=timestamp(context.now_ms), author=shown_name(context.author))
+        response = context.accepted(_item(assignment, after, version, [change]))
+    else:
         raise lms_error("NOTHING_CHANGED", assignment=id_)
+    if moves:
+        response.effects.notified |= move_to_group(id_, data.group, context)
+        (change,) = response.item.assignment.changes
+        change.fields.append("group")
+        change.before.group, change.after.group = group, data.group
+        context.detail = ", ".join(change.fields)
+    if context.version >= ASSIGNMENT_GROUPS_VERSION:
+        response.item.assignment.group = data.group if moves else group
+    return response
+
+
+def _replace(
+    assignment: Assignment,
+    version: int,
+    before: lms.NewAssignment,
+    after: lms.NewAssignment,
+    rescoring: Rescoring | None,
+    context: ApplyContext,
+) -> lms.PostResponse:
+    """Replaces `version`, and updates the work and the grades that depend on it. Raises LmsError."""
+    fields = changed_fields(before, after)
     dropped = {line.criterion for line in before.rubric} - {line.criterion for line in after.rubric}
     if dropped and (saved := dropped & saved_part_names(assignment)):
         # A saved part is known by its name, which must stay until the work has its grade.
@@ -142,16 +174,8 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     )
     follow_assignment(assignment, context)
     context.detail = ", ".join(fields)
-    item = assignment_item(
-        assignment,
-        submissions=newest_attempts(assignment).count(),
-        rubric=after.rubric,
-        files=after.files,
-        version=version + 1,
-        changes=changes_of([assignment.number], context.author)[assignment.number][-1:],
-        questions=question_count(after.quiz),
-    )
-    response = context.accepted(item)
+    changes = changes_of([assignment.number], context.author)[assignment.number]
+    response = context.accepted(_item(assignment, after, version + 1, changes[-1:]))
     if "due" in fields:
         was_late, is_late = (_late(row, min(old.due_ms, assignment.due_ms)) for row in (old, assignment))
         response.effects.no_longer_late = len(was_late - is_late)
@@ -160,6 +184,20 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     response.effects.quiz_grades = quiz_grades
     response.effects.MergeFrom(effects)
     return response
+
+
+def _item(
+    assignment: Assignment, content: lms.NewAssignment, version: int, changes: Sequence[lms.AssignmentChange]
+) -> lms.Item:
+    return assignment_item(
+        assignment,
+        submissions=newest_attempts(assignment).count(),
+        rubric=content.rubric,
+        files=content.files,
+        version=version,
+        changes=changes,
+        questions=question_count(content.quiz),
+    )
 
 
 def _rescoring(
@@ -220,6 +258,7 @@ def _checked(
     after = lms.NewAssignment()
     after.CopyFrom(data)
     after.awaited_week_id = before.awaited_week_id
+    after.ClearField("group")
     after.ClearField("files")
     after.files.extend(files[file.sha256, file.name] for file in data.files)
     return after

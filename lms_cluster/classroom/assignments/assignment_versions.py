@@ -31,9 +31,9 @@ from storage.state.sets import grouped
 _FIELDS = tuple(
     name
     for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
-    if name not in {"hundredths", "awaited_week_id"}
+    if name not in {"hundredths", "awaited_week_id", "group"}
 )
-"""The hundredths count as part of "points", and a publication is no change."""
+"""The hundredths count as part of "points", a publication is no change, and the total has the group."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
 

@@ -23,6 +23,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
 from lms_cluster.classroom.assignments.late_policies import check_policy, with_first_policy
 from lms_cluster.classroom.assignments.rating_settings import check_rating_settings
 from lms_cluster.classroom.assignments.review_settings import check_review_settings, describe_reviewing
+from lms_cluster.classroom.assignments.total_groups import group_names, join_group
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -39,7 +40,7 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.pictures import check_pictures
 from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
-from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
+from lms_cluster.classroom.rules_versions import ASSIGNMENT_GROUPS_VERSION, CRITERION_NAMES_VERSION
 from lms_cluster.classroom.standing.grade_versions import count_grades
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.missing_work import Duties, lacking_zeros
@@ -112,6 +113,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.late_days_max": 9,
     "NewAssignment.final_grade": 13,
     "LatePolicy.steps": 14,
+    "NewAssignment.group": ASSIGNMENT_GROUPS_VERSION,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
@@ -215,12 +217,15 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
     check_rules(data, due_ms, fields, context)
     files = all_attached(data.files, context, fields)
     assignment = add_assignment(data, files, context)
+    if data.group:
+        join_group(ids.ASSIGNMENT.id(assignment.number), data.group)
     if data.awaited_week_id:
         put_in_week(data.awaited_week_id, ids.ASSIGNMENT.id(assignment.number))
     notify_class(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, assignment, context)
     item = assignment_item(
         assignment, submissions=0, rubric=data.rubric, files=files, questions=question_count(data.quiz)
     )
+    item.assignment.group = data.group
     return context.accepted(item)
 
 
@@ -471,7 +476,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
     if student and whose:
         _mark_begun_quizzes(found, whose)
         _mark_resits(found, rows, whose)
-    return _with_autograders(found, shown)
+    return _with_groups(_with_autograders(found, shown))
 
 
 def _mark_resits(items: Sequence[lms.Item], rows: Sequence[Assignment], student: str) -> None:
@@ -524,6 +529,14 @@ def _whose_state(search: Search) -> str:
         if getattr(search.filter, name):
             raise invalid_field(f"filter.{name}", "UNKNOWN_FILTER")
     return search.principal.username if search.principal.role == lms.ROLE_STUDENT else ""
+
+
+def _with_groups(items: list[lms.Item]) -> list[lms.Item]:
+    names = {term: group_names(term) for term in {item.assignment.past_term for item in items}}
+    for item in items:
+        if not item.assignment.withdrawn:
+            item.assignment.group = names[item.assignment.past_term].get(item.id, "")
+    return items
 
 
 def _with_autograders(items: list[lms.Item], shown: list[int]) -> list[lms.Item]:

@@ -8,13 +8,13 @@ from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.times import DAY_MS, instant_ms, utc
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.limits import REVIEWS_MAX
+from protos.limits import REVIEW_DAYS, REVIEWS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.peer_review import PeerReview
 
-DEFAULT_PERIOD_MS = 7 * DAY_MS
+DEFAULT_PERIOD_MS = REVIEW_DAYS * DAY_MS
 _LATEST_MS = 253_402_000_000_000
 """A Timestamp ends with the year 9999."""
 _sent_count = CompiledSelect(

@@ -12,7 +12,7 @@ from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.dates import moved
+from protos.shared.dates import moved, moved_cutoff
 from storage.state.models.assignments import Assignment, AssignmentFile, RubricLine
 from storage.state.models.course import CourseTerm
 
@@ -27,14 +27,19 @@ def move_dates(data: lms.NewTerm, zone: ZoneInfo) -> lms.PostResponse:
     fields.moment("starts", data.starts)
     if data.assignments:
         fields.wrong("assignments", "NOT_WITH_MOVE_WEEKS")
+    if data.later_dates:
+        fields.wrong("later_dates", "NOT_WITH_MOVE_WEEKS")
     fields.done()
     for row in _assignments_of(data.ended_term):
         try:
             dates = _moved_dates(row, data.starts.ToDatetime(UTC), timedelta(weeks=weeks), zone)
+            if row.reviews_until_ms is not None or row.ratings_due_ms is not None:
+                data.later_dates.append(_later_dates(row, dates.due.ToDatetime(UTC), zone))
         except OverflowError:
             raise invalid_field("move_weeks", "BEYOND_YEAR_9999") from None
         data.assignments.append(dates)
         response.term_effects.copies.add(title=row.title, dates=dates)
+    response.term_effects.later_dates.extend(data.later_dates)
     return response
 
 
@@ -74,4 +79,12 @@ def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInf
         dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))
     if row.cutoff_ms is not None:
         dates.cutoff.FromDatetime(max(due, moved(utc(row.cutoff_ms), by, zone)))
+    return dates
+
+
+def _later_dates(row: Assignment, due: datetime, zone: ZoneInfo) -> lms.LaterDates:
+    dates = lms.LaterDates(assignment_id=ids.ASSIGNMENT.id(row.number))
+    for name, time_ms in (("reviews_until", row.reviews_until_ms), ("ratings_due", row.ratings_due_ms)):
+        if time_ms is not None:
+            getattr(dates, name).FromDatetime(moved_cutoff(utc(time_ms), utc(row.due_ms), due, zone))
     return dates

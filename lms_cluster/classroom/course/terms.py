@@ -61,7 +61,8 @@ _NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "with
     label="{author} starts a new term",
     prepare=move_dates,
     since=8,
-    new_fields={"NewTerm.move_weeks": 9},
+    new_fields={"NewTerm.move_weeks": 9, "NewTerm.later_dates": 15},
+    optional="later_dates",
 )
 def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     current: CourseTerm | None = CourseTerm.get_or_none(CourseTerm.ended_ms.is_null())
@@ -74,8 +75,10 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     fields.line("name", data.name, TITLE_CHARACTERS_MAX)
     fields.line("ended_name", data.ended_name, TITLE_CHARACTERS_MAX, optional=True)
     starts_ms = fields.moment("starts", data.starts)
+    later = {ids.ASSIGNMENT.number(each.assignment_id): each for each in data.later_dates}
     copies = [
-        _with_dates(assignment, dates[assignment.number], fields, context) for assignment in assignments
+        _with_dates(row, dates[row.number], later.get(row.number, lms.LaterDates()), fields, context)
+        for row in assignments
     ]
     fields.done()
     students = values(class_list().order_by(User.username))
@@ -103,13 +106,20 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
 
 
 def _with_dates(
-    assignment: Assignment, dates: lms.CopiedAssignment, fields: Fields, context: ApplyContext
+    assignment: Assignment,
+    dates: lms.CopiedAssignment,
+    later: lms.LaterDates,
+    fields: Fields,
+    context: ApplyContext,
 ) -> lms.NewAssignment:
     copy = current_version(assignment)
     copy.due.CopyFrom(dates.due)
     move_review_date(assignment, copy)
     if assignment.ratings_due_ms is not None:
         copy.ratings_due.seconds = dates.due.seconds + (assignment.ratings_due_ms - assignment.due_ms) // 1000
+    for later_name in ("reviews_until", "ratings_due"):
+        if copy.HasField(later_name) and later.HasField(later_name):
+            getattr(copy, later_name).CopyFrom(getattr(later, later_name))
     for name in ("opens", "cutoff"):
         copy.ClearField(name)
         if dates.HasField(name):

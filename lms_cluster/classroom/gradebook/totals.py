@@ -8,10 +8,11 @@ from functools import cached_property
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.gradebook.course_total import Calculation, Result, Task, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
+from lms_cluster.classroom.gradebook.group_shares import numbers_of
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for, name_in, scale_of
 from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
-from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, with_assignments
+from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, counted_by_rules, with_assignments
 from lms_cluster.classroom.gradebook.weights import checked_rules, published_part
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.stored_rules import course_rules, extra_credit_in, stored_weights
@@ -52,7 +53,28 @@ class Totals:
                 if total.HasField("percent_hundredths") and not total.HasField("calculated_hundredths"):
                     total.calculated_hundredths = total.percent_hundredths
                 total.percent_hundredths = grade.percent_hundredths
+        self._explain(total, results)
         return total
+
+    def _explain(self, total: lms.CourseTotal, results: Mapping[int, Result]) -> None:
+        """Adds the scores that are left out, and the reason for a missing total."""
+        left_out = (number for number in results.keys() - self._named if not results[number].excused)
+        scored = [number for number in sorted(left_out) if results[number].maximum or results[number].earned]
+        total.ungrouped.extend(map(ids.ASSIGNMENT.id, scored))
+        if total.HasField("percent_hundredths") or not results:
+            return
+        if total.ungrouped:
+            total.why_missing = lms.WHY_NO_TOTAL_UNGROUPED
+        elif all(each.excused for each in results.values()):
+            total.why_missing = lms.WHY_NO_TOTAL_EXCUSED
+        else:
+            total.why_missing = lms.WHY_NO_TOTAL_NO_WEIGHT
+
+    @cached_property
+    def _named(self) -> set[int]:
+        """The assignments in a group or in a rule."""
+        grouped = (id_ for group in self.groups for id_ in group.assignment_ids)
+        return set(numbers_of([*grouped, *counted_by_rules(self.rules)]))
 
     def calculated(self, results: Mapping[int, Result]) -> lms.CourseTotal:
         total = course_total(

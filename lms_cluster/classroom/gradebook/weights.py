@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Container, Mapping, Sequence
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.total_groups import weights_with
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.gradebook.group_shares import weight_of
 from lms_cluster.classroom.gradebook.letters import scale_of
@@ -16,12 +17,17 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR
 from lms_cluster.classroom.points import points_text
-from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, RULES_VERSION, SCALES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    ASSIGNMENT_GROUPS_VERSION,
+    FAIR_POINTS_VERSION,
+    RULES_VERSION,
+    SCALES_VERSION,
+)
 from lms_cluster.classroom.standing.stored_rules import course_rules, newest_weights, stored_weights
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
+from protos.limits import DROPPED_MAX, GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared import fixed_unicode
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
@@ -59,10 +65,25 @@ def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostRes
     before = stored_weights(0)
     row = _create(data.groups, checked_rules(data, context.version), context)
     context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
-    if not _has_unpublished(0) or published_part(before, 0) != published_part(stored_weights(0), 0):
-        kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
-        context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
+    _notify_class(before, context)
     return context.accepted(_item(row, shown_name(context.author)))
+
+
+def move_to_group(assignment_id: str, name: str, context: ApplyContext) -> bool:
+    """An empty name means no group. Returns whether the students are notified. Raises LmsError
+    INVALID_FIELD."""
+    before, after = stored_weights(0), weights_with(assignment_id, name)
+    _create(after.groups, after.rules.rules, context)
+    return _notify_class(before, context)
+
+
+def _notify_class(before: lms.NewGradeWeights, context: ApplyContext) -> bool:
+    """Returns False if the change concerns only unpublished work."""
+    if _has_unpublished(0) and published_part(before, 0) == published_part(stored_weights(0), 0):
+        return False
+    kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
+    context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
+    return True
 
 
 def published_part(
@@ -155,7 +176,9 @@ def _check_groups(
                 fields.wrong(f"groups[{place}].assignment_ids", reason, assignment=id_)
             grouped.add(id_)
         most = max(0, len(group.assignment_ids) - 1)
-        if group.drop_lowest > most:
+        if version >= ASSIGNMENT_GROUPS_VERSION:
+            fields.at_most(f"groups[{place}].drop_lowest", group.drop_lowest, DROPPED_MAX, "TOO_HIGH")
+        elif group.drop_lowest > most:
             fields.wrong(f"groups[{place}].drop_lowest", "TOO_MANY_DROPPED", group=group.name, max=most)
     total = sum(weight_of(group) for group in groups if not group.extra_credit)
     if groups and all(group.extra_credit for group in groups):

@@ -13,7 +13,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.arguments.weeks import Weeks
-from bot.client import LmsClient
+from bot.client import GradeGroup, LmsClient, weights_change
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.declarations.inputs import Kind
@@ -218,6 +218,9 @@ async def set_in_every_command(course: Course, listed: Listed, settings: Sequenc
 async def test_settings_keep_their_values(room: Room, listed: Listed, settings: Sequence[Setting]) -> None:
     chat = await instructor(room.classroom.client)
     course, expected = Course(await room.open("grace"), chat), examples(settings)
+    if "group" in expected:
+        groups = [GradeGroup(name=name, weight=50) for name in ("Labs", "Exams")]
+        await chat.lms.set_grade_weights(request_id(), weights_change(groups))
     await course.reset(listed, settings)
     export_before = await exported_contents(chat)
 

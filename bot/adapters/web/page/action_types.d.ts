@@ -479,6 +479,7 @@ export interface EditedSettings {
   attempts: string;
   best: boolean;
   practice: boolean;
+  group: string;
 }
 
 export interface EditedSettingsData {
@@ -493,6 +494,7 @@ export interface EditedSettingsData {
   attempts?: string;
   best?: boolean;
   practice?: boolean;
+  group?: string;
 }
 
 export interface EditorProblem {
@@ -1017,6 +1019,7 @@ export interface QuizEdits {
   setsSettings: boolean;
   rescoring?: "keep_deductions" | "scale" | "keep_points" | null;
   week?: string | null;
+  group?: string;
 }
 
 export interface QuizPreview {
@@ -1026,6 +1029,7 @@ export interface QuizPreview {
   effects: string;
   rescoring: "keep_deductions" | "scale" | "keep_points" | null;
   rescorings: RescoringChoice[];
+  group: string;
 }
 
 export interface QuizToEdit {
@@ -1035,6 +1039,7 @@ export interface QuizToEdit {
   hasAnswers: boolean;
   shown: Span[][];
   summary: string[];
+  totalGroups: string[];
   questionsMax: number;
   choicesMax: number;
   textsMax: number;

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.arguments import late_penalties
-from bot.client import LmsError
+from bot.client import GradeGroup, LmsError, weights_change
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.core.command import PREPARED, BadFiles, Card
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
@@ -61,6 +61,7 @@ async def card(chat: Chat, assignment: str, field: str, value: str, *names: str)
 
 async def test_every_field_can_be_changed_as_the_card_says(chat: Chats) -> None:
     grace, assignment = await chat("grace"), await assign(chat)
+    await grace.lms.set_grade_weights("weights-1", weights_change([GradeGroup(name="Labs", weight=100)]))
     for field in FIELDS:
         shown = await card(grace, assignment, field, VALUES[field], *(["a.csv"] if field == "files" else []))
         changes = [line for line in shown.reply.text.plain.splitlines() if "→" in line]

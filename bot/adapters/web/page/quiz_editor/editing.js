@@ -155,6 +155,7 @@ export class Editing extends Store {
     };
     const preview = await query("preview_quiz", request);
     request.rescoring = preview.rescoring;
+    request.group = preview.group;
     if (preview.problems.length === 0) return this.set({ preview: { ...preview, request } });
     const named = preview.problems.map(({ field, text }) => {
       const [name, at] = field.split("-");

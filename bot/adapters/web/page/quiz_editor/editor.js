@@ -17,7 +17,7 @@ import { loadStyles } from "../viewer/styles.js";
 import { isSame, merged, newQuestion } from "./content.js";
 import { draftOf, quizDrafts } from "./drafts.js";
 import { Editing } from "./editing.js";
-import { Field, focusOn, Tick } from "./fields.js";
+import { Field, focusOn, Menu, Tick } from "./fields.js";
 import { kinds, QuestionFields } from "./question.js";
 
 /** @import { EditedQuiz, EditedSettings } from "../action_types.js" */
@@ -212,6 +212,12 @@ function Settings({ editing }) {
   });
   const isNew = !editing.id;
   const isTimed = Number(settings.minutes) > 0;
+  /** @type {[string, string][]} */
+  const groups = [
+    ["", _("Propose one")],
+    ...editing.stored.totalGroups.map((name) => /** @type {[string, string]} */ ([name, name])),
+    ["none", _("No group")],
+  ];
   return html`
     <div class="editor-card">
       <${Field} ...${bound("title")} label=${_("Title")} required />
@@ -222,6 +228,7 @@ function Settings({ editing }) {
           <${Field} ...${bound("closes")} kind="date" label=${_("Closes")} required />
         </div>`
       }
+      ${groups.length > 2 && html`<${Menu} id="totalGroup" label=${_("Group in the course total")} value=${settings.group ?? ""} options=${groups} onChange=${bound("group").onChange} />`}
       <div class="side-by-side">
         <${Field} ...${bound("minutes")} kind="number" label=${_("Time limit in minutes")} hint=${_("Empty: no limit.")} />
         ${isNew && html`<${Field} ...${bound("attempts")} kind="number" label=${_("Attempts")} hint=${settings.practice ? _("Empty: no limit.") : _("Empty: one.")} />`}

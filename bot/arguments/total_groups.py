@@ -1,0 +1,85 @@
+"""An assignment's group in the course total: which one the user names, and which one is likely."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import takewhile
+
+from bot import arguments
+from bot.client import Assignment, GradeWeights, RuleKind
+from bot.core import phrases
+from bot.core.errors import BadArgument
+from bot.core.i18n import _
+from protos.shared.names_nouns import KINDS
+from protos.shared.words import split, words_of
+
+_SECOND_TRIES = words_of("resit retake retry makeup nachklausur nachpruefung wiederholung")
+"""Such work counts through a rule. In a group, it would count besides the first try."""
+
+
+def open_groups(weights: GradeWeights | None) -> list[str]:
+    """The names of the groups that can have assignments. A fixed bonus cannot."""
+    if weights is None:
+        return []
+    bonuses = {
+        name for rule in weights.rules if rule.kind is RuleKind.BONUS for name in rule.work.group_names
+    }
+    return [group.name for group in weights.groups if group.name not in bonuses]
+
+
+def groups_called(words: str, names: Sequence[str]) -> list[str]:
+    """The groups with this name, in any case, or else with its singular or a synonym: "hw" for Homework."""
+    same = [name for name in names if name.casefold() == words.strip().casefold()]
+    return same or [name for name in names if nouns_of(name) == nouns_of(words) != []]
+
+
+def find_group(words: str, weights: GradeWeights | None, argument: str = "group") -> str:
+    """Returns the name as it is stored, or "" for no group. Raises BadArgument."""
+    found = groups_called(words, [group.name for group in weights.groups] if weights else [])
+    if len(found) == 1:
+        return found[0]
+    if not words or words.lower() in arguments.NONE_WORDS:
+        return ""
+    if weights is None:
+        raise BadArgument(argument, _("The course has no groups yet. Add them in Weights, or type none."))
+    why = _(
+        "There is no group “{name}”. The course total has these: {groups}.",
+        name=phrases.shorten(words),
+        groups=", ".join(open_groups(weights)),
+    )
+    raise BadArgument(argument, why)
+
+
+def likely_group(
+    title: str, weights: GradeWeights | None, assignments: Sequence[Assignment], *, is_quiz: bool = False
+) -> str:
+    """The first of these that only one group fits: it has titles of the same series, the title has its name,
+    it has the quizzes, or it is the only one. Empty if there is no such group."""
+    names, nouns, series = open_groups(weights), nouns_of(title), _series(title)
+    if not _SECOND_TRIES.isdisjoint(nouns):
+        return ""
+    members = {name: [each for each in assignments if each.rules.group == name] for name in names}
+    for found in (
+        [name for name in names if series and any(_series(each.title) == series for each in members[name])],
+        [name for name in names if set() < {*nouns_of(name)} <= {*nouns}],
+        [name for name in names if is_quiz and _is_for_quizzes(name, members[name])],
+        names,
+    ):
+        if len(found) == 1:
+            return found[0]
+    return ""
+
+
+def _is_for_quizzes(name: str, members: Sequence[Assignment]) -> bool:
+    return all(each.questions for each in members) if members else "quiz" in nouns_of(name)
+
+
+def nouns_of(text: str) -> list[str]:
+    """Its words, with one spelling for a noun, its plural and its synonyms."""
+    words = (word.text for word in split(text) if word.text.isalnum())
+    return [KINDS.get(word) or KINDS.get(word.removesuffix("s")) or word.removesuffix("s") for word in words]
+
+
+def _series(title: str) -> list[str]:
+    """The words before the number or the colon: "lab" for "Lab 4: Trees"."""
+    return [*takewhile(str.isalpha, nouns_of(title.partition(":")[0]))]
