@@ -6,14 +6,14 @@ none, because its release had none.
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
 from bot.arguments.total_groups import find_group, likely_group, open_groups
 from bot.chat import Chat
 from bot.client import current_term
-from bot.core.command import MAY_ASSIGN, Arg, Choice
+from bot.core.command import MAY_ASSIGN, Arg, Choice, Choices
 from bot.core.dates import Calendar
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -23,7 +23,7 @@ from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.setting import NONE
 
 GROUP = ASSIGNMENT_SETTINGS["group"]
-Propose = Callable[[Chat, Mapping[str, Any]], Awaitable[str]]
+Propose = Callable[[Any, Any], Awaitable[str]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,14 +43,10 @@ async def choices_with_none(chat: Chat, values: object = None) -> list[Choice]:
     return [*await group_choices(chat), Choice(NONE, _("No group"))]
 
 
-def arg(propose: Propose) -> Callable[[Calendar], Arg]:
+def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Calendar], Arg]:
     """The option for new work. Its field begins with the proposal, and a course without groups has none."""
-
-    async def known(chat: Chat, values: Mapping[str, Any]) -> str | None:
-        return await propose(chat, values) or None
-
     hint = N_("Empty: a group that fits is proposed before you publish.")
-    return GROUP.arg(choices=choices_with_none, needs_choice=True, known=known, hint=hint)
+    return GROUP.arg(choices=choices, needs_choice=True, known=propose, hint=hint)
 
 
 async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:

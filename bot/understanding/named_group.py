@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from bot.arguments.total_groups import groups_called, nouns_of
 from bot.core.chat_state import Dialog
+from bot.core.command import MAY_ASSIGN
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.i18n import _
 from bot.settings.setting import NONE
@@ -81,14 +82,19 @@ async def with_named_group(message: Message, reading: Reading | None, read: Read
     return reading
 
 
-def corrected_group(message: Message, dialog: Dialog) -> Reading | None:
-    """The answer "no, put it into Labs" to an open card."""
-    if dialog.asking or not _takes_group(message, dialog):
+def group_after(dialog: Dialog, message: Message) -> Reading | None:
+    """Reads "no, put it into Labs" as an answer to the open card, and "put Lab 3 into Labs" as a request. The
+    tagger would take either for another title."""
+    if not message.chat.roles & MAY_ASSIGN or (dialog.asking and not dialog.confirmed):
         return None
     for mention in _mentions(message.text, message.course.groups):
         rest = _MOVE.fullmatch(mention.without(message.text))
-        if rest and rest["work"].lower() in {"", "no", "nein", *_PRONOUNS}:
+        if dialog.confirmed:
+            return _move(message, mention)
+        if rest and rest["work"].lower() in {"", "no", "nein", *_PRONOUNS} and _takes_group(message, dialog):
             return Reading(Sense.ANSWER, 1.0, words={**dialog.words, GROUP: mention.group})
+        if _takes_group(message, dialog) and (move := _move(message, mention)):
+            return move
     return None
 
 

@@ -27,7 +27,7 @@ from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SEC
 from bot.understanding.hidden_requests import may_create_assignment, with_hidden_request
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
-from bot.understanding.named_group import corrected_group, with_named_group
+from bot.understanding.named_group import group_after, with_named_group
 from bot.understanding.passwords import (
     is_password,
     is_unlearned,
@@ -160,8 +160,7 @@ class Reader:
 
 
 async def _correction(dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
-    group = None if dialog.confirmed else corrected_group(message, dialog)
-    return group or await correction_of(dialog, message, whole)
+    return group_after(dialog, message) or await correction_of(dialog, message, whole)
 
 
 async def _opened_assignment(chat: Chat, line: str, dialog: Dialog | None) -> str:

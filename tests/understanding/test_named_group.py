@@ -51,6 +51,7 @@ async def test_the_proposed_group_can_be_corrected_before_and_after_it_is_saved(
     assert "Counts in: Homework" in await staff.press("Confirm")
     assert "Counts in: Homework → Labs" in await staff.say("move it to Labs")
     assert "Changed Lab 4" in await staff.press("Confirm")
+    assert "Change Lab 3: Trees? Counts in: no group → Labs" in await staff.say("put Lab 3 into Labs")
 
 
 async def test_several_assignments_move_together(course: Course) -> None:

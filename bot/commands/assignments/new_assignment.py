@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -42,6 +41,7 @@ from bot.core.command import (
     BadValue,
     ButtonOption,
     Card,
+    Choice,
     OptionalFiles,
     Prepared,
 )
@@ -101,7 +101,7 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
-async def _likely_group(chat: Chat, values: Mapping[str, Any]) -> str:
+async def _likely_group(chat: Chat, values: NewAssignmentArgs) -> str:
     return await total_group.by_title(chat, values["title"])
 
 
@@ -158,12 +158,18 @@ class CopyAssignmentArgs(Prepared):
     resit: int | None
 
 
-async def _group_of_original(chat: Chat, values: Mapping[str, Any]) -> str:
+async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
     """That of a past term may be gone."""
     if not values["assignment"] or values["resit"] is not None or chat.incoming.may_be_program:
         return ""
     name = (await chat.lms.assignment(values["assignment"])).rules.group
     return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")
+
+
+async def _groups_for_copy(chat: Chat, values: CopyAssignmentArgs) -> list[Choice]:
+    """A resit has only the last choice, which is no group."""
+    found = await total_group.choices_with_none(chat)
+    return found if values["resit"] is None else found[-1:]
 
 
 async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
@@ -200,7 +206,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     ASSIGNMENT_SETTINGS["title"].arg(prompt=N_("What is the title of the new assignment?"), is_name=True),
     ASSIGNMENT_SETTINGS["due"].arg(),
     ASSIGNMENT_SETTINGS["opens"].arg(hint=N_("Empty: as long before the due date as the original.")),
-    total_group.arg(_group_of_original),
+    total_group.arg(_group_of_original, _groups_for_copy),
     RESIT,
     confirm=preview_copy,
     title=N_("Copy an assignment"),

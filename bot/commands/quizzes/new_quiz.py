@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -125,7 +124,7 @@ class NewQuizArgs(Prepared, QuizPlan, QuestionSource):
     pass
 
 
-async def likely_group(chat: Chat, values: Mapping[str, Any]) -> str:
+async def likely_group(chat: Chat, values: QuizPlan) -> str:
     return "" if values["practice"] else await total_group.by_title(chat, values["title"], is_quiz=True)
 
 

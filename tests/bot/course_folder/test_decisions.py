@@ -258,7 +258,7 @@ async def test_the_list_names_what_the_nodes_will_refuse_and_what_students_do_no
     settings = (
         '[[assignment]]\ntitle = "Oral"\npoints = 1\ndue = "week 2"\npaper = true\nattempts = 2\n'
         '[[announcement]]\nweek = 2\ntext = "Hello."\nsections = ["Nowhere"]\n'
-        '[[group]]\nname = "All"\nweight = 100\ndrop = 3\n'
+        '[[group]]\nname = "All"\nweight = 100\n[[group]]\nname = "Unused"\nweight = 0\n'
     )
     files = sheets("Add. <!-- 42 -->", settings=settings) | {
         "a.md": "<!--\n# 42\n-->\nText.",

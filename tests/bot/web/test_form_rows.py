@@ -84,11 +84,11 @@ async def test_criteria_with_separators_are_stored_and_graded(room) -> None:
 
 async def test_the_classroom_rejects_a_group_at_its_row(room) -> None:
     grace = await with_assignment(room)
-    groups = [["Later; 2", "60", "", "", ""], ['"Sums" 1: A1', "40", "A1", "1", ""]]
+    groups = [["Later; 2", "60", "A1", "", ""], ['"Sums" 1: A1', "40", "A1", "1", ""]]
     asked = await send(grace, await grace.say("/weights"), groups=groups)
     assert rows_of(asked, "groups") == groups
     assert [*map(bool, rows_of(asked, "groups", "error"))] == [False, True]
-    groups[1][3] = ""
+    groups[0][2] = ""
     await send(grace, asked, groups=groups)
     await grace.press("Confirm")
     assert rows_of(await grace.say("/weights"), "groups") == groups

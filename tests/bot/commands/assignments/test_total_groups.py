@@ -8,10 +8,11 @@ from typing import Any
 import pytest
 
 from bot.arguments.total_groups import likely_group
-from bot.client import Assignment, AssignmentRules, GradeGroup, GradeWeights, LmsError, ScoreEdit
+from bot.client import Assignment, AssignmentRules, GradeGroup, GradeWeights, LmsError, Placement, ScoreEdit
 from bot.commands.gradebook import new_columns
-from bot.commands.places.gradebook import GridRequest, gradebook
-from bot.core.command import PREPARED, BadValue, Card
+from bot.commands.places.gradebook import WhichRows, gradebook_rows
+from bot.core.command import PREPARED, Card
+from bot.core.errors import BadArgument
 from bot.core.messages import Incoming, Reply
 from tests.bot.commands.assignments.test_change_assignment import Chats
 from tests.bot.commands.chatting import Chat, labels
@@ -83,7 +84,9 @@ async def total(chat: Chat) -> int | None:
 def test_the_likely_group(title: str, is_quiz: bool, group: str) -> None:
     def work(title: str, group: str, questions: int = 0) -> Assignment:
         rules = AssignmentRules(group=group)
-        return Assignment(title=title, rules=rules, everybodys_due=DUE, questions=questions)
+        return Assignment(
+            title=title, rules=rules, everybodys_due=DUE, questions=questions, placement=Placement()
+        )
 
     known = [
         work("Lab 1: Lists", "Practical"),
@@ -125,17 +128,17 @@ async def test_a_script_gets_only_the_group_that_it_names(chat: Chats) -> None:
 
 async def test_a_group_must_exist_and_be_able_to_take_the_work(chat: Chats) -> None:
     grace = await chat("grace")
-    with pytest.raises(BadValue, match="no groups yet"):
+    with pytest.raises(BadArgument, match="no groups yet"):
         await create(grace, "Final", group="Labs")
     await create(grace, "Final")
     rules = "bonus Goodwill; admission Labs: 50% for A1"
     await weighted(chat, "Labs 40:; Exams 60: A1; Goodwill +1:", rules)
-    with pytest.raises(BadValue, match=r"There is no group “Posters”. .* Labs, Exams.$"):
+    with pytest.raises(BadArgument, match=r"There is no group “Posters”. .* Labs, Exams.$"):
         await create(grace, "Poster", group="Posters")
     for group, why in (("Posters", "must be a group"), ("Goodwill", "fixed bonus")):
         with pytest.raises(LmsError, match=why):
             await grace.lms.add_assignment(request_id(), "Poster", "", 1, DUE, AssignmentRules(group=group))
-    with pytest.raises(BadValue, match="admit to itself"):
+    with pytest.raises(BadArgument, match="admit to itself"):
         await grace.card("changeassignment", assignment="A1", field="group", value="Labs")
     assert await groups_of(grace) == {"Final": "Exams"}
 
@@ -190,8 +193,8 @@ async def test_staff_and_the_student_read_why_a_total_is_missing(
     await score(grace, "A1", points)
     for reader, command in ((ada, "progress"), (ada, "grades"), (grace, "gradebook")):
         assert why in (await reader.run(command)).text.plain, command
-    grid = await gradebook(grace, GridRequest(row_count=10))
-    assert [row.total_notes for row in grid.rows if row.student == "ada"] == [[why]]
+    grid = await gradebook_rows(grace, WhichRows(("ada",)))
+    assert [row.total_notes for row in grid.rows] == [[why]]
 
 
 def dates_of(assignment: Assignment) -> list[datetime | None]:
@@ -213,7 +216,7 @@ async def test_copies_resits_and_new_terms_move_all_dates_by_the_clock(chat: Cha
     assert "Counts in: Labs" in (await confirmed(grace, "copyassignment", title="Trees", **copy))[0]
     card, _saved = await confirmed(grace, "copyassignment", title="Lab 1 again", resit=500, **copy)
     assert NO_GROUP not in card
-    with pytest.raises(BadValue, match="A resit has no group"):
+    with pytest.raises(BadArgument, match="A resit has no group"):
         await grace.card("copyassignment", title="Again", resit=500, group="Labs", **copy)
     groups = {"Lab 1": "Labs", "Trees": "Labs", "Lab 1 again": ""}
     assert await groups_of(grace) == groups

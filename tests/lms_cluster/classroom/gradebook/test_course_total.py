@@ -183,12 +183,12 @@ def test_what_is_in_no_group_is_named_and_withdrawn_work_does_not_count(with_gra
 
 
 def test_a_wrong_definition_is_refused_with_all_its_faults(with_grades: Course) -> None:
-    groups = [group("Homework", 40, "A1", "A9"), group("homework", 50, "A1", drop=1)]
+    groups = [group("Homework", 40, "A1", "A9"), group("homework", 50, "A1", drop=100)]
     refusal = with_grades.refused("grace", set_grade_weights=NewGradeWeights(groups=groups))
     assert {each.field: each.description for each in refusal.violations} == {
         "groups[0].assignment_ids": "there is no assignment A9",
         "groups[1].assignment_ids": "A1 is already in a group",
-        "groups[1].drop_lowest": "homework can drop at most 0 of its grades, because one has to count",
+        "groups[1].drop_lowest": "must be at most 99, you sent 100",
         "groups": "the groups must have different names",
     }
     assert "must add up to 100 %, you sent 90 %" in refusal.message

@@ -152,6 +152,7 @@ export class Editing extends Store {
       setsSettings,
       rescoring,
       week: this.week || null,
+      group: "",
     };
     const preview = await query("preview_quiz", request);
     request.rescoring = preview.rescoring;
