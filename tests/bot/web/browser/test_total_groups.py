@@ -1,0 +1,66 @@
+"""The group of new work in the course total, on the page."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.test_quiz_editor import PHONE, Editor
+from tests.bot.web.client import text_of
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+GROUP = "Group in the course total"
+
+
+async def test_new_work_gets_a_group_and_the_gradebook_says_why_a_total_is_missing(site) -> None:
+    other = await site.other("alan")
+    for line in (
+        "/newassignment Poster 10 2020-01-01 paper=yes Hall.",
+        "/weights Labs 40 drop 1:; Exams 60:",
+    ):
+        await other.say(line)
+        await other.press("Confirm")
+    grace = await site.open("grace", viewport={"width": 1366, "height": 768})
+    form = grace.page.locator("form.form").last
+    await grace.say("/newassignment", GROUP)
+    await form.get_by_label("Title").fill("Lab 1")
+    await form.get_by_label("Points").first.fill("10")
+    await form.get_by_label("Due date").first.fill("2037-11-01")
+    await form.get_by_label("Instructions").first.fill("Measure.")
+    await expect(form.get_by_label(GROUP).locator("option")).to_contain_text(["Labs", "Exams", "No group"])
+    await grace.check_screen("group-form")
+    await expect(await grace.press("Publish", "Publish the assignment")).to_contain_text("Labs")
+    await grace.press("Confirm", "Published Lab 1")
+
+    await grace.place("Gradebook").click()
+    row = grace.view.get_by_role("row").nth(1).get_by_role("gridcell")
+    await row.nth(1).click()
+    await grace.page.keyboard.type("5\n")
+    await expect(row.first).to_contain_text("!")
+    await row.first.click()
+    await expect(grace.view.locator(".grid-bar")).to_contain_text("the graded work is in no group")
+    await grace.check_screen("group-grid")
+
+    phone = await site.open("grace", **PHONE)
+    await phone.say("/changeassignment Poster group", GROUP)
+    await phone.page.get_by_label(GROUP).last.select_option("Exams")
+    await phone.check_screen("group-change")
+    await phone.press("Continue", "the course totals are recalculated")
+    await phone.check_screen("group-card")
+    await phone.press("Confirm", "Changed Poster")
+
+    await grace.place("Assignments").click()
+    await grace.view_button("New quiz").click()
+    editor = Editor(grace)
+    await editor.place.get_by_label("Title").fill("Lab check")
+    await editor.place.locator("#edit-closes").fill("2037-11-01")
+    await editor.field("Question").fill("Which colour?")
+    await editor.field("Answer 1").focus()
+    await editor.keys.type("green\nblue")
+    await editor.field("Answer 1 is right").check()
+    await expect(editor.field(GROUP)).to_have_value("")
+    await grace.check_screen("group-editor")
+    await editor.press("Continue", "Counts in")
+    await editor.press("Publish", "Grant an extension")
+    assert "Lab 1, Lab check" in text_of(await other.say("/weights"))
