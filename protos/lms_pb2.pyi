@@ -4296,19 +4296,23 @@ class OpenQuestion(_message.Message):
     ATTEMPT_FIELD_NUMBER: _builtins.int
     QUESTION_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
+    LEFT_FIELD_NUMBER: _builtins.int
     attempt: _builtins.int
     question: _builtins.int
     version: _builtins.int
+    left: _builtins.bool
+    """See NewQuizAnswer.left."""
     def __init__(
         self,
         *,
         attempt: _builtins.int = ...,
         question: _builtins.int = ...,
         version: _builtins.int = ...,
+        left: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "question", b"question", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "left", b"left", "question", b"question", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10233,6 +10237,7 @@ class NewQuizAnswer(_message.Message):
     OPEN_ITEMS_FIELD_NUMBER: _builtins.int
     TYPED_AT_FIELD_NUMBER: _builtins.int
     WAS_OFFLINE_FIELD_NUMBER: _builtins.int
+    LEFT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -10281,6 +10286,8 @@ class NewQuizAnswer(_message.Message):
     """The answer does not finish the attempt, even if it is the last one. NewQuizHandIn or the close does."""
     was_offline: _builtins.bool
     """With `typed_at`: the device could not learn that the quiz had closed. So an answer that was changed after that is held too."""
+    left: _builtins.bool
+    """With `shown`: no chat waits for the text, because the student has turned to something else or types it into a page."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     @_builtins.property
@@ -10315,10 +10322,11 @@ class NewQuizAnswer(_message.Message):
         open_items: _abc.Iterable[_builtins.int] | None = ...,
         typed_at: _timestamp_pb2.Timestamp | None = ...,
         was_offline: _builtins.bool = ...,
+        left: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_replaces", b"_replaces", "_version", b"_version", "replaces", b"replaces", "typed_at", b"typed_at", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_replaces", b"_replaces", "_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "clear", b"clear", "draft", b"draft", "keep_open", b"keep_open", "number", b"number", "open_items", b"open_items", "question", b"question", "remove_draft", b"remove_draft", "replaces", b"replaces", "salt", b"salt", "sent_again", b"sent_again", "shown", b"shown", "text", b"text", "typed_at", b"typed_at", "undecided_sha256", b"undecided_sha256", "version", b"version", "was_offline", b"was_offline"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_replaces", b"_replaces", "_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "clear", b"clear", "draft", b"draft", "keep_open", b"keep_open", "left", b"left", "number", b"number", "open_items", b"open_items", "question", b"question", "remove_draft", b"remove_draft", "replaces", b"replaces", "salt", b"salt", "sent_again", b"sent_again", "shown", b"shown", "text", b"text", "typed_at", b"typed_at", "undecided_sha256", b"undecided_sha256", "version", b"version", "was_offline", b"was_offline"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__replaces: _TypeAlias = _typing.Literal["replaces"]  # noqa: Y015
     _WhichOneofArgType__replaces: _TypeAlias = _typing.Literal["_replaces", b"_replaces"]  # noqa: Y015
@@ -10571,6 +10579,7 @@ class Piece(_message.Message):
     EFFECTS_DIGEST_FIELD_NUMBER: _builtins.int
     MARKS_FIELD_NUMBER: _builtins.int
     ADJUSTMENT_FIELD_NUMBER: _builtins.int
+    IN_PARTS_FIELD_NUMBER: _builtins.int
     OWN_FEEDBACK_FIELD_NUMBER: _builtins.int
     PARTS_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
@@ -10602,6 +10611,8 @@ class Piece(_message.Message):
     """Preview.digest for saving the piece as it is here, with NewPieceGrade.earned. 0 until all nodes know it."""
     adjustment: _builtins.int
     """As in Grade. `earned` includes it."""
+    in_parts: _builtins.int
+    """How much of `adjustment` the points in `parts` already include. 0 with `part`."""
     own_feedback: _builtins.str
     part: _builtins.str
     """The name of the part that the grader has. Empty: the whole piece. The numbers of pieces are about this part."""
@@ -10673,6 +10684,7 @@ class Piece(_message.Message):
         effects_digest: _builtins.int = ...,
         marks: _abc.Iterable[Global___Mark] | None = ...,
         adjustment: _builtins.int = ...,
+        in_parts: _builtins.int = ...,
         own_feedback: _builtins.str = ...,
         parts: _abc.Iterable[Global___PiecePart] | None = ...,
         part: _builtins.str = ...,
@@ -10693,7 +10705,7 @@ class Piece(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "hides_names", b"hides_names", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "hides_names", b"hides_names", "in_parts", b"in_parts", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

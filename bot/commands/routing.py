@@ -93,6 +93,7 @@ class Options(TypedDict, total=False):
     claims_line: Callable[[Chat, str], Awaitable[str]]
     why_ended: Callable[[Chat, Mapping[str, str]], Awaitable[str]]
     awaits_text: Callable[[Chat, Reading], Awaitable[str]]
+    on_leave: Callable[[Chat, Mapping[str, str]], Awaitable[None]]
     notes_held_text: Callable[[Chat, str], Awaitable[None]]
     aside: bool
     begun_by_question: bool

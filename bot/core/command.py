@@ -405,6 +405,8 @@ class Command:
     why_ended: Callable[[Any, Mapping[str, str]], Awaitable[str]] | None = None
     """Called with the words of a prompt, a draft or an invited reply, before that gets a plain message. If
     its item has ended, returns a sentence that says so, and the message is handled as a new one."""
+    on_leave: Callable[[Any, Mapping[str, str]], Awaitable[None]] | None = None
+    """Called with the words of its prompt when the user cancels that."""
     claims_line: Callable[[Any, str], Awaitable[str]] | None = None
     """Like `awaits_text`, for a line without a meaning of its own, such as a number."""
     notes_held_text: Callable[[Any, str], Awaitable[None]] | None = None

@@ -117,9 +117,7 @@ def grade_details(
             for number, mark in enumerate(grade.marks, start=1)
         ]
         details.append(Listing(rows))
-    if rest := _beyond_scores(grade):
-        details.append(facts((_("Adjustment"), signed(rest))))
-    elif others := _beside_comments(grade):
+    if others := _beside_scores(grade):
         details.append(facts(*others))
     if grade.written_feedback:
         details.append(join((f"{FEEDBACK_LABEL} ", quote(grade.written_feedback))))
@@ -136,23 +134,33 @@ def _beyond_scores(grade: Grade) -> int:
     return grade.earned - max(0, sum(score.earned for score in grade.rubric) + sum(of_whole))
 
 
-def other_points(grade: Grade) -> list[tuple[str, str]]:
+def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, str]]:
     """With the points of the marks, these lead from the maximum to the points before the late penalty."""
-    is_in_scores = grade.rubric and not _beyond_scores(grade)
-    adjustment = _("Adjustment within the criteria") if is_in_scores else _("Adjustment")
+    unexplained = grade.adjustment - grade.rounding
+    adjustment = _beyond_scores(grade) if grade.rubric else unexplained
+    in_scores = unexplained - adjustment
     others = (
         (_("Graded automatically"), -grade.missed),
         (_("Deductions stop at 0 points"), grade.waived),
         (_("Rounding"), grade.rounding),
-        (adjustment, grade.adjustment - grade.rounding),
+        (_("Given back in the criteria"), max(0, in_scores)),
+        (_("Other deductions in the criteria"), 0 if has_table else min(0, in_scores)),
+        (_("Adjustment"), adjustment),
     )
     return [(label, signed(amount)) for label, amount in others if amount]
 
 
-def _beside_comments(grade: Grade) -> list[tuple[str, str]]:
+def _beside_scores(grade: Grade) -> list[tuple[str, str]]:
+    """The table of scores has the points that were typed for a criterion, so they are not listed again."""
+    if rest := _beyond_scores(grade):
+        return [(_("Adjustment"), signed(rest))]
+    return _beside_comments(grade, has_table=True)
+
+
+def _beside_comments(grade: Grade, *, has_table: bool = False) -> list[tuple[str, str]]:
     """Comments without points begin no sum. The grader has then typed the points, and adjusted nothing."""
     has_sum = grade.missed or any(amounts(mark.comment) for mark in grade.marks)
-    return other_points(grade) if has_sum else []
+    return other_points(grade, has_table=has_table) if has_sum else []
 
 
 def whole_feedback(grade: Grade) -> str:

@@ -142,5 +142,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="42b4e290f00fb52910898c703a66217c2217e99d5c6b2f399666c582767b4228",
+    digest="f96088a60598588f77aa73d207fd5640da3a3bc81d4dd47ab60d82e3146e7d8a",
 )

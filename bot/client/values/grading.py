@@ -177,6 +177,7 @@ class Piece:
     effects_digest: int = 0
     marks: tuple[Mark, ...] = ()
     adjustment: int = 0
+    in_parts: int = 0
     own_feedback: str = ""
     parts: tuple[PiecePart, ...] = ()
     part: str = ""

@@ -37,6 +37,7 @@ class OpenQuestion:
     attempt: int = 0
     question: int = 0
     version: int = 0
+    left: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

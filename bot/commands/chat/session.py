@@ -35,6 +35,7 @@ from bot.core.command import (
     Card,
     Prepared,
 )
+from bot.core.dispatch.prompts import words_of_call
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
@@ -552,6 +553,9 @@ async def cancel(chat: Chat, values: object) -> Reply:
             with suppress(LmsError, BadValue):  # the claim has ended already, or expires by itself
                 key = scope.key(claimed, await chat.lms.assignment(item))
                 await chat.lms.claim(chat.request_id, key, stop=True)
+        if (waiting := chat.registry.command_of(chat.expected)) and waiting.on_leave:
+            with suppress(LmsError):
+                await waiting.on_leave(chat, words_of_call(waiting, chat.expected))
         left = card(
             _("Stopped. Nothing that you have saved is lost."),
             buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)],

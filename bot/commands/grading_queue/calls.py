@@ -146,7 +146,8 @@ async def _change(chat: Chat, work: Work, values: CallArgs) -> Outcome:
     if values["forget"]:
         return await marking.forget_comment(chat, work, values["forget"])
     if values["adjust"] is not None:
-        return await marking.adjust_points(chat, work, AdjustPoints(work.key, values["adjust"]))
+        adjustment = AdjustPoints(work.key, values["adjust"], is_beside_parts=True)
+        return await marking.adjust_points(chat, work, adjustment)
     if values["take"] or values["clear"] == "changes":
         step = marking.take_over if values["take"] else marking.discard_changes
         return await step(chat, work, PieceRequest(work.key))

@@ -76,6 +76,7 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
         maximum=(open_part(piece) or assignment).maximum,
         pass_percent=0 if piece.part else assignment.rules.pass_percent,
         adjustment=piece.adjustment,
+        in_parts=piece.in_parts,
         own_feedback=piece.own_feedback,
         is_graded=work.scope.version is not None,
         is_changed=piece.unsaved,

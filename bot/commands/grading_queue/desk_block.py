@@ -93,6 +93,8 @@ class DeskWork:
     maximum: int
     pass_percent: int
     adjustment: int
+    in_parts: int
+    """How much of the adjustment the points of the parts already include."""
     own_feedback: str
     is_graded: bool
     is_changed: bool

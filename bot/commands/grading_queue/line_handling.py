@@ -107,7 +107,7 @@ class _Handler:
             return await saving.leave_piece(chat, work, LeavePiece(work.key, skips=word in _SKIP_WORDS))
         if found := self._keyword(_ADJUSTMENT, line):
             return await marking.adjust_points(
-                chat, work, AdjustPoints(work.key, marking.signed_points(found[1]))
+                chat, work, AdjustPoints(work.key, marking.signed_points(found[1]), is_beside_parts=True)
             )
         if found := self._keyword(_FEEDBACK, line):
             return await marking.set_feedback(chat, work, SetFeedback(work.key, found[1].strip(), shown))

@@ -87,6 +87,8 @@ async def adjust_points(chat: Chat, work: Work, request: AdjustPoints) -> Outcom
     if request.is_total:
         piece = await current_piece(chat, work)
         points += piece.adjustment - piece.earned
+    elif request.is_beside_parts and not work.part:
+        points += (await current_piece(chat, work)).in_parts
     return same_work(await chat.lms.claim(chat.request_id, work.key, adjustment=points), work)
 
 

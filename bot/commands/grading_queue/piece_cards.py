@@ -236,8 +236,10 @@ def chosen_lines(chat: Chat, piece: Piece, work: Work) -> list[Text]:
         return " · ".join([f"✓ {phrases.excerpt(describe(mark.comment), CHOSEN_CHARACTERS)}", *notes])
 
     shown = [*map(line, marks_of(piece))]
-    if piece.adjustment:
-        shown.append(_("Adjustment: {points}", points=signed(piece.adjustment)))
+    if piece.in_parts:
+        shown.append(" · ".join(f"{each.name} {out_of(each.earned, each.maximum)}" for each in piece.parts))
+    if adjustment := piece.adjustment - piece.in_parts:
+        shown.append(_("Adjustment: {points}", points=signed(adjustment)))
     if piece.own_feedback:
         shown.append(f"{_('Feedback:')} {phrases.excerpt(piece.own_feedback, FEEDBACK_SHOWN)}")
     return [*map(with_formulas, shown)]

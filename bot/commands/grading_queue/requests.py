@@ -129,6 +129,8 @@ class AdjustPoints(PieceRequest):
     """The points are those of the piece, and the difference becomes the adjustment."""
     part: str = ""
     """Instead of `is_total`: the points are those of this part of the piece."""
+    is_beside_parts: bool = False
+    """The adjustment is added to the points of the parts, and not to those of the marks."""
 
 
 @dataclass(frozen=True, slots=True)

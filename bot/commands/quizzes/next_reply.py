@@ -80,7 +80,7 @@ async def _show_attempt(
     if shows_page(chat, quiz):
         chat.has_countdown = True
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
-            await undecided_texts.note_shown(chat, assignment, quiz, place)
+            await undecided_texts.note_shown(chat, assignment, quiz, place, in_page=True)
         return quiz_page.page_card(
             assignment,
             quiz,

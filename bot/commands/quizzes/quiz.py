@@ -124,12 +124,18 @@ async def _why_ended(chat: Chat, words: Mapping[str, str]) -> str:
         takes_text="ask" in words,
         sent_again=words.get("draft") == text_answers.AGAIN,
     )
-    if purpose is not Purpose.OTHER:
-        return ""
-    return _(
-        "Your attempt at {quiz} has ended, so this message is not part of it.",
-        quiz=phrases.item_label(quiz.id, quiz.title),
-    )
+    label = phrases.item_label(quiz.id, quiz.title)
+    if purpose is Purpose.OTHER:
+        return _("Your attempt at {quiz} has ended, so this message is not part of it.", quiz=label)
+    if "ask" in words and not quiz.limit_seconds and undecided_texts.asks_something_else(chat):
+        await undecided_texts.leave(chat, quiz)
+        return _("This message is not part of your answer to {quiz}. /quiz continues it.", quiz=label)
+    return ""
+
+
+async def _leave(chat: Chat, words: Mapping[str, str]) -> None:
+    if "question" in words:
+        await undecided_texts.leave(chat, await chat.lms.quiz(words["assignment"]))
 
 
 async def _note_held(chat: Chat, text: str) -> None:
@@ -178,6 +184,7 @@ class QuizArgs(Prepared):
     subject=Subject(("question", "round", "ask", "replaces"), _name_of_question),
     awaits_text=_open_question,
     why_ended=_why_ended,
+    on_leave=_leave,
     notes_held_text=_note_held,
     lists=("assignments",),
     title=N_("Quiz"),

@@ -33,22 +33,74 @@ from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN, PERSONAL
 from bot.core.dispatch.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
-from bot.core.parsing.vocabulary import is_short
+from bot.core.parsing.vocabulary import begins_as_question, is_short
 from bot.core.richtext import lines
 from protos.limits import QUESTION_CHARACTERS_MAX
 
+AWAY_SECONDS = 3600.0
+"""After so long without a message, a student is no longer writing an answer."""
 USE = "use"
 """The choice that makes the message an answer. The others are the keys of its meanings."""
 
 
-async def note_shown(chat: Chat, assignment: Assignment, quiz: Quiz, place: int) -> None:
+async def note_shown(
+    chat: Chat, assignment: Assignment, quiz: Quiz, place: int, *, in_page: bool = False
+) -> None:
     """Call it before a question for a text is shown. Whatever then keeps the text from the nodes, they know
-    that there may be one."""
-    version = assignment.version
-    if quiz.open_question == OpenQuestion(attempt=quiz.attempt, question=place, version=version):
+    that there may be one. A page has a field for the text, so no chat waits for it."""
+    version, left = assignment.version, in_page and (quiz.settings.tutor_allowed or not quiz.limit_seconds)
+    if quiz.open_question == OpenQuestion(attempt=quiz.attempt, question=place, version=version, left=left):
         return
     request_id = f"{chat.request_id}-shown{place}"
-    await chat.lms.answer_quiz(request_id, quiz.id, quiz.attempt, place, version=version, shown=True)
+    await chat.lms.answer_quiz(
+        request_id, quiz.id, quiz.attempt, place, version=version, shown=True, left=left
+    )
+
+
+async def leave(chat: Chat, quiz: Quiz) -> None:
+    """Tells all chats of the student that no message is expected for the open question."""
+    if (shown := quiz.open_question) is None or shown.left:
+        return
+    with suppress(LmsError):  # the quiz can have closed, and this chat knows it without the nodes
+        await chat.lms.answer_quiz(
+            f"{request_id_of(chat.incoming)}-{quiz.id}-left",
+            quiz.id,
+            shown.attempt,
+            shown.question,
+            version=shown.version,
+            shown=True,
+            left=True,
+        )
+
+
+def asks_something_else(chat: Chat) -> bool:
+    """For a message below a question that waits for a text: whether it is a question of a student who has
+    done something else since, or has been away."""
+    prompt, text = chat.prompts[-1], chat.incoming.text.strip()
+    asks = chat.incoming.ends_with_question_mark or (
+        begins_as_question(text) and is_short(text) and text[-1] != "."
+    )
+    if not (prompt.call and asks and len(text.split()) > 2 and len(text) < ESSAY_CHARACTERS_MIN):
+        return False
+    asked_at = max(prompt.shown_at, prompt.changed_at)
+    is_late = (chat.incoming.sent_at or chat.calendar.now().timestamp()) > asked_at + AWAY_SECONDS
+    return bool(asked_at) and (is_late or chat.previous_message_at > asked_at)
+
+
+def _is_left(chat: Chat, assignment: Assignment, shown: OpenQuestion) -> bool:
+    """The student has also left if this chat has asked the question, and no longer waits for the text.
+    Under a time limit, it can be the clock that has ended the wait."""
+    call = answer_call(assignment, shown.question, shown.attempt, shown.version) + ":"
+    may_wait = chat.incoming.reply_to or chat.expected.startswith(call)
+    has_asked = not assignment.limit_minutes and any(each.call.startswith(call) for each in chat.prompts)
+    return not may_wait and (shown.left or has_asked)
+
+
+def _is_prose(chat: Chat) -> bool:
+    """Whether the message is a paragraph or a statement, which may still be for a quiz that was left."""
+    text = chat.incoming.text.strip()
+    is_statement = text.endswith(".") and not begins_as_question(text)
+    return is_statement or (len(text) >= ESSAY_CHARACTERS_MIN and not chat.incoming.ends_with_question_mark)
 
 
 def may_be_work(chat: Chat, reading: Reading) -> bool:
@@ -92,6 +144,10 @@ async def _open_questions(
             continue
         if has_long_ended(chat, quiz, shown.attempt):
             continue
+        if _is_left(chat, assignment, shown):
+            await leave(chat, quiz)
+            if not _is_prose(chat):
+                continue
         if await purpose_of(chat, quiz, shown.attempt, chat.incoming.text.strip()) is not Purpose.OTHER:
             found.append((assignment, quiz, shown))
     return found
@@ -151,6 +207,8 @@ async def use_otherwise(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str,
     await _note(chat, quiz, asked, text, remove=True)
     reply = Reply(lines(_("That message is not part of your answer.")))
     if meaning := (await meanings(chat, text)).get(choice):
+        if not chat.expected:
+            await leave(chat, quiz)
         chat.follow(meaning)
         return reply
     return replace(reply.with_line(_("Please send your request again.")), refused=True)

@@ -14,7 +14,7 @@ from lms_cluster.classroom.assignments.assignments import require_not_withdrawn,
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import late_policy
 from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
-from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
+from lms_cluster.classroom.grading.typed_totals import TypedTotals, adjust_wholes, version_with_scores
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import EXACT_GRADES_VERSION, STANDING_VERSION
@@ -70,17 +70,16 @@ def import_rows(
         accepted.changes.extend(_change(row) for row in rows)
     else:
         add_work(check.recorded)
-        write_versions(_with_kept_scores(rows) if options.keep_scores else [row.new for row in rows])
+        write_versions(_with_kept_scores(rows, context) if options.keep_scores else [row.new for row in rows])
     accepted.changed = sum(row.replaces is not None for row in rows)
     accepted.added = len(rows) - accepted.changed
     accepted.unchanged = len(changes) - len(rows)
     return accepted, {row.new.submission: row.assignment for row in rows}
 
 
-def _with_kept_scores(rows: Sequence[_Change]) -> list[NewVersion]:
-    """A new total keeps the points by question, as a typed one does."""
+def _with_kept_scores(rows: Sequence[_Change], context: ApplyContext) -> list[NewVersion]:
+    """A new total keeps or corrects the points by question, as a typed one does."""
     totals = [(row.new, row.replaces) for row in rows if row.replaces and not row.new.scores]
-    adjust_wholes({new.submission: new.scoring.earned - old.earned for new, old in totals})
     excused = grades_of([old.submission for _, old in totals if old.excused])
     versions = grouped((each.submission, each) for each in excused)
     kept = {
@@ -88,6 +87,13 @@ def _with_kept_scores(rows: Sequence[_Change]) -> list[NewVersion]:
         for new, old in totals
         if not new.scoring.excused
     }
+    columns = grouped((row.assignment, row.new) for row in rows if row.new.submission in kept)
+    for number, column in columns.items():
+        newest = [(new.submission, new.version - 1) for new in column]
+        typed = TypedTotals(Assignment.get_by_id(number), newest, context)
+        kept |= {submission: typed.corrected(kept[submission]) for submission, _ in newest}
+    adjusted = ((new, old) for new, old in totals if not kept.get(new.submission, new).scores)
+    adjust_wholes({new.submission: new.scoring.earned - old.earned for new, old in adjusted})
     return [kept.get(row.new.submission, row.new) for row in rows]
 
 

@@ -24,12 +24,12 @@ from lms_cluster.classroom.gradebook.cells import (
     load_cells,
     value_of,
 )
-from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
+from lms_cluster.classroom.grading.typed_totals import TypedTotals, adjust_wholes, version_with_scores
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.permissions import STAFF
-from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.points import Scores, points_text
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
@@ -114,6 +114,8 @@ class _Column:
         self._is_quiz = bool(quizzes_of([assignment.number]))
         self._essays = essay_attempts(dict.fromkeys(numbers, assignment.number))
         self._penalties = Penalties([assignment.number], students)
+        newest = [(number, versions[-1].version) for number, versions in self._versions.items()]
+        self._totals = TypedTotals(assignment, newest if self._scores else (), context)
         self._next_number = next_number(Submission)
         self._recorded: list[NewWork] = []
         self._written: list[NewVersion] = []
@@ -220,11 +222,14 @@ class _Column:
             scores_from=scored,
             files_from=newest.version,
         )
+        is_undo = edit.HasField("restores_attempt")
+        row = self._totals.restored(row, edit.restores_version) if is_undo else self._totals.corrected(row)
+        scores = row.scores or self._scores[work.number, scored]
         released = next((each for each in reversed(versions) if each.released_ms is not None), None)
         if (
             released
             and (value_of(released), released.for_student) == (edit.value, scoring.for_student)
-            and self._content(released, released.version) == self._content(newest, scored)
+            and self._content(released) == self._content(newest, scores)
         ):
             # The student has exactly this grade, so there is nothing to release.
             row = row._replace(
@@ -232,20 +237,20 @@ class _Column:
             )
         self._written.append(row)
 
-    def _content(self, grade: StoredGrade, scores_from: int) -> tuple[object, ...]:
+    def _content(self, grade: StoredGrade, scores: Scores | None = None) -> tuple[object, ...]:
         """Returns all that a student gets besides the total."""
         key = grade.submission, grade.version
         return (
             grade.feedback,
             self._marks.get(key),
             self._files[key],
-            self._scores[grade.submission, scores_from],
+            self._scores[key] if scores is None else scores,
         )
 
     def _clear(self, edit: lms.ScoreEdit, work: CellAttempt) -> None:
         is_automatic = self._is_quiz and work.attempt and work.number not in self._essays
         has_more = any(
-            each.released_ms is not None or each.by_tests or any(self._content(each, each.version))
+            each.released_ms is not None or each.by_tests or any(self._content(each))
             for each in self._versions[work.number]
         )
         if is_automatic or has_more or work.number in self._with_parts:
@@ -256,7 +261,8 @@ class _Column:
         add_work(self._recorded)
         write_versions(self._written)
         newest = {number: versions[-1] for number, versions in self._versions.items() if versions}
-        in_parts = (row for row in self._written if row.submission in self._with_parts and row.version > 1)
+        changed = (row for row in self._written if row.version > 1 and not row.scores)
+        in_parts = (row for row in changed if row.submission in self._with_parts)
         adjust_wholes(
             {row.submission: row.scoring.earned - newest[row.submission].earned for row in in_parts}
         )

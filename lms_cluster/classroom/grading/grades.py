@@ -18,7 +18,7 @@ from lms_cluster.classroom.autograding.points import criterion_points, missed_in
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.files import all_attached, file_message
-from lms_cluster.classroom.grading.typed_totals import adjust_wholes, version_with_scores
+from lms_cluster.classroom.grading.typed_totals import with_kept_scores
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
@@ -36,7 +36,6 @@ from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
     StoredGrade,
-    grades_of,
     newest_grades,
     outdone_attempts,
     write_versions,
@@ -332,12 +331,11 @@ def grade_with_marks(
         feedback = new if newest is None else _kept_feedback(newest, new)
     scores = kept_scores or scores
     scores_from = previous if data.feedback_only and not scores else 0
-    if data.keep_scores and newest and not (scores or data.feedback_only or data.excused):
-        scores_from = version_with_scores(grades_of([submission.number]))
-        adjust_wholes({submission.number: scoring.earned - newest.earned})
     row = NewVersion(
         submission.number, previous + 1, scoring, feedback.text, scores, feedback.files, scores_from
     )
+    if data.keep_scores and newest and not (scores or data.feedback_only or data.excused):
+        row = with_kept_scores(row, newest.earned, assignment, context)
     if marks is None:
         row = _with_kept_marks(row, data, assignment)
     else:

@@ -13,7 +13,7 @@ from lms_cluster.classroom.grading.positions import undecided_parts
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.grading.working_copies import earlier_feedback
 from lms_cluster.classroom.names import shown_names
-from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION
+from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION, TYPED_CRITERIA_VERSION
 from lms_cluster.classroom.submissions.claims import piece_of
 from protos import lms_pb2 as lms
 from storage.state.models.quizzes import QuizAnswer
@@ -56,6 +56,8 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
     if not piece.is_excused:
         shown.total = points.earned
         shown.adjustment = piece.part_adjustment() if piece.part else points.adjustment
+        if queue.context.version >= TYPED_CRITERIA_VERSION and not piece.part:
+            shown.in_parts = piece.to_save().adjustment_in_parts(piece.start)
         shown.rubric.extend(rubric_scores(points.scores))
     return shown
 

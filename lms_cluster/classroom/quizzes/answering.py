@@ -73,6 +73,7 @@ ANSWER_AGAIN_MS = 15 * 60_000
         "NewQuizAnswer.open_items": 12,
         "NewQuizAnswer.typed_at": 12,
         "NewQuizAnswer.was_offline": 12,
+        "NewQuizAnswer.left": 15,
     },
     optional="version",
 )

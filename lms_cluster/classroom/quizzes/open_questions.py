@@ -40,6 +40,7 @@ def note_open_question(assignment: Assignment, student: str, data: lms.NewQuizAn
         question=data.question,
         version=data.version,
         shown_ms=time_ms,
+        is_left=data.left,
     )
 
 

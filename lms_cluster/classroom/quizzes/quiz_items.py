@@ -132,7 +132,9 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     data.right_answers = quiz.practice or is_over
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
-            lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
+            lms.OpenQuestion(
+                attempt=shown.attempt, question=shown.question, version=shown.version, left=shown.is_left
+            )
         )
     (answers, undecided), own_ms = (
         unfinished_rows(assignment, student),

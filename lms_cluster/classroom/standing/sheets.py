@@ -121,6 +121,13 @@ class Sheet:
         """Returns the points that a part would show without its adjustment."""
         return Sheet(self.marks, self.adjustments | {part: 0}).points(start).parts[part]
 
+    def adjustment_in_parts(self, start: Start) -> int:
+        """Returns the share of `Points.adjustment` that the points of the parts already include."""
+        points = self.points(start)
+        if WHOLE not in self.adjustments:
+            return points.adjustment
+        return sum(points.parts.values()) - sum(Sheet(self.marks).points(start).parts.values())
+
     def points(self, start: Start) -> Points:
         marked = tally(self._comments(), start)
         if start.rounds_once:

@@ -98,6 +98,7 @@ class OpenQuestion(BaseModel):
     version = IntegerField()
     """The version of the assignment in which `question` is the index."""
     shown_ms = PastTimeField()
+    is_left = since(14, BooleanField(default=False))
 
     class Meta:
         since = 11

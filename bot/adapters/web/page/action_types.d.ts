@@ -105,6 +105,7 @@ export interface AdjustPoints {
   points: number;
   isTotal?: boolean;
   part?: string;
+  isBesideParts?: boolean;
 }
 
 export interface AnswerRegrade {
@@ -350,6 +351,7 @@ export interface DeskWork {
   maximum: number;
   passPercent: number;
   adjustment: number;
+  inParts: number;
   ownFeedback: string;
   isGraded: boolean;
   isChanged: boolean;

@@ -200,6 +200,18 @@ async def test_points_of_criteria_are_no_adjustment_beside_comments_without_poin
         assert "Adjustment" not in shown
 
 
+async def test_typed_points_of_a_criterion_are_no_adjustment_beside_deductions(course: Course) -> None:
+    await course.say("/grade S1 proof:6,style:7 replaces=v1")
+    await course.say("/release S1", "yes")
+    shown = await course.say("/grades A1", by="ada")
+    assert ("13 / 20" in shown, "Adjustment" in shown, "in the criteria" in shown) == (True, False, False)
+    assert "Other deductions in the criteria (−4)" in await course.say("/news", by="ada")
+    card = await course.say("/gradenext submission=S1")
+    assert ("proof 6 / 12" in card, "Adjustment" in card) == (True, False)
+    card = await course.say("adjust -1")
+    assert ("12 / 20" in card, "Adjustment: −1" in card) == (True, True)
+
+
 async def test_a_grade_shows_each_part_once_whatever_has_changed_it(course: Course) -> None:
     await course.say("/grade S1 proof:11,style:7 replaces=v1 Tasty.")
     sent_back = (await course.lms().grade("S1")).feedback.replace("Tasty", "Crisp")
@@ -210,7 +222,7 @@ async def test_a_grade_shows_each_part_once_whatever_has_changed_it(course: Cour
         await course.say("/release S1"),
         await course.say("/grades A1", by="ada"),
     ):
-        assert f"{marks} Adjustment within the criteria: +1 Feedback: Crisp." in shown
+        assert f"{marks} Given back in the criteria: +1 Feedback: Crisp." in shown
         assert shown.partition("[")[0].count("No base case") == 1
     await course.say("/deductions A1 comment=C1 points=-12", "yes")
     shown = await course.say("/release S2")

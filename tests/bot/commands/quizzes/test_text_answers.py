@@ -212,9 +212,9 @@ def test_only_a_stated_password_is_hidden(text):
 async def test_the_first_paragraph_of_a_quiz_is_no_question_in_a_new_session(ada, stored, classroom, place):
     await ada.say("/logout")
     await sign_in(ada, place)
-    for text in ("explain quorums", "What is a quorum?"):
-        await ada.say(text, chat=place)
-        await ada.press("Ask the tutor", place)
+    await ada.say("explain quorums", chat=place)
+    await ada.press("Ask the tutor", place)
+    await ada.say("What is a quorum?", chat=place)  # she has left the quiz with that press
     assert classroom.kinds["ask"] == 2
     await ada.say(FIRST, chat=place)
     await ada.press("Use it for the quiz", place)

@@ -286,6 +286,29 @@ async def test_a_fragment_does_not_reach_the_tutor_after_an_outage_or_the_end_of
     assert not course.classroom.kinds["ask"]
 
 
+@pytest.mark.parametrize(
+    ("leaving", "chat"),
+    [
+        ("ada: /cancel", "ada"),
+        ("ada: /cancel", "ada.2"),
+        (f"ada: /cancel | {NEW_SESSION}", "ada"),
+        ("clock: 1\nada: /grades", "ada"),
+        ("clock: 61", "ada"),
+        (f"ada.2: {SECOND} | [Ask the tutor]", "ada.2"),
+    ],
+)
+async def test_a_quiz_that_was_left_keeps_its_text_and_catches_no_question(course, leaving, chat):
+    await course.play(f"grace: /changeassignment A8 due 2026-11-08 | [Confirm]\nada: {FIRST}\n{leaving}")
+    asked = course.classroom.kinds["ask"]
+    await course.play(f"{chat}: What is a quorum? | what is a leader")
+    assert (course.classroom.kinds["ask"] - asked, await drafts(course)) == (2, [(0, FIRST)])
+    paragraph = " ".join([SECOND] * 4)
+    await course.play(f"{chat}: {paragraph} | [{USE}] | /quiz Quorum")
+    await course.play("ada.3: Why one leader?")
+    assert course.button("ada.3", USE)
+    assert await drafts(course) == [(0, FIRST), (0, paragraph)]
+
+
 async def test_without_an_open_question_the_tutor_answers_at_once(course):
     await course.play(f"ada: {FIRST} | [Save my answer]\n" * 2)
     await course.play("ada: What is a quorum?\nlinus: What is a quorum?")

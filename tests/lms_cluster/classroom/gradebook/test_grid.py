@@ -225,3 +225,49 @@ def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(
         work = course.submission("ann", "A1", f"Attempt {random.random()}")
         if random.random() < 0.6:
             course.grade(work, random.choice([5, 10, 15]))
+
+
+@pytest.mark.parametrize("way", ["grid", "grade", "import"])
+@pytest.mark.parametrize(
+    ("typed", "total", "scores"),
+    [
+        ([2], 20, [20]),
+        ([12], 2, [2]),
+        ([1, 6], 17, [11, 6]),
+        ([10, 6], 20, [12, 8]),
+        ([10, 6], 17, [10, 6]),
+        ([12, 8], 17, [12, 8]),
+    ],
+)
+def test_a_total_corrects_the_only_criterion_that_can_explain_it(course, way, typed, total, scores) -> None:
+    rubric = RUBRIC if typed[1:] else [{"criterion": "proof", "points": 20}]
+    course.submission("ann", assign(course, rubric=rubric))
+    given = [line | {"points": points} for line, points in zip(rubric, typed, strict=True)]
+    course.accepted("grace", grade={"submission_id": "S1", "points": sum(typed), "rubric": given})
+
+    def correct(points: int) -> list[lms.ScoreEdit]:
+        row = {"assignment_id": "A1", "student": "ann", "points": points, "version": grade(course).version}
+        if way == "grid":
+            return enter(course, edit(course, 100 * points))
+        if way == "grade":
+            course.accepted("grace", grade=row | {"keep_scores": True})
+        else:
+            course.accepted("grace", import_grades={"grades": [row], "keep_scores": True})
+        return []
+
+    undo = correct(total)
+    assert summary(grade(course))[:2] == (total, scores)
+    if undo:
+        redo = enter(course, *undo)
+        assert summary(grade(course))[:2] == (sum(typed), typed)
+        enter(course, *redo)
+        assert summary(grade(course))[:2] == (total, scores)
+    correct(sum(typed))
+    assert summary(grade(course))[:2] == (sum(typed), typed)
+
+
+def test_a_total_does_not_take_back_what_a_comment_deducts_from_one_of_several_criteria(course) -> None:
+    course.submission("ann", assign(course, rubric=RUBRIC))
+    mark(course, "S1", comment("Gap.", -300, "proof"))
+    enter(course, edit(course, 1800))
+    assert summary(grade(course)) == (18, [9, 8], "Gap. (proof −3)\nAdjustment (+1)")
