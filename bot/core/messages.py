@@ -151,6 +151,8 @@ class Incoming:
     fields have written it, as those of a search or a form do."""
     from_form: bool = False
     """The form of the message `pressed_on` has written the text. It has all values and files."""
+    is_addition: bool = False
+    """The text is from a field that adds to the open dialog's text, so it is no request, whatever it says."""
     form_zone: str = ""
     """The time zone that this form names at its dates."""
     form_present: Mapping[str, str] = field(default_factory=dict, hash=False)

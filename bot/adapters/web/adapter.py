@@ -17,6 +17,7 @@ from bot.adapters.local import is_notification
 from bot.adapters.web import drawing, forms, tasks
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
+from bot.adapters.web.field_times import WAIT_SECONDS
 from bot.adapters.web.idle_time import IdleTime
 from bot.adapters.web.kept_archives import encoded_members
 from bot.adapters.web.live_polls import LivePolls
@@ -235,7 +236,8 @@ class WebAdapter:
 
     def with_own_parts(self, press: Incoming, state: ChatState, requests: Container[str]) -> Incoming:
         """Hand in can be pressed while messages of the same tab are on their way, and then includes them.
-        `requests` are the ids of the tab's latest messages."""
+        The press has waited behind them, which must not make it late. `requests` are the ids of the tab's
+        latest messages."""
         draft = state.dialog
         if not (draft and draft.origin and press.press.startswith(f"confirm:{tag(draft)}:")):
             return press
@@ -244,7 +246,17 @@ class WebAdapter:
         )
         own = {each for each in later if (sent := self._find(press.chat, each)) and sent.request in requests}
         command = self.registry.commands[draft.command]
+        if own and press.typed_at:
+            last_part = max(draft.timing.sent.get(each, press.sent_at) for each in own)
+            press = replace(press, sent_at=max(last_part, press.typed_at, press.sent_at - WAIT_SECONDS))
         return replace(press, press=draft_versions.including(press.press, command, draft, own))
+
+    def added_to(self, chat: str, state: ChatState, request_id: str) -> str:
+        """The tag of the open dialog, if that has text or files from this request."""
+        if state.dialog is None:
+            return ""
+        parts = (self._find(chat, each) for each in own_messages(source_messages(state.dialog)))
+        return tag(state.dialog) if any(each and each.request == request_id for each in parts) else ""
 
     def receive(
         self, incoming: Incoming, *, hides_replies: bool = False, page_task: str = ""

@@ -257,6 +257,8 @@ class ChatRoutes:
             return json_response({}, 202)
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
+        if body.get("adds"):
+            fields["addedTo"] = self._adapter.added_to(chat, state, request_id)
         if self._adapter.engine.held_lines.has(line, state.token):
             fields["held"] = True
         return await self._handled(request, **fields)
@@ -321,6 +323,7 @@ class ChatRoutes:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
             incoming = replace(incoming, text=text, files=files, reply_to=reply_to, view=_view_in(body))
+            incoming = replace(incoming, is_addition=field_of(body, "adds", False))
             left = field_of(field_of(body, "view", dict[str, object]()), "left", "")
             incoming = adapter.recipients.addressed(incoming, state, left)
             delay = adapter.arrivals.take_delay(file.handle for file in files)

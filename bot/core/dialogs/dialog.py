@@ -435,6 +435,17 @@ def text_arg(command: Command) -> Arg | None:
     return next((arg for arg in command.args if arg.rest and not arg.required), None)
 
 
+def growing_text(command: Command, dialog: Dialog) -> Arg | None:
+    """The text to which a further line is added now, if there is one."""
+    asked = command.arg(dialog.asking)
+    if dialog.doubtful or (asked and not asked.files):
+        return None
+    if asked or command.collects:
+        text = text_arg(command)
+        return text if text and not text.people else None
+    return next((arg for arg in command.args if arg.grows_on_card), None)
+
+
 def has_text(command: Command, dialog: Dialog) -> bool:
     arg = text_arg(command)
     return arg is not None and arg.name in dialog.words

@@ -309,6 +309,11 @@ class PlainMessages:
             return
         command = self._registry.commands[dialog.command]
         asked = command.arg(dialog.asking)
+        is_addition = self._incoming.is_addition and line and not self._incoming.files
+        if is_addition and (text := steps.growing_text(command, dialog)):
+            longer = dialog if command.collects else steps.without_prepared(dialog)
+            await self.answers.add_paragraph(longer, text, line)
+            return
         if self._incoming.files and command.collects and self._incoming.ends_with_question_mark:
             self.guesses.offer_help(await self.read(line))
         is_press = is_button_word(line) or (asked is None and confirms(line, command))

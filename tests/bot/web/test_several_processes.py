@@ -20,6 +20,7 @@ from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
+from bot.core.context import MADE_AT
 from bot.state import attempts
 from bot.state.standby import keeper
 from lms_cluster.api.limits import Deadline
@@ -512,6 +513,23 @@ async def test_a_press_includes_what_its_own_tab_has_sent_before_it(room: Room, 
     await writer.post(id=request, text=TWO)
     await writer.post(**old, view={"before": [request]})
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_a_press_behind_a_note_counts_from_the_tap(room: Room, writer: Page, monkeypatch) -> None:
+    made_at, submit = [], LmsClient.submit
+
+    async def noted(*args, **options):
+        made_at.append(MADE_AT.get())
+        return await submit(*args, **options)
+
+    monkeypatch.setattr(LmsClient, "submit", noted)
+    old, request = press_of(writer, "Hand in"), "the-note-of-the-sheet"
+    await writer.post(id=request, text="cancel", adds=True)
+    noted_at = room.served.adapter.clock()
+    room.ahead_seconds += 5
+    await writer.post(**old, view={"before": [request]}, waitedMs=600_000)
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\ncancel", [b"By induction."])]
+    assert noted_at - 60 < made_at[-1] < noted_at + 5
 
 
 async def test_an_old_try_again_drops_no_later_part(

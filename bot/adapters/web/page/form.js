@@ -4,6 +4,7 @@ import { chat } from "./chat.js";
 import { discardFilled, filled, formsIn, keepFilled } from "./filled.js";
 import { isTouch } from "./focus.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
+import { chooseTyped } from "./form_picker.js";
 import { filledCells, RowsField, unfinishedRows } from "./form_rows.js";
 import { icon } from "./icons.js";
 import { editedForms, outbox } from "./outbox.js";
@@ -150,10 +151,14 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     (target.closest(".grid-row, .field") ?? target).scrollIntoView({ block: "nearest" });
   }, [problems]);
 
-  /** @param {SubmitEvent} event */
-  function submit(event) {
-    event.preventDefault();
+  // A press goes on when the name that it has chosen is drawn, and so is a part of the values.
+  const [press, setPress] = useState(/** @type {Pick<SubmitEvent, "submitter"> | null} */ (null));
+  useLayoutEffect(() => void (press && submit(press)), [press]);
+
+  /** @param {Pick<SubmitEvent, "submitter">} event */
+  function submit({ submitter }) {
     if (isSending || !form.current) return;
+    if (chooseTyped(form.current)) return setPress({ submitter });
     const values = changedValues(block, entered);
     const unfinished = { ...unfinishedDates(form.current), ...unfinishedRows(form.current) };
     const isSame = Object.keys(values).every((name) =>
@@ -165,10 +170,16 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     }
     if (block.isChange && isSame && files.length === 0)
       return setProblems({ "": _("You have changed nothing.") });
-    event.submitter?.focus(); // the fields are about to be disabled
+    submitter?.focus(); // the fields are about to be disabled
     keepFilled([{ ...entered, isOpen: true, isSent: true }]); // a refusal can end the dialog
     controls.send(`/${command}`, files, { ...Object.fromEntries(block.kept), ...values });
     sent = { id: controls.id, actions: outbox.state.actions };
+  }
+
+  /** @param {SubmitEvent} event */
+  function onSubmit(event) {
+    event.preventDefault();
+    submit(event);
   }
 
   /** @param {Upload[]} wanted */
@@ -203,7 +214,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   }
 
   return html`
-    <form ref=${form} class="form ${stage} ${block.opens ? "opens" : ""}" aria-labelledby=${id} novalidate onSubmit=${submit}>
+    <form ref=${form} class="form ${stage} ${block.opens ? "opens" : ""}" aria-labelledby=${id} novalidate onSubmit=${onSubmit}>
       <h3 id=${id}>${block.title}</h3>
       ${error && html`<p key=${error} class="form-error" tabindex="-1">${error}</p>`}
       ${block.note && html`<p class="quiet-text">${block.note}</p>`}

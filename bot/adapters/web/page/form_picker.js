@@ -66,6 +66,29 @@ function matching({ column, free }, typed) {
   return [{ value: values.join(" "), label }, ...fitting];
 }
 
+/**
+ * The choice that the typed words name beyond doubt: the one with exactly that name, or else the only match.
+ * @param {CellProps} props
+ * @param {string} typed
+ */
+function meant(props, typed) {
+  const found = typed.trim() ? matching(props, typed) : [];
+  const exact = found.filter(({ value, label }) =>
+    [label, props.column.people && value].some((name) => name && folded(name) === folded(typed.trim())),
+  );
+  const [only, other] = exact.length > 0 ? exact : found;
+  return other ? undefined : only;
+}
+
+/**
+ * Has one picker choose the name that is typed into it. Returns false if there is no such picker.
+ * @param {HTMLFormElement} form
+ */
+export function chooseTyped(form) {
+  const pickers = [...form.querySelectorAll("[role=combobox]")];
+  return pickers.some((each) => !each.dispatchEvent(new Event("choose", { cancelable: true })));
+}
+
 /** @param {CellProps} props */
 export function Picker(props) {
   const { column, input, value, onChange, choices } = props;
@@ -117,6 +140,14 @@ export function Picker(props) {
     setState({ typed: target.value, isOpen: true, at: offersAll ? 1 : 0 });
   }
 
+  /** @param {Event} event */
+  function onChoose(event) {
+    const choice = meant(props, typed);
+    if (!choice) return;
+    event.preventDefault();
+    choose(choice.value);
+  }
+
   function showAll() {
     setShowsAll(true);
     document.getElementById(input.id)?.focus();
@@ -143,7 +174,7 @@ export function Picker(props) {
       <input key="input" ...${input} class="input" type="text" dir="auto" autocomplete="off" value=${typed} placeholder=${_("Type or choose…")}
         role="combobox" aria-autocomplete="list" aria-expanded=${found.length > 0} aria-controls=${active && list}
         aria-activedescendant=${active} onKeyDown=${onKeyDown} onClick=${() => show(!isOpen)} onBlur=${() => show(false)}
-        onInput=${onInput} />
+        onInput=${onInput} onchoose=${onChoose} />
       ${
         found.length > 0 &&
         html`<ul id=${list} class="picker-list" role="listbox" tabindex="-1" aria-label=${column.label}

@@ -1,13 +1,13 @@
 // One message: from the history, from the outbox, or the reply that is being written.
 
 import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
-import { plainText, subjectOf } from "./chat.js";
+import { chat, plainText, subjectOf } from "./chat.js";
 import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
 import { icon } from "./icons.js";
 import { choose, openPlace, setTask } from "./navigation.js";
-import { hasUnsent, outbox, sendCommand, sendLine, takeBack } from "./outbox.js";
+import { addDraftToCard, hasUnsent, outbox, sendCommand, sendLine, takeBack, taskField } from "./outbox.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
@@ -83,15 +83,22 @@ function replyTo({ id, spans }) {
 }
 
 /**
- * Asks before a button saves work or a grade without what is still in the message box.
+ * A main button first sends what was written for its message. Before it saves, it asks about other unsent text.
+ * Returns whether the press can follow. The outbox drops it if the bot adds nothing of what was sent.
+ * @param {Message} message
  * @param {string} data
+ * @param {boolean} hasField
  */
-function waitsForUnsent(data) {
+function takeWritten({ id, buttons }, data, hasField) {
   const maySave = /^(confirm|done):/.test(data);
-  if (!maySave || !hasUnsent()) return false;
-  if (confirm(_("You have text or files that are not sent yet. Continue without them?"))) return false;
+  const isMain = maySave || buttons.flat().some((each) => each.data === data && each.weight === "primary");
+  if (isMain && hasField && taskField.sendWritten?.() === false) return false;
+  if (!maySave) return true;
+  if (!hasField && id === chat.state.prompt?.message && !addDraftToCard()) return false;
+  if (!hasUnsent() || confirm(_("You have text or files that are not sent yet. Continue without them?")))
+    return true;
   draft.set({ problem: _("Send your message first, then press the button again.") });
-  return true;
+  return false;
 }
 
 /**
@@ -116,7 +123,7 @@ export function SentMessage({ message, pressed, onOpen, task, field }) {
     const marks = { received: _("Received, not saved yet"), saved: _("Saved") };
     /** @param {string} data */
     function pressHere(data) {
-      if (waitsForUnsent(data)) return;
+      if (!takeWritten(message, data, Boolean(field))) return;
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
       if (!leavesPage(data)) choose(data, id);
     }

@@ -8,7 +8,7 @@ import { advance, Kind } from "./queue.js";
 import { askingTask } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { uploads } from "./uploads.js";
-import { beginView, endView, hasLeftRecipient, noteRequest } from "./view.js";
+import { beginView, currentRecipient, endView, hasLeftRecipient, noteRequest } from "./view.js";
 
 /** @import { Content } from "./draft.js" */
 
@@ -29,6 +29,8 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {number} [pressedOn]
  * @property {string} [task] the id of the task that shows its replies; empty for the conversation
  * @property {import("./draft.js").Addressee} [to] the question of a task that it answers
+ * @property {boolean} [adds] it is for the text or the files of the open dialog, whatever it says
+ * @property {number} [card] with `adds`: the message that showed the dialog
  * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
  * @property {string} [provider] the query with which the OpenID provider has sent the browser back
@@ -51,8 +53,12 @@ uploads.subscribe(advance);
 /** `navigation` knows where a request begins, and sets this function. It imports this module. */
 export const origin = { taskFor: (/** @type {Item} */ _item) => "" };
 
-/** While a task on the screen asks for files, it gets those that the message box sends without a text. */
-export const taskField = { takeFiles: /** @type {((files: Content["files"]) => void) | null} */ (null) };
+export const taskField = {
+  /** While a task on the screen asks for files, it gets those that the message box sends without a text. */
+  takeFiles: /** @type {((files: Content["files"]) => void) | null} */ (null),
+  /** Sends what is written in the field, before the main button's press. Returns false if it cannot. */
+  sendWritten: /** @type {(() => boolean) | null} */ (null),
+};
 
 /** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
 export const editedCards = new Set();
@@ -79,6 +85,23 @@ export function mayHoldCredentials(text) {
 
 /** Sends the draft, if it is within the limits. */
 export function sendDraft() {
+  postDraft(false);
+}
+
+/**
+ * Sends the draft before a press of the open card's main button, if it was written for that card.
+ * Returns false if it cannot be sent.
+ */
+export function addDraftToCard() {
+  const { text, replyTo, view } = draft.state;
+  const isForCard = chat.state.prompt?.adds && view?.to && view.to.key === currentRecipient()?.key;
+  if (!isForCard || replyTo || text.trim().startsWith("/")) return true;
+  postDraft(true);
+  return isEmpty(draft.state);
+}
+
+/** @param {boolean} adds */
+function postDraft(adds) {
   const { text, files, replyTo } = draft.state;
   const limit = chat.state.limits.textCharacters;
   const count = [...text].length;
@@ -103,7 +126,8 @@ export function sendDraft() {
   const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());
   const sentMs = timeOfSending(draft.state);
-  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden, sentMs, task: "" })) draft.set(EMPTY);
+  if (add({ text, files, replyTo, seen, view, adds, hidden, signsIn: hidden, sentMs, task: "" }))
+    draft.set(EMPTY);
 }
 
 /** @param {string} text which is sent to the chat as if it was typed */
@@ -124,8 +148,9 @@ function timeOfSending({ text, files }) {
  * @param {Content} content
  * @param {import("./draft.js").Addressee} to
  * @param {string} task
+ * @param {boolean} adds
  */
-export function sendAnswer(content, to, task) {
+export function sendAnswer(content, to, task, adds) {
   const { text, files } = content;
   if (!chat.state.prompt && to.press) pressInTask(to.press, task); // the dialog has expired
   const view = { ...endView(content.view ?? beginView()), left: "" };
@@ -135,6 +160,7 @@ export function sendAnswer(content, to, task) {
     view,
     to,
     task,
+    adds,
     hidden: mayHoldCredentials(text),
     sentMs: timeOfSending(content),
   });
@@ -240,6 +266,17 @@ function dropPressesAfter(item) {
 }
 
 /**
+ * An addition can give its card new buttons. The press keeps the rest of its data, such as the effects.
+ * @param {Item} item
+ * @param {string} tag of the dialog
+ */
+function movePress(item, tag) {
+  const next = outbox.state.items[outbox.state.items.indexOf(item) + 1];
+  if (next?.press && next.pressedOn === item.card)
+    next.press = next.press.replace(/^(confirm|done):[^:]*/, `$1:${tag}`);
+}
+
+/**
  * Moves an item that the server does not have back into the draft.
  * @param {Item} item
  */
@@ -273,6 +310,7 @@ function add(fields) {
     if (!confirm(_("Signing out deletes the text and files that you have not sent. Sign out anyway?")))
       return false;
   }
+  if (item.adds) item.card = chat.state.prompt?.message;
   item.task ??= origin.taskFor(item);
   noteRequest(id);
   draft.set({ problem: "" });
@@ -343,10 +381,11 @@ function wait(item, error) {
 
 /**
  * @param {Item} item
- * @param {{held?: boolean}} response
+ * @param {{held?: boolean, addedTo?: string}} response
  */
-async function settle(item, { held }) {
-  if (held) dropPressesAfter(item);
+async function settle(item, { held, addedTo }) {
+  if (held || addedTo === "") dropPressesAfter(item);
+  else if (addedTo) movePress(item, addedTo);
   if (item.signsIn) await refresh(); // the next item needs the new owner
   outbox.remove(item);
 }
@@ -381,6 +420,6 @@ function bodyOf(item) {
   const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }
-    : { text, files: ids, replyTo: replyTo?.id, seen, view, secret };
+    : { text, files: ids, replyTo: replyTo?.id, seen, view, secret, adds: item.adds || undefined };
   return { id, task, ...content, waitedMs, wasOffline, blocks: true };
 }

@@ -210,6 +210,7 @@ function Attempt({ block, controls }) {
     controls.id,
   );
   useStore(saves);
+  const [isWanted, setWanted] = useState(false);
   const isHandingIn = useStore(actions).items.some(
     ({ name, data, failure }) => name === "hand_in_quiz" && data.message === controls.id && !failure,
   );
@@ -225,7 +226,7 @@ function Attempt({ block, controls }) {
     entries,
     passed === 1 && !ended && !isLoading && !isTimeUp ? deadlines[0] : 0,
   );
-  const isLocked = Boolean(ended || lateQuestion) || isLoading || isHandingIn || isTimeUp;
+  const isLocked = Boolean(ended || lateQuestion) || isLoading || isWanted || isHandingIn || isTimeUp;
   const intro = block.questions.some(({ isFinal }) => isFinal)
     ? _("Check each answer to see the right one. After that you cannot change it.")
     : _(
@@ -258,7 +259,7 @@ function Attempt({ block, controls }) {
             ? !isClosed &&
               html`<div class="buttons"><${ReplyButton} button=${block.again} controls=${controls} /></div>`
             : !isTimeUp &&
-              html`<${HandIn} block=${block} entries=${entries} controls=${controls} isUnderWay=${isHandingIn} />`
+              html`<${HandIn} block=${block} entries=${entries} controls=${controls} isUnderWay=${isHandingIn} isWanted=${isWanted} onWanted=${setWanted} />`
         }
       </div>
     </div>`;
@@ -376,10 +377,11 @@ function Mark({ entry: { save, answer }, reason }) {
 }
 
 /**
- * Asks first. The action names the revision of each answer, so the nodes hand in exactly those.
- * @param {{block: Quiz, entries: Entry[], controls: Controls, isUnderWay: boolean}} props
+ * Asks first. The action names the revision of each answer, so the nodes hand in exactly those. So a press
+ * waits, as `isWanted`, until the last answers are saved, and ends if one is not.
+ * @param {{block: Quiz, entries: Entry[], controls: Controls, isUnderWay: boolean, isWanted: boolean, onWanted: (isWanted: boolean) => void}} props
  */
-function HandIn({ block, entries, controls, isUnderWay }) {
+function HandIn({ block, entries, controls, isUnderWay, isWanted, onWanted }) {
   const [isAsking, setAsking] = useState(false);
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const hasAsked = useRef(false);
@@ -390,6 +392,21 @@ function HandIn({ block, entries, controls, isUnderWay }) {
   }, [isAsking]);
   const unanswered = entries.filter(({ words }) => !words.trim());
   const answered = entries.length - unanswered.length;
+  const unsaved = entries.filter(({ save }) => save && save.status !== "held" && (save.reason || outage()));
+  const isSaving = entries.some(({ save }) => save);
+  const isOff = unsaved.length > 0 || isWanted || isUnderWay || answered === 0;
+  useLayoutEffect(() => {
+    if (!isWanted || (isSaving && unsaved.length === 0)) return;
+    onWanted(false);
+    if (isSaving) return;
+    const revisions = entries.map(({ answer }) => answer.revision);
+    void act(
+      "hand_in_quiz",
+      { shown: shownOf(block), revisions, message: controls.id },
+      { label: _("Hand in") },
+    );
+  }, [isWanted, isSaving, unsaved.length]);
+  useEffect(() => () => onWanted(false), []);
   function ask() {
     for (const { save } of entries) sendNow(save, "delayed");
     hasAsked.current = true;
@@ -402,17 +419,14 @@ function HandIn({ block, entries, controls, isUnderWay }) {
         <span key=${answered}>${_("{number} of {count} answered", { number: answered, count: entries.length })}</span>
       </div>`;
   }
-  const unsaved = entries.filter(({ save }) => save && (save.reason || outage() || save.status === "held"));
-  const isSaving = entries.some(({ save }) => save);
-  const isOff = isSaving || isUnderWay || answered === 0;
   function handIn() {
     if (isOff) return;
-    const revisions = entries.map(({ answer }) => answer.revision);
-    void act(
-      "hand_in_quiz",
-      { shown: shownOf(block), revisions, message: controls.id },
-      { label: _("Hand in") },
-    );
+    for (const { save } of entries) sendNow(save, "delayed", "held");
+    onWanted(true);
+  }
+  function keepWorking() {
+    onWanted(false);
+    setAsking(false);
   }
   /** @type {(label: string, named: Entry[]) => unknown} */
   const numbers = (label, named) =>
@@ -424,7 +438,7 @@ function HandIn({ block, entries, controls, isUnderWay }) {
   let sentence = _("After that you cannot change your answers.");
   if (unsaved.length > 0) sentence = _("You can hand in when all answers are saved.");
   else if (isUnderWay) sentence = _("Handing in…");
-  else if (isSaving) sentence = _("Waiting until your answers are saved…");
+  else if (isWanted) sentence = _("Waiting until your answers are saved…");
   else if (answered === 0) sentence = _("Answer at least one question before you hand in.");
   return html`
     <div ref=${element} class="quiz-ask" role="group" tabindex="-1" aria-label=${_("Hand in the quiz?")}>
@@ -438,7 +452,7 @@ function HandIn({ block, entries, controls, isUnderWay }) {
       <p role="status">${sentence}</p>
       <div class="buttons">
         <button type="button" class="button primary" aria-disabled=${isOff} onClick=${handIn}>${_("Hand in now")}</button>
-        <button type="button" class="button" onClick=${() => setAsking(false)}>${_("Keep working")}</button>
+        <button type="button" class="button" onClick=${keepWorking}>${_("Keep working")}</button>
       </div>
     </div>`;
 }

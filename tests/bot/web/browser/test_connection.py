@@ -253,10 +253,6 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
     await ada.say(f"/submit {assignment} The first part.", "attempt 1?")
     held = await ada.hold("api/uploads?*")
     await ada.attach("second.txt", b"The second part.")
-    await ada.button("Hand in").click()  # Playwright dismisses the question
-    await expect(problem).to_contain_text("Send your message first")
-
-    await ada.send("")
     await ada.button("Hand in").click()
     await (await held.get()).fulfill(status=413, json={"error": "Too large."})
     await expect(problem).to_contain_text("Not sent: second.txt")
@@ -265,6 +261,9 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
 
     await announce(await site.other("grace"), "No lecture today.")
     await ada.shows("No lecture today.")
+    await ada.box.fill("/grades")  # this is not for the work
+    await ada.button("Hand in").click()  # Playwright dismisses the question
+    await expect(problem).to_contain_text("Send your message first")
     ada.page.once("dialog", lambda question: question.accept())
     await ada.press("Hand in", "Receipt")
     await expect(ada.replies().last).to_contain_text("Receipt")

@@ -48,12 +48,11 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     await (await dialog.value).set_files({"name": "proof.txt", "mimeType": "text/plain", "buffer": b"QED"})
     await ada.shows("Hand in Essay")
 
-    # The field outlasts its dialog, and the work is not handed in without its text.
+    # The field outlasts its dialog.
     await field.fill("My essay.")
     await expire_dialog(site, ada)
     await announce(grace, "No lecture today.")
     await expect(ada.notice).to_contain_text("No lecture today.")
-    await ada.button("Hand in").tap()  # Playwright dismisses the question
     await ada.press("Add", "My essay.")
     await expect(ada.replies()).to_have_count(1)
     await ada.check_screen("task-sheet-phone")

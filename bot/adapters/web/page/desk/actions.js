@@ -213,7 +213,7 @@ export function sendField(name) {
     take("set_feedback", { piece, words, replaces: entry.replaces ?? [""] }, { typed: entry });
     return true;
   }
-  const part = name.startsWith("part/") ? name.slice("part/".length) : "";
+  let part = name.startsWith("part/") ? name.slice("part/".length) : "";
   const isTotal = part !== "" || (name === "total" && words !== "");
   const points = readPoints(words, isTotal ? 1 : NaN);
   if (Number.isNaN(points) || (isTotal && !/^[\d.,]/.test(words))) {
@@ -223,8 +223,23 @@ export function sendField(name) {
     sitting.set({ problem });
     return false;
   }
-  take("adjust_points", { piece, points, isTotal, part }, { typed: entry });
+  if (isTotal) part ||= onlyCriterion(points);
+  take("adjust_points", { piece, points, isTotal, part, isBesideParts: !isTotal }, { typed: entry });
   return true;
+}
+
+/**
+ * A total corrects the typed points of a rubric's only criterion, if nothing else counts. Returns its name.
+ * @param {number} total
+ */
+function onlyCriterion(total) {
+  const work = expectedWork();
+  if (work?.parts.length !== 1 || !work.inParts || work.inParts !== work.adjustment) return "";
+  const [{ name, maximum }] = work.parts;
+  const hasOthers = work.comments.some(
+    ({ isChosen, points, criterion }) => isChosen && points && criterion !== name,
+  );
+  return hasOthers || maximum !== work.maximum || total > maximum ? "" : name;
 }
 
 /** @type {(part: {name: string}) => FieldName} */
@@ -236,7 +251,9 @@ const pointFields = () => [...(expectedWork()?.parts ?? []).map(fieldOfPart), "a
 /** Only the nodes calculate points, so they are unknown until the nodes have every change. */
 export function arePointsKnown() {
   const isChanging = stepsFor(shownDesk()).some(({ name, note }) => !note.leaves && name !== "set_feedback");
-  return !isChanging && !pointFields().some((name) => typedAt(keyOf(name)));
+  return (
+    !isChanging && !typedAt(editing.state.key)?.points && !pointFields().some((name) => typedAt(keyOf(name)))
+  );
 }
 
 export function sendFields() {
@@ -254,9 +271,18 @@ function marksOf({ maximum, adjustment, ownFeedback, comments, members }) {
   return { maximum, adjustment, feedback: ownFeedback, comments: chosen, members };
 }
 
-/** Saves the piece as the card shows it now, and answers its regrade request. */
+/** Adds the comment in the open editor. Returns false if the editor shows an error, or the grader gets a question. */
+function sendEditor() {
+  const { key, comment } = editing.state;
+  const entry = typedAt(key);
+  if (!(entry?.words.trim() || entry?.points)) return true;
+  /** @type {HTMLFormElement | null} */ (document.querySelector(".desk-editor"))?.requestSubmit();
+  return !editing.state.key && !(comment && !comment.onlyHere && typedAt(key));
+}
+
+/** Saves the piece as the card and the editor show it now, and answers its regrade request. */
 export function save() {
-  if (!isReady() || !sendFields()) return;
+  if (!isReady() || !sendFields() || !sendEditor()) return;
   if (isSaving())
     return sitting.set({
       problem: _("Not saved yet, because the grade before it was still on its way. Save again."),

@@ -46,7 +46,10 @@ const isUndecided = ({ work }, { name }) => Boolean(work?.undecidedParts?.includ
 export function Card({ desk, work, comments, onShow }) {
   const disputed = work.regrade?.messages.map(({ markId }) => markId) ?? [];
   const hasPartFields =
-    work.parts.length > 1 && !work.isExcused && !desk.part && !work.undecidedParts?.length;
+    (work.parts.length > 1 || work.inParts !== 0) &&
+    !work.isExcused &&
+    !desk.part &&
+    !work.undecidedParts?.length;
   const unfinished = unfinishedComments().filter(({ key }) => key !== editing.state.key);
   return html`
     ${work.regrade && html`<${Request} key=${work.submission} regrade=${work.regrade} />`}
@@ -84,7 +87,7 @@ export function Card({ desk, work, comments, onShow }) {
     ${hasPartFields && html`<${PartFields} work=${work} />`}
     ${work.passPercent > 0 && html`<${PassOrFail} work=${work} />`}
     <div class="desk-row">
-      <${Field} name="adjustment" label=${_("Adjustment")} shortcut="Alt+A" stored=${shownChange(work.adjustment)} />
+      <${Adjustment} key=${keyOf("adjustment")} work=${work} hasParts=${work.parts.length > 1 && !desk.part} />
       <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} />
     </div>
     <${Field} name="feedback" label=${_("Feedback")} shortcut="Alt+F" stored=${work.ownFeedback} />
@@ -125,6 +128,24 @@ function GroupTitle({ desk, title, part }) {
     }
     ${part && html`<small>${isUndecided(desk, part) ? _("not graded") : shownScore(part)}</small>`}
   </h3>`;
+}
+
+/**
+ * What the grader adds to the criteria and comments. Without these, typed points have nothing to adjust.
+ * @param {{work: DeskWork, hasParts: boolean}} props
+ */
+function Adjustment({ work, hasParts }) {
+  const isOwn = useRef(false);
+  isOwn.current ||= Boolean(typedAt(keyOf("adjustment")));
+  const adjustment = work.adjustment - work.inParts;
+  const hasSum =
+    hasParts ||
+    work.earned - adjustment !== work.maximum ||
+    work.comments.some(({ isChosen, points }) => isChosen && points);
+  const isNeeded = !adjustment || hasSum || isOwn.current;
+  return html`<div hidden=${!isNeeded}>
+    <${Field} name="adjustment" label=${_("Adjustment")} shortcut="Alt+A" stored=${shownChange(adjustment)} />
+  </div>`;
 }
 
 /** @param {{work: DeskWork}} props */

@@ -21,7 +21,13 @@ function shown({ words, points = 0, criterion = "" }) {
 function withPartPoints(work, name, earned) {
   const change = earned - (work.parts.find((part) => part.name === name)?.earned ?? earned);
   const parts = work.parts.map((part) => (part.name === name ? { ...part, earned } : part));
-  return { ...work, parts, earned: work.earned + change, adjustment: work.adjustment + change };
+  return {
+    ...work,
+    parts,
+    earned: work.earned + change,
+    adjustment: work.adjustment + change,
+    inParts: work.inParts + change,
+  };
 }
 
 /**
@@ -47,7 +53,10 @@ export function workAfter(work, { name, data }) {
     }
     case "adjust_points":
       if (data.part) return withPartPoints(work, data.part, data.points);
-      return { ...work, adjustment: data.points + (data.isTotal ? work.adjustment - work.earned : 0) };
+      return {
+        ...work,
+        adjustment: data.points + (data.isTotal ? work.adjustment - work.earned : work.inParts),
+      };
     case "set_feedback":
       return { ...work, ownFeedback: data.words };
   }

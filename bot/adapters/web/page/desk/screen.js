@@ -144,7 +144,10 @@ export function Screen() {
     /** @param {string} name */
     function focusField(name) {
       setFolded(false);
-      queueMicrotask(() => focus(`#desk-${name}`));
+      // Where there is nothing to adjust, the grader types the points.
+      queueMicrotask(() =>
+        focus(document.querySelector(`[hidden] #desk-${name}`) ? "#desk-total" : `#desk-${name}`),
+      );
     }
     /** @param {KeyboardEvent} event */
     function listener(event) {

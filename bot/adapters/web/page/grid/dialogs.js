@@ -1,13 +1,14 @@
 // What opens over the grid: a question before a change, a cell's history, a menu, and the keys.
 
-import { query } from "../actions.js";
+import { actions, query } from "../actions.js";
 import { choose } from "../navigation.js";
 import { Spans } from "../spans.js";
+import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { clockText, dayName } from "../times.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { book } from "./book.js";
-import { editing } from "./edits.js";
+import { editing, unsaved } from "./edits.js";
 import { keyList, position } from "./keys.js";
 import { described, NO_GRADE, shownValue } from "./values.js";
 
@@ -115,19 +116,29 @@ export function History({ onClose }) {
 
 /** @param {{menu: "release" | "export", title: string, onClose: () => void}} props */
 export function Menu({ menu, title, onClose }) {
+  useStore(actions);
+  // The choices count the score that was typed last.
+  const content =
+    unsaved().size > 0
+      ? html`<p role="status">${_("Saving…")}</p>`
+      : html`<${Choices} menu=${menu} onClose=${onClose} />`;
+  return html`<${Dialog} title=${title} onClose=${onClose}>${content}<//>`;
+}
+
+/** @param {{menu: "release" | "export", onClose: () => void}} props */
+function Choices({ menu, onClose }) {
   /** @param {string} data */
   function press(data) {
     onClose();
     choose(data);
   }
-  const content = useRead(
+  return useRead(
     () => query("gradebook_menu", { menu, section: book.state.filter.conditions.section }),
     ({ notes, buttons }) => html`
       ${notes.map((note) => html`<p>${note}</p>`)}
       <div class="buttons">${buttons.map(({ label, data }) => html`<button type="button" class="button" onClick=${() => press(data)}>${label}</button>`)}</div>
       ${menu === "release" && buttons.length === 1 && html`<${OnlyChoice} take=${() => press(buttons[0].data)} />`}`,
   );
-  return html`<${Dialog} title=${title} onClose=${onClose}>${content}<//>`;
 }
 
 /** @param {{onClose: () => void}} props */

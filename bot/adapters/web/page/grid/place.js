@@ -55,7 +55,10 @@ export function Place({ address, isShown }) {
   const onClose = () => setDialog(null);
   /** @type {(name: "release" | "export", title: string) => unknown} */
   const menu = (name, title) =>
-    button(title, () => setDialog(html`<${Menu} menu=${name} title=${title} onClose=${onClose} />`));
+    button(
+      title,
+      () => commit() && setDialog(html`<${Menu} menu=${name} title=${title} onClose=${onClose} />`),
+    );
   const showHistory = () => setDialog(html`<${History} onClose=${onClose} />`);
   const isFiltered = Object.keys(shownFilter.conditions).length > 0;
   return html`
@@ -71,7 +74,7 @@ export function Place({ address, isShown }) {
           )}
           ${view?.mayRelease && menu("release", _("Release draft grades"))}
           ${menu("export", _("Totals and export"))}
-          ${!view?.pastTerm && button(_("Import"), () => choose("importgrades"))}
+          ${!view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades"))}
           ${button(_("Keys"), () => setDialog(html`<${Keys} onClose=${onClose} />`))}
         </div>
       </div>

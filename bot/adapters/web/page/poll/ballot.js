@@ -5,7 +5,7 @@ import { serverNow } from "../chat.js";
 import { icon } from "../icons.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useEffect, useState } from "../ui.js";
+import { html, useEffect, useRef, useState } from "../ui.js";
 import { current, showPoll } from "./current.js";
 import { Answers, noteOn, Question } from "./result.js";
 
@@ -16,6 +16,7 @@ export function Ballot({ poll }) {
   const [isOver, setOver] = useState(false);
   const [sending, setSending] = useState(0);
   const [problem, setProblem] = useState("");
+  const card = useRef(/** @type {HTMLElement | null} */ (null));
   const needsCode = poll.hasCode && own?.needsCode;
   useEffect(() => {
     setOver(false);
@@ -23,9 +24,18 @@ export function Ballot({ poll }) {
     return () => clearTimeout(timer);
   }, [poll.shownUntil]);
 
-  /** @param {{choice?: number, words?: string, code?: string}} vote */
+  /**
+   * Each button sends all that is typed on the card.
+   * @param {{choice?: number}} [vote]
+   */
   async function send(vote) {
-    const data = { poll: poll.id, code, ...vote };
+    const typed = [...(card.current?.querySelectorAll("input") ?? [])].filter(({ value }) => value.trim());
+    const data = {
+      poll: poll.id,
+      code,
+      ...Object.fromEntries(typed.map(({ name, value }) => [name, value])),
+      ...vote,
+    };
     setSending((count) => count + 1);
     const { result, refusal } = await act("vote", data);
     setSending((count) => count - 1);
@@ -43,7 +53,7 @@ export function Ballot({ poll }) {
   const done = [own?.answer && _("Your vote is counted."), own?.present && _("You are marked present.")];
   const status = sending > 0 ? _("Sending…") : done.filter(Boolean).join(" ");
   return html`
-    <aside class="poll-card ballot" aria-label=${_("Poll")}>
+    <aside class="poll-card ballot" ref=${card} aria-label=${_("Poll")}>
       <div class="ballot-head">
         <span role="alert" key=${poll.isOpen}>${poll.isOpen ? _("Poll") : _("Result of the poll")}</span>
         <button type="button" class="icon-button" aria-label=${_("Hide the poll")} onClick=${() => setFolded(true)}>${icon("close")}</button>
@@ -53,29 +63,29 @@ export function Ballot({ poll }) {
       ${
         poll.isOpen &&
         poll.choices.length === 0 &&
-        html`<${Entry} label=${_("Your answer") + (poll.unit && ` (${poll.unit})`)} value=${own?.answer?.number || own?.answer?.text}
-          onSend=${(/** @type {string} */ words) => send({ words })} />`
+        html`<${Entry} name="words" label=${_("Your answer") + (poll.unit && ` (${poll.unit})`)} value=${own?.answer?.number || own?.answer?.text}
+          onSend=${send} />`
       }
       <p class="poll-note" role="status"><span key=${status}>${status || noteOn(poll)}</span></p>
       ${
         needsCode &&
-        html`<${Entry} key="code ${code}" label=${_("To be marked present, type the room code.")} value=${code} inputmode="numeric"
-          onSend=${(/** @type {string} */ typed) => send({ code: typed })} />`
+        html`<${Entry} key="code ${code}" name="code" label=${_("To be marked present, type the room code.")} value=${code} inputmode="numeric"
+          onSend=${send} />`
       }
       ${problem && html`<p class="poll-problem" role="alert" key=${problem}>${problem}</p>`}
     </aside>`;
 }
 
-/** @param {{label: string, value?: string, inputmode?: string, onSend: (words: string) => void}} props */
-function Entry({ label, value, inputmode, onSend }) {
-  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+/** @param {{name: "words" | "code", label: string, value?: string, inputmode?: string, onSend: () => void}} props */
+function Entry({ name, label, value, inputmode, onSend }) {
+  /** @param {SubmitEvent} event */
   function onSubmit(event) {
     event.preventDefault();
-    onSend(String(new FormData(event.currentTarget).get("words")));
+    onSend();
   }
   return html`
     <form class="poll-form" onSubmit=${onSubmit}>
-      <label>${label}<input name="words" required autocomplete="off" inputmode=${inputmode} defaultValue=${value} /></label>
+      <label>${label}<input name=${name} required autocomplete="off" inputmode=${inputmode} defaultValue=${value} /></label>
       <button class="button primary">${_("Send")}</button>
     </form>`;
 }

@@ -33,8 +33,9 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
   }, []);
   useLayoutEffect(() => {
     if (prompt.files) taskField.takeFiles = (added) => add(added, true);
+    taskField.sendWritten = () => isEmpty(written()) || send(true);
     return () => {
-      taskField.takeFiles = null;
+      taskField.takeFiles = taskField.sendWritten = null;
     };
   });
 
@@ -47,9 +48,14 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
     parked.set({ drafts: isEmpty(next) ? others : [...others, next] });
   }
 
-  /** @param {Event} [event] */
-  function send(event) {
-    event?.preventDefault();
+  /** @param {Event} event */
+  function onSubmit(event) {
+    event.preventDefault();
+    send();
+  }
+
+  /** Returns whether the field's content is on its way. */
+  function send(adds = hasSheet) {
     const count = [...written().text].length;
     const limit = chat.state.limits.textCharacters;
     if (isEmpty(written())) setProblem(_("Please write something first."));
@@ -57,7 +63,11 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
       setProblem(
         _("The message has {count} characters; the limit is {limit}. Send it as a file.", { count, limit }),
       );
-    else if (sendAnswer({ ...written(), view }, to, task)) change(EMPTY);
+    else if (sendAnswer({ ...written(), view }, to, task, adds)) {
+      change(EMPTY);
+      return true;
+    }
+    return false;
   }
 
   /** @type {(added: Upload[], sendsNow: boolean) => void} */
@@ -85,14 +95,14 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
   function onKeyDown(event) {
     if (event.key !== "Enter" || event.isComposing) return;
     const endsLine = prompt.text === "line" && !event.shiftKey && !isTouch();
-    if (endsLine || event.ctrlKey || event.metaKey) send(event);
+    if (endsLine || event.ctrlKey || event.metaKey) onSubmit(event);
   }
 
   const addition = prompt.text === "line" ? _("Correction") : _("Text to add");
   const label = prompt.adds ? addition : _("Your answer");
   const offersSend = !isEmpty(written()) || (prompt.text && !prompt.adds);
   return html`
-    <form class="field task-answer" onSubmit=${send}>
+    <form class="field task-answer" onSubmit=${onSubmit}>
       ${
         prompt.text &&
         html`<label class="field-label" for="task-answer">${label}</label>
