@@ -515,7 +515,7 @@ class _DutyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Duty.ValueType],
     DUTY_UNSPECIFIED: _Duty.ValueType  # 0
     """From a node of an earlier release."""
     DUTY_NONE: _Duty.ValueType  # 1
-    """It is withdrawn, on paper, a practice quiz or extra credit; or the student has handed in, is excused, or has points for it."""
+    """It is withdrawn, on paper, a practice quiz, a resit or extra credit; or the student has handed in, is excused, has points for it, or joined later."""
     DUTY_OPEN: _Duty.ValueType  # 2
     """The student's due date has not passed."""
     DUTY_MISSING: _Duty.ValueType  # 3
@@ -527,7 +527,7 @@ class Duty(_Duty, metaclass=_DutyEnumTypeWrapper):
 DUTY_UNSPECIFIED: Duty.ValueType  # 0
 """From a node of an earlier release."""
 DUTY_NONE: Duty.ValueType  # 1
-"""It is withdrawn, on paper, a practice quiz or extra credit; or the student has handed in, is excused, or has points for it."""
+"""It is withdrawn, on paper, a practice quiz, a resit or extra credit; or the student has handed in, is excused, has points for it, or joined later."""
 DUTY_OPEN: Duty.ValueType  # 2
 """The student's due date has not passed."""
 DUTY_MISSING: Duty.ValueType  # 3
@@ -1006,11 +1006,13 @@ class _CellStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_CellState.V
     There is work, or there are points for work that was not handed in here.
     """
     CELL_STATE_OUTSTANDING: _CellState.ValueType  # 128
-    """Neither handed in nor excused, whether it is due or not."""
+    """It is expected of the student, and neither handed in nor excused, whether it is due or not."""
     CELL_STATE_GRADED: _CellState.ValueType  # 256
     """It has a score."""
     CELL_STATE_MISSED_EXAM: _CellState.ValueType  # 512
     """Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
+    CELL_STATE_JOINED_LATER: _CellState.ValueType  # 1024
+    """It was due before the student joined the class, and is not expected of them. A GridCell can have this state."""
 
 class CellState(_CellState, metaclass=_CellStateEnumTypeWrapper):
     """Each is a bit."""
@@ -1028,11 +1030,13 @@ CELL_STATE_HANDED_IN: CellState.ValueType  # 64
 There is work, or there are points for work that was not handed in here.
 """
 CELL_STATE_OUTSTANDING: CellState.ValueType  # 128
-"""Neither handed in nor excused, whether it is due or not."""
+"""It is expected of the student, and neither handed in nor excused, whether it is due or not."""
 CELL_STATE_GRADED: CellState.ValueType  # 256
 """It has a score."""
 CELL_STATE_MISSED_EXAM: CellState.ValueType  # 512
 """Only for staff: an exam on paper is over and outstanding, although the results of the class are in."""
+CELL_STATE_JOINED_LATER: CellState.ValueType  # 1024
+"""It was due before the student joined the class, and is not expected of them. A GridCell can have this state."""
 Global___CellState: _TypeAlias = CellState  # noqa: Y015
 
 class _ConcernKind:
@@ -2879,6 +2883,7 @@ class Assignment(_message.Message):
     LATE_DAYS_USABLE_FIELD_NUMBER: _builtins.int
     DUTY_FIELD_NUMBER: _builtins.int
     RESIT_NEEDED_FIELD_NUMBER: _builtins.int
+    JOINED_LATER_FIELD_NUMBER: _builtins.int
     PLACEMENT_FIELD_NUMBER: _builtins.int
     AUTOGRADED_FIELD_NUMBER: _builtins.int
     RUNS_PER_DAY_FIELD_NUMBER: _builtins.int
@@ -2949,6 +2954,8 @@ class Assignment(_message.Message):
     """
     resit_needed: _builtins.bool
     """For a student, if it is a resit with TotalRule.cap or TotalRule.below. False if their released grades are too good to be replaced."""
+    joined_later: _builtins.bool
+    """For a student: it was due before they joined the class, and is not expected of them."""
     autograded: _builtins.bool
     """It has an autograder. AutograderSettings describes the other two. Not in responses to posts."""
     runs_per_day: _builtins.int
@@ -3112,6 +3119,7 @@ class Assignment(_message.Message):
         late_days_usable: _builtins.int | None = ...,
         duty: Global___Duty.ValueType = ...,
         resit_needed: _builtins.bool | None = ...,
+        joined_later: _builtins.bool = ...,
         placement: Global___Placement | None = ...,
         autograded: _builtins.bool = ...,
         runs_per_day: _builtins.int = ...,
@@ -3141,7 +3149,7 @@ class Assignment(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -3928,6 +3936,7 @@ class Register(_message.Message):
     BY_SECTION_FIELD_NUMBER: _builtins.int
     RIGHT_PERCENT_FIELD_NUMBER: _builtins.int
     COLUMN_FIELD_NUMBER: _builtins.int
+    ADVANCE_EXCUSES_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     by_section: _builtins.bool
     """Each section has its own meetings."""
@@ -3937,6 +3946,10 @@ class Register(_message.Message):
     def column(self) -> Global___AttendanceColumn:
         """Only for staff."""
 
+    @_builtins.property
+    def advance_excuses(self) -> _containers.RepeatedCompositeFieldContainer[Global___AdvanceExcuse]:
+        """Those of today and later, by day. A student gets only their own."""
+
     def __init__(
         self,
         *,
@@ -3944,14 +3957,45 @@ class Register(_message.Message):
         by_section: _builtins.bool = ...,
         right_percent: _builtins.int = ...,
         column: Global___AttendanceColumn | None = ...,
+        advance_excuses: _abc.Iterable[Global___AdvanceExcuse] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["column", b"column"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_section", b"by_section", "column", b"column", "name", b"name", "right_percent", b"right_percent"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["advance_excuses", b"advance_excuses", "by_section", b"by_section", "column", b"column", "name", b"name", "right_percent", b"right_percent"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Register: _TypeAlias = Register  # noqa: Y015
+
+@_typing.final
+class AdvanceExcuse(_message.Message):
+    """The student is excused from the register's meetings of that day, in whichever section."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    DAY_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    @_builtins.property
+    def day(self) -> _timestamp_pb2.Timestamp:
+        """When the day begins."""
+
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        day: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["day", b"day"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["day", b"day", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AdvanceExcuse: _TypeAlias = AdvanceExcuse  # noqa: Y015
 
 @_typing.final
 class NewRegister(_message.Message):
@@ -4064,6 +4108,7 @@ class Attendee(_message.Message):
     ANSWERED_FIELD_NUMBER: _builtins.int
     GUEST_FIELD_NUMBER: _builtins.int
     MADE_UP_FIELD_NUMBER: _builtins.int
+    COUNTS_ELSEWHERE_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     presence: Global___Presence.ValueType
@@ -4075,6 +4120,8 @@ class Attendee(_message.Message):
     """From another section. The visit makes up for one absence in the register."""
     made_up: _builtins.bool
     """In the list of one student's lectures: a visit to another section has made up for this absence."""
+    counts_elsewhere: _builtins.bool
+    """The student changed sections in this week, and another meeting counts for them in place of this one."""
     def __init__(
         self,
         *,
@@ -4086,10 +4133,11 @@ class Attendee(_message.Message):
         answered: _builtins.int = ...,
         guest: _builtins.bool = ...,
         made_up: _builtins.bool = ...,
+        counts_elsewhere: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "corrected", b"corrected", "guest", b"guest", "made_up", b"made_up", "polls", b"polls", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "corrected", b"corrected", "counts_elsewhere", b"counts_elsewhere", "guest", b"guest", "made_up", b"made_up", "polls", b"polls", "presence", b"presence", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4177,19 +4225,22 @@ class NewAttendanceList(_message.Message):
     DAY_FIELD_NUMBER: _builtins.int
     STATUSES_FIELD_NUMBER: _builtins.int
     REST_PRESENT_FIELD_NUMBER: _builtins.int
+    IN_ADVANCE_FIELD_NUMBER: _builtins.int
     lecture_id: _builtins.str
     """Empty: the latest meeting with the following register, section and day. If there is none, it begins."""
     register_id: _builtins.str
     """Empty: K1."""
     rest_present: _builtins.bool
     """Also marks those as present who have no status and are not present by a poll."""
+    in_advance: _builtins.bool
+    """No meeting begins. The status PRESENCE_EXCUSED stores an AdvanceExcuse, and PRESENCE_UNSPECIFIED removes it."""
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At most one. None: the whole class."""
 
     @_builtins.property
     def day(self) -> _timestamp_pb2.Timestamp:
-        """When the day begins. It must not be in the future."""
+        """When the day begins. It must not be in the future, except with `in_advance`."""
 
     @_builtins.property
     def statuses(self) -> _containers.RepeatedCompositeFieldContainer[Global___AttendanceStatus]: ...
@@ -4202,10 +4253,11 @@ class NewAttendanceList(_message.Message):
         day: _timestamp_pb2.Timestamp | None = ...,
         statuses: _abc.Iterable[Global___AttendanceStatus] | None = ...,
         rest_present: _builtins.bool = ...,
+        in_advance: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["day", b"day"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["day", b"day", "lecture_id", b"lecture_id", "register_id", b"register_id", "rest_present", b"rest_present", "sections", b"sections", "statuses", b"statuses"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["day", b"day", "in_advance", b"in_advance", "lecture_id", b"lecture_id", "register_id", b"register_id", "rest_present", b"rest_present", "sections", b"sections", "statuses", b"statuses"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -8154,6 +8206,7 @@ class Minimum(_message.Message):
     NEEDED_FIELD_NUMBER: _builtins.int
     OPEN_MAXIMUM_FIELD_NUMBER: _builtins.int
     OPEN_IDS_FIELD_NUMBER: _builtins.int
+    WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     state: Global___MinimumState.ValueType
     so_far: _builtins.int
     """As AppliedRule.after. Absent if no grade counts yet."""
@@ -8162,6 +8215,8 @@ class Minimum(_message.Message):
     For the others: a number of assignments.
     """
     open_maximum: _builtins.int
+    without_work: _builtins.bool
+    """No grade can count for it, because the student is excused from all its work, or joined later. The state is then OPEN."""
     @_builtins.property
     def rule(self) -> Global___TotalRule: ...
     @_builtins.property
@@ -8175,10 +8230,11 @@ class Minimum(_message.Message):
         needed: _builtins.int = ...,
         open_maximum: _builtins.int = ...,
         open_ids: _abc.Iterable[_builtins.str] | None = ...,
+        without_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_so_far", b"_so_far", "rule", b"rule", "so_far", b"so_far"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_so_far", b"_so_far", "needed", b"needed", "open_ids", b"open_ids", "open_maximum", b"open_maximum", "rule", b"rule", "so_far", b"so_far", "state", b"state"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_so_far", b"_so_far", "needed", b"needed", "open_ids", b"open_ids", "open_maximum", b"open_maximum", "rule", b"rule", "so_far", b"so_far", "state", b"state", "without_work", b"without_work"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__so_far: _TypeAlias = _typing.Literal["so_far"]  # noqa: Y015
     _WhichOneofArgType__so_far: _TypeAlias = _typing.Literal["_so_far", b"_so_far"]  # noqa: Y015
@@ -10116,19 +10172,23 @@ class RatedPoints(_message.Message):
     STUDENT_FIELD_NUMBER: _builtins.int
     BASE_FIELD_NUMBER: _builtins.int
     EARNED_FIELD_NUMBER: _builtins.int
+    EXCUSED_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     base: _builtins.int
     earned: _builtins.int
+    excused: _builtins.bool
+    """In a column: the rated work is not expected of the student."""
     def __init__(
         self,
         *,
         student: _builtins.str = ...,
         base: _builtins.int = ...,
         earned: _builtins.int = ...,
+        excused: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["base", b"base", "earned", b"earned", "student", b"student"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["base", b"base", "earned", b"earned", "excused", b"excused", "student", b"student"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -11906,6 +11966,8 @@ class Selection(_message.Message):
     DESCENDING_FIELD_NUMBER: _builtins.int
     WAS_ACTIVE_FIELD_NUMBER: _builtins.int
     MINIMUM_STATES_FIELD_NUMBER: _builtins.int
+    PASSED_FIELD_NUMBER: _builtins.int
+    PASS_MARK_FIELD_NUMBER: _builtins.int
     words: _builtins.str
     """Part of the username or the name."""
     teammate: _builtins.str
@@ -11923,6 +11985,12 @@ class Selection(_message.Message):
     descending: _builtins.bool
     was_active: _builtins.bool
     """Only the students with StudentRow.was_active."""
+    passed: _builtins.bool
+    """By the letter of the total, which a minimum or a final grade can decide, and by CourseTotal.failed.
+    A student without a letter of the scale has neither passed nor failed, and one with Minimum.without_work has not passed.
+    """
+    pass_mark: _builtins.str
+    """The lowest letter that passes, for a scale without a pass mark."""
     @_builtins.property
     def usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -11977,14 +12045,21 @@ class Selection(_message.Message):
         descending: _builtins.bool = ...,
         was_active: _builtins.bool = ...,
         minimum_states: _abc.Iterable[Global___MinimumState.ValueType] | None = ...,
+        passed: _builtins.bool | None = ...,
+        pass_mark: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "attendance", b"attendance", "behind", b"behind", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "score", b"score", "score_percent", b"score_percent", "total", b"total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "_passed", b"_passed", "absences", b"absences", "attendance", b"attendance", "behind", b"behind", "extension", b"extension", "inactive_days", b"inactive_days", "missing", b"missing", "passed", b"passed", "score", b"score", "score_percent", b"score_percent", "total", b"total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "absences", b"absences", "assignment_id", b"assignment_id", "attendance", b"attendance", "behind", b"behind", "descending", b"descending", "extension", b"extension", "inactive_days", b"inactive_days", "minimum_states", b"minimum_states", "missing", b"missing", "register_id", b"register_id", "score", b"score", "score_percent", b"score_percent", "sort_by", b"sort_by", "states", b"states", "teammate", b"teammate", "total", b"total", "usernames", b"usernames", "was_active", b"was_active", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_extension", b"_extension", "_passed", b"_passed", "absences", b"absences", "assignment_id", b"assignment_id", "attendance", b"attendance", "behind", b"behind", "descending", b"descending", "extension", b"extension", "inactive_days", b"inactive_days", "minimum_states", b"minimum_states", "missing", b"missing", "pass_mark", b"pass_mark", "passed", b"passed", "register_id", b"register_id", "score", b"score", "score_percent", b"score_percent", "sort_by", b"sort_by", "states", b"states", "teammate", b"teammate", "total", b"total", "usernames", b"usernames", "was_active", b"was_active", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__extension: _TypeAlias = _typing.Literal["extension"]  # noqa: Y015
     _WhichOneofArgType__extension: _TypeAlias = _typing.Literal["_extension", b"_extension"]  # noqa: Y015
+    _WhichOneofReturnType__passed: _TypeAlias = _typing.Literal["passed"]  # noqa: Y015
+    _WhichOneofArgType__passed: _TypeAlias = _typing.Literal["_passed", b"_passed"]  # noqa: Y015
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__extension) -> _WhichOneofReturnType__extension | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__passed) -> _WhichOneofReturnType__passed | None: ...
 
 Global___Selection: _TypeAlias = Selection  # noqa: Y015
 

@@ -9,7 +9,8 @@ from typing import Any, NamedTuple, TypedDict, cast
 from bot import arguments
 from bot.arguments import people
 from bot.arguments.exams import exams_with_admission
-from bot.arguments.letter_scales import exact_percent
+from bot.arguments.goals import PASS, read_goal
+from bot.arguments.letter_scales import exact_percent, scale_in_use
 from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
 from bot.client import BehindLimits, Bounds, CellState, MinimumState, Selection, StudentList
@@ -164,6 +165,7 @@ CONDITIONS: tuple[Arg, ...] = (
         _choice(MINIMUM_CHOICES),
         label=N_("Minimums"),
     ),
+    arguments.yes_no_option("passed", N_("Passing the course? Type yes or no."), N_("Course result")),
     arguments.yes_no_option("extension", N_("With an extension? Type yes or no."), N_("Extension")),
     arguments.number_option(
         "missing",
@@ -232,6 +234,7 @@ class Conditions(TypedDict):
     totalbelow: Limit | None
     totalabove: Limit | None
     minimums: str | None
+    passed: bool | None
     extension: bool | None
     missing: int | None
     absences: int | None
@@ -302,6 +305,9 @@ async def selection_of(chat: Chat, values: Conditions) -> Chosen:
         chosen.add(
             "minimums", str(choice.for_exam if is_exam else choice.label), minimum_states=choice.states
         )
+    if values["passed"] is not None:
+        words = _("passing the course") if values["passed"] else _("failing the course")
+        chosen.add("passed", words, passed=values["passed"], pass_mark=await _pass_mark(chat))
     if values["behind"]:
         chosen.add("behind", _("falling behind"), behind=BehindLimits())
     if values["sort"]:
@@ -309,6 +315,17 @@ async def selection_of(chat: Chat, values: Conditions) -> Chosen:
         sort_by = order.sort_by or ("score" if _is_about_score(values) else "total")
         chosen.add("sort", str(order.label), sort_by=sort_by, descending=order.descending)
     return chosen
+
+
+async def _pass_mark(chat: Chat) -> str:
+    """The lowest letter that passes. Raises BadArgument if the course does not say."""
+    scale = scale_in_use(await chat.lms.course_rules())
+    with arguments.blaming("passed"):
+        if not scale.letters:
+            raise BadValue(
+                _("This course has no pass mark. Add letter grades in Settings, or select by the total.")
+            )
+        return read_goal(PASS, scale).label
 
 
 async def meeting_all(chat: Chat, selections: Sequence[Chosen]) -> StudentList:

@@ -70,6 +70,11 @@ class PollCalls(Calls):
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.item.id)
 
+    async def excuse_in_advance(self, request_id: str, new: lms_pb2.NewAttendanceList) -> Receipt[int]:
+        """Returns the number of excuses that were added or removed."""
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, response.changed)
+
     async def move_lecture(self, request_id: str, lecture_id: str, register_id: str) -> Receipt[None]:
         new = lms_pb2.NewAttendance(lecture_id=lecture_id, register_id=register_id)
         return receipt(await self._post(post_request(request_id, new)), None)

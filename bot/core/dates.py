@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, time, timedelta, tzinfo
 from zoneinfo import ZoneInfo
@@ -26,6 +27,7 @@ from bot.core.phrases import shorten
 
 ZONE_NAME = r"(?:UTC|GMT)(?: ?[+-]\d[\d:]*)?|[ECMP][SD]?T|[CE]ES?T|MES?Z|[BJ]ST|AE[SD]T|A[Oo]E|(?-i:IST)"
 """A pattern for the common abbreviations of time zones. "Ist" is also a German word."""
+_HALF_A_YEAR = timedelta(days=183)
 _NEAR = timedelta(days=150)
 _ZONE = re.compile(r"[A-Z]{3,5}")
 _WRITTEN = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d) UTC")
@@ -77,6 +79,15 @@ class Calendar:
             raise BadValue(_("{when} is in the future.", when=self.absolute(moment)))
         return moment
 
+    def parse_nearby(self, words: str) -> datetime:
+        """Like `parse_since`, but it can be in the future: "next fri", or a day that is nearer ahead."""
+        examples = _("Use today, mon, next thu or 30 nov.")
+        moment = self._parse(words, BEGINNING_OF_DAY, examples, back=True)
+        if self.now() - moment > _HALF_A_YEAR:
+            with suppress(BadValue):
+                return self._parse(words, BEGINNING_OF_DAY, examples, back=False)
+        return moment
+
     def parse_past(self, words: str) -> datetime:
         """Like `parse_since`, but a day without a time means its end, and today means now."""
         self.parse_since(words)
@@ -116,12 +127,18 @@ class Calendar:
         year = local.year if abs(moment - self.now()) > _NEAR else ""
         return When(f"{word} {_('{day} {month}', day=local.day, month=month)} {year}".strip())
 
+    def weekday_and_day(self, moment: datetime) -> str:
+        """ "Fri 6 Nov"."""
+        weekday = get_day_names("abbreviated", "stand-alone", current_language())[
+            self._local(moment).weekday()
+        ]
+        return self.day(moment, weekday).words
+
     def when(self, moment: datetime, word: str = "") -> When:
         """ "Fri 6 Nov 18:00" behind the word, for a row of a list. A history keeps it, so it is never
         "tomorrow"."""
         local = self._local(moment)
-        weekday = get_day_names("abbreviated", "stand-alone", current_language())[local.weekday()]
-        words = f"{self.day(moment, f'{word} {weekday}').words} {local:%H:%M}"
+        words = f"{word} {self.weekday_and_day(moment)} {local:%H:%M}".strip()
         offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
         return When(words, _zone_name(local, self.zone), self.zone.key, offset)
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.selection import STATES
-from bot.client import Concern, ConcernKind, StudentList, StudentRow, StudentWork
+from bot.client import CellState, Concern, ConcernKind, StudentList, StudentRow, StudentWork
 from bot.core import phrases
 from bot.core.blocks import Badge, Row
 from bot.core.i18n import _, ngettext, percentage
@@ -58,6 +58,8 @@ def work_state(work: StudentWork) -> str:
             str(STATES[name].label) for name in names if set(STATES[name].cells) & set(work.states)
         ]:
             return ", ".join(labels)
+    if CellState.JOINED_LATER in work.states:
+        return _("due before they joined")
     return str(STATES["outstanding"].label)
 
 

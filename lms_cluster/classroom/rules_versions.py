@@ -190,8 +190,12 @@ RESIT_REMINDERS_VERSION: Final = 14
 """A student who cannot gain from a resit is not reminded of it."""
 KEPT_REASONS_VERSION: Final = 14
 """An upgrade takes zeros as ones for missing work only if the former rules stored no reason for them."""
+
 ASSIGNMENT_GROUPS_VERSION: Final = 15
 """An assignment names its group in the course total. A group can drop more grades than it has so far."""
 TYPED_CRITERIA_VERSION: Final = 15
 """A typed total corrects the one criterion that can explain it. A piece says how much of its adjustment lies
 within its parts."""
+EXPECTATIONS_VERSION: Final = 15
+"""Changes of a student's enrolment are recorded. A meeting expects the students of its day. Ratings, reviews
+and messages about outstanding work follow what is expected of each student."""

@@ -142,5 +142,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="f96088a60598588f77aa73d207fd5640da3a3bc81d4dd47ab60d82e3146e7d8a",
+    digest="367b56567c8dc36116a6744820c4b120dfb20f9af167a152b58860a06c8f14bd",
 )

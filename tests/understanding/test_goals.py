@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from bot.arguments.goals import read_goal
 from bot.arguments.letter_scales import parse_scale
 from bot.client import LetterScale
-from bot.commands.gradebook.goals import read_goal
 from bot.core.command import BadValue
 from tests.understanding.course import Course
 from tests.understanding.measure import MISREAD

@@ -23,6 +23,7 @@ from bot.client.values.threads import *
 __all__ = [
     "Access",
     "Admission",
+    "AdvanceExcuse",
     "Announcement",
     "AnswerPart",
     "AnswerPlace",

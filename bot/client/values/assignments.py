@@ -85,6 +85,7 @@ class AssignmentFields:
     late_days_usable: int | None = None
     duty: str = ""
     resit_needed: bool | None = None
+    joined_later: bool = False
     placement: Placement
     autograded: bool = False
     runs_per_day: int = 0

@@ -66,6 +66,7 @@ class CellState(Enum):
     OUTSTANDING = "outstanding"
     GRADED = "graded"
     MISSED_EXAM = "missed_exam"
+    JOINED_LATER = "joined_later"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -259,6 +260,7 @@ class Minimum:
     needed: int = 0
     open_maximum: int = 0
     open_ids: tuple[str, ...] = ()
+    without_work: bool = False
 
 
 class MinimumState(Enum):
@@ -374,6 +376,8 @@ class Selection:
     descending: bool = False
     was_active: bool = False
     minimum_states: tuple[MinimumState, ...] = ()
+    passed: bool | None = None
+    pass_mark: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -13,6 +13,13 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class AdvanceExcuse:
+    student: str = ""
+    student_name: str = ""
+    day: datetime
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class AttendanceColumn:
     assignment_id: str = ""
     points: int = 0
@@ -31,6 +38,7 @@ class Attendee:
     answered: int = 0
     guest: bool = False
     made_up: bool = False
+    counts_elsewhere: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -103,3 +111,4 @@ class Register:
     by_section: bool = False
     right_percent: int = 0
     column: AttendanceColumn | None = None
+    advance_excuses: tuple[AdvanceExcuse, ...] = ()

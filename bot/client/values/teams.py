@@ -25,6 +25,7 @@ class RatedPoints:
     student: str = ""
     base: int = 0
     earned: int = 0
+    excused: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -33,9 +33,13 @@ class OwnWork:
     """The assignments for which something was collected and not handed in yet."""
 
     def is_done(self, assignment: Assignment) -> bool:
-        """Whether the student has handed it in, was graded or excused, or does not need this resit."""
+        """Whether the student has handed it in, was graded or excused, or need not do it."""
         is_settled = assignment.id in self.newest or assignment.id in self.grades
-        return (is_settled and not assignment.is_owed) or assignment.resit_needed is False
+        return (
+            (is_settled and not assignment.is_owed)
+            or assignment.resit_needed is False
+            or assignment.joined_later
+        )
 
 
 async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
@@ -163,6 +167,8 @@ def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
 def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
     if assignment.resit_needed is False:
         return Badge(_("You do not need this resit"))
+    if assignment.joined_later:
+        return Badge(_("Due before you joined"))
     if not assignment.is_open:
         return Badge(_("Closed, not handed in"), Tone.BAD)
     if assignment.past_due:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.goals import letter_called
 from bot.arguments.letter_scales import scale_in_use
 from bot.arguments.people import person_name, student_name
 from bot.arguments.total_rules import letter_or_percent, letter_or_percent_text
@@ -12,7 +13,6 @@ from bot.chat import Chat
 from bot.client import CourseTotal, Event, FinalGrade
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import progress_of
-from bot.commands.gradebook.goals import letter_called
 from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Present

@@ -8,6 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.further_rows import ALSO, further_rows
+from bot.arguments.goals import Goal, letters_line, read_goal
 from bot.arguments.letter_scales import exact_percent, scale_in_use
 from bot.arguments.pass_or_fail import score_or_result
 from bot.chat import Chat
@@ -20,7 +21,6 @@ from bot.commands.gradebook.course_total import (
     show_weights,
     standing,
 )
-from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.gradebook.supposed_score import (
     SCORE_QUESTION,

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
-from bot.client import Assignment, ImportedGrade, LmsError, Receipt, User
+from bot.client import Assignment, CellState, ImportedGrade, LmsError, Receipt, Selection, User
 from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -37,6 +37,17 @@ _ORDINARY_EFFECTS = frozenset(
 _REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND", "PERMISSION_DENIED"})
 
 
+async def joined_later_note(chat: Chat, assignment_id: str = "") -> list[str]:
+    """Names the students who get no zero for this assignment, or for any, because they joined later."""
+    selection = Selection(assignment_id=assignment_id, states=(CellState.JOINED_LATER,))
+    names = [each.name for each in (await chat.lms.select_students(selection)).rows]
+    note = _(
+        "No zero for work that was due before they joined: {students}. To require it, grant an extension.",
+        students=phrases.excerpt(name_list(names), 1_000),
+    )
+    return [note] if names else []
+
+
 async def preview_zeros(chat: Chat) -> Card:
     """Prepares a word such as "A1:ada" for each zero."""
     rows, left_out = [], []
@@ -56,6 +67,7 @@ async def preview_zeros(chat: Chat) -> Card:
         ngettext("Give {count} zero for missing work?", "Give {count} zeros for missing work?", len(zeros)),
         Listing(rows),
         *_left_out(left_out),
+        *await joined_later_note(chat),
         _("A zero ends if the student gets more time or hands in."),
         ARE_DRAFTS,
     )

@@ -21,7 +21,7 @@ from bot.commands.assignments.assignments import (
 from bot.commands.gradebook.grade_requests import import_zeros
 from bot.commands.gradebook.open_work import missing_work_buttons
 from bot.commands.grading import router
-from bot.commands.grading.all_assignments import ARE_DRAFTS, give_zeros, preview_zeros
+from bot.commands.grading.all_assignments import ARE_DRAFTS, give_zeros, joined_later_note, preview_zeros
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -124,6 +124,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
         [each.name for each in missing if each.username in waiting],
         [each.name for each in missing if each.has_begun and not each.has_more_time],
     )
+    left_out += await joined_later_note(chat, assignment.id)
     if left_out and not students:
         raise BadValue("\n".join(left_out))
     if not students:

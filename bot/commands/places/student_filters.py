@@ -102,6 +102,7 @@ async def filter_fields(chat: Chat, request: Nothing) -> FilterFields:
         ],
         "state": [Choice(name, str(state.label)) for name, state in STATES.items()],
         "minimums": [Choice(name, str(choice.label)) for name, choice in MINIMUM_CHOICES.items()],
+        "passed": [Choice("no", _("failing the course")), Choice("yes", _("passing the course"))],
         "extension": [Choice("yes", _("with an extension")), Choice("no", _("without an extension"))],
         "register": [Choice(register.id, register_name(register)) for register in registers],
         "team": [Choice(student.username, student.name) for student in grid.students],

@@ -12,6 +12,7 @@ from bot.arguments.registers import register_name, translated_name
 from bot.chat import Chat
 from bot.client import Attendee, Lecture, Presence, Register
 from bot.commands.polls import router
+from bot.commands.polls.advance_excuses import coming_excuses
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption
@@ -68,6 +69,8 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
     if attendee.guest:
         others = []
     badge = Badge(str(PRESENCE_WORDS[attendee.presence]), _TONES[attendee.presence])
+    if attendee.counts_elsewhere and attendee.presence is not Presence.PRESENT:
+        badge = Badge(_("not expected"))
     answered = _("Polls answered: {answered} of {polls}", answered=attendee.answered, polls=attendee.polls)
     return Row(
         title,
@@ -75,6 +78,7 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
             _("entered by staff") if attendee.corrected else "",
             answered if is_partial else "",
             _("guest") if attendee.guest else "",
+            _("changed section, counts once this week") if attendee.counts_elsewhere else "",
         ],
         badge=Badge(_("made up"), Tone.GOOD) if attendee.made_up else badge,
         actions=[
@@ -123,20 +127,25 @@ async def of_term(chat: Chat) -> AttendanceList:
         for lecture in lectures
     ]
     summary = _("Students are present if you tick them, or if they take part in a poll.")
+    excuses = await coming_excuses(chat)
     other_day = button(_("Another day or section"), "takeattendance", "ask=yes")
     settings = [menu_button("newregister"), menu_button("changeregister")]
     if len(registers) > 1:
         in_use = {lecture.register_id for lecture in lectures if lecture.counts}
         listed = Listing([_register_row(chat, register, register.id in in_use) for register in registers])
-        return AttendanceList(_("Attendance"), [summary, listed], rows, [other_day, *settings])
+        return AttendanceList(_("Attendance"), [summary, listed, *excuses], rows, [other_day, *settings])
     buttons = [
         menu_button("gradeattendance" if rows else "poll"),
         menu_button("takeattendance").primary,
         other_day,
     ]
     return AttendanceList(
-        _("Attendance"), [_graded_note(chat, registers[0]) or summary], rows, [*buttons, *settings]
+        _("Attendance"), [_graded_note(chat, registers[0]) or summary, *excuses], rows, [*buttons, *settings]
     )
+
+
+def _counts_as(seat: Attendee, presence: Presence) -> bool:
+    return seat.presence is presence and (presence is Presence.PRESENT or not seat.counts_elsewhere)
 
 
 async def of_lecture(
@@ -144,7 +153,7 @@ async def of_lecture(
 ) -> AttendanceList:
     lecture = await chat.lms.lecture(lecture_id)
     attendees = in_name_order(lecture.attendees, lambda each: (each.student_name, each.student), words)
-    attendees = [seat for seat in attendees if only in {None, seat.presence}]
+    attendees = [seat for seat in attendees if only is None or _counts_as(seat, only)]
     conditions = [_("Conditions: {conditions}", conditions=PRESENCE_WORDS[only])] if only else []
     day = f"day={lecture.id}"
     # An empty list has this button too. Otherwise the first tick would move the rows.
@@ -163,7 +172,7 @@ async def of_lecture(
         [turnout(lecture), *conditions],
         [_row(chat, each.student_name, lecture, each) for each in attendees],
         buttons,
-        [seat for seat in attendees if seat.presence is (only or Presence.ABSENT)],
+        [seat for seat in attendees if _counts_as(seat, only or Presence.ABSENT)],
     )
 
 
@@ -177,7 +186,7 @@ def _by_register(lectures: Sequence[Lecture]) -> dict[str, list[Lecture]]:
 
 def _tally(lectures: Sequence[Lecture]) -> str:
     """Counts the meetings of one student."""
-    seats = [lecture.attendees[0] for lecture in lectures]
+    seats = [lecture.attendees[0] for lecture in lectures if not lecture.attendees[0].counts_elsewhere]
     states = [Presence.PRESENT if seat.made_up else seat.presence for seat in seats if not seat.guest]
     return " · ".join(f"{word}: {states.count(presence)}" for presence, word in PRESENCE_WORDS.items())
 
@@ -202,7 +211,7 @@ async def of_student(chat: Chat, student: str = "") -> AttendanceList:
     ]
     return AttendanceList(
         title,
-        summary or [_tally(())],
+        [*(summary or [_tally(())]), *await coming_excuses(chat, student)],
         [_row(chat, meeting_name(chat, each), each, each.attendees[0]) for each in lectures],
         [] if student else [button(_("Grades"), "grades")],
     )

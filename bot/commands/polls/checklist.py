@@ -90,6 +90,8 @@ def _row(seat: Attendee) -> ChecklistRow:
     has_voted, note = seat.presence is Presence.PRESENT and not seat.corrected, ""
     if has_voted:
         note = _("Polls answered: {answered} of {polls}", answered=seat.answered, polls=seat.polls)
+    elif seat.counts_elsewhere:
+        note = _("changed section, counts once this week")
     return ChecklistRow(seat.student, seat.student_name, status_of(seat), has_voted, note, seat.guest)
 
 

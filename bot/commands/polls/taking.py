@@ -17,6 +17,7 @@ from bot.chat import Chat
 from bot.client import Attendee, Lecture, Presence, Register
 from bot.client.polls import presence_value
 from bot.commands.polls import router
+from bot.commands.polls.advance_excuses import save_excuses
 from bot.commands.polls.attendance import PRESENCE_WORDS, meeting_name, turnout
 from bot.commands.polls.checklist import LECTURE_ID, Tick, conflict_note, save_ticks, status_of
 from bot.core import phrases
@@ -39,6 +40,9 @@ _STUDENTS = People("students", several=True)
 _GROUPS: Final = ("present", "absent", "excused")
 _LETTERS = {None: "n", Presence.PRESENT: "p", Presence.ABSENT: "a", Presence.EXCUSED: "e"}
 """A button has 64 bytes, and a username can take half of them."""
+_BUTTONS = ("list", "tick", "unexcuse")
+"""Each of these options names its meeting."""
+_EXCUSE = re.compile(r"(K\d{1,9}) (\d{4}-\d\d-\d\d) (\S+)")
 _TICK = re.compile(r"(D\d{1,9}) ([npae])([pa]) (\S+)")
 
 
@@ -60,6 +64,13 @@ def _read_tick(words: str) -> tuple[str, Tick]:
     return found[1], Tick(arguments.username(found[4]), statuses[found[3]], statuses[found[2]])
 
 
+def _read_excuse(words: str) -> tuple[str, str, str]:
+    """Reads the register, the day and the student: "K1 2026-11-12 ada"."""
+    if not (found := _EXCUSE.fullmatch(words)):
+        raise BadValue(phrases.not_a_choice(words))
+    return found[1], found[2], arguments.username(found[3])
+
+
 def _tick_button(lecture: Lecture, seat: Attendee) -> Button:
     label, wanted = seat.student_name, Presence.PRESENT
     if seat.presence is Presence.PRESENT:
@@ -74,6 +85,11 @@ def _tick_button(lecture: Lecture, seat: Attendee) -> Button:
 class Meeting(TypedDict):
     register: str | None
     ask: bool | None
+    day: datetime | None
+
+
+def _is_ahead(chat: Chat, values: Meeting) -> bool:
+    return values["day"] is not None and values["day"] > chat.calendar.now()
 
 
 async def _today(chat: Chat, values: Meeting) -> str | None:
@@ -82,7 +98,7 @@ async def _today(chat: Chat, values: Meeting) -> str | None:
 
 def _day(calendar: Calendar) -> Arg:
     def beginning(words: str) -> datetime:
-        day = day_of(calendar.parse_since(words), calendar)
+        day = day_of(calendar.parse_nearby(words), calendar)
         return datetime.combine(day, time(), calendar.zone)
 
     prompt = N_("On which day? For example today, yesterday, mon or 30 nov.")
@@ -94,7 +110,7 @@ def _day(calendar: Calendar) -> Arg:
         required=True,
         known=_today,
         preset=TODAY,
-        replaced_by=("list", "tick"),
+        replaced_by=_BUTTONS,
     )
 
 
@@ -116,6 +132,8 @@ async def _audiences(chat: Chat, values: Meeting) -> list[Choice]:
 
 async def _usual_audience(chat: Chat, values: Meeting) -> str | None:
     """A wrong guess would make students absent, so the whole class is assumed only where it usually meets."""
+    if _is_ahead(chat, values):
+        return ALL  # An excuse holds in every section.
     if len(choices := await _audiences(chat, values)) == 1:
         return choices[0].value
     if values["ask"] or (register := await _chosen_register(chat, values)) is None or register.by_section:
@@ -130,7 +148,6 @@ async def _usual_audience(chat: Chat, values: Meeting) -> str | None:
 
 
 class TakeArgs(Meeting):
-    day: datetime | None
     section: str | None
     present: Sequence[str] | None
     absent: Sequence[str] | None
@@ -138,6 +155,7 @@ class TakeArgs(Meeting):
     rest: bool | None
     list: str | None
     tick: tuple[str, Tick] | None
+    unexcuse: tuple[str, str, str] | None
     page: int | None
 
 
@@ -169,7 +187,7 @@ class TakeArgs(Meeting):
         ),
     ),
     _day,
-    replace(ASKED_REGISTER, replaced_by=("list", "tick")),
+    replace(ASKED_REGISTER, replaced_by=_BUTTONS),
     replace(
         SECTION,
         prompt=N_("Which section?"),
@@ -177,11 +195,12 @@ class TakeArgs(Meeting):
         choices=_audiences,
         known=_usual_audience,
         needs_choice=True,
-        replaced_by=("list", "tick"),
+        replaced_by=_BUTTONS,
     ),
     ButtonOption("ask", arguments.yes_or_no),
     ButtonOption("list", LECTURE_ID),
     ButtonOption("tick", _read_tick, replaces_message=True),
+    ButtonOption("unexcuse", _read_excuse),
     PAGE,
     label=N_("Take attendance"),
     submit_label=N_("Open the list"),
@@ -189,7 +208,13 @@ class TakeArgs(Meeting):
 async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
     if values["tick"]:
         return await _tick(chat, *values["tick"])
+    if values["unexcuse"]:
+        register_id, day, student = values["unexcuse"]
+        register, begins = await find_register(chat, register_id), _day(chat.calendar).parse(day)
+        return await save_excuses(chat, register, begins, {student: None})
     statuses = _named_statuses(values)
+    if values["day"] and _is_ahead(chat, values) and not values["list"]:
+        return await _excuse_ahead(chat, values, values["day"], statuses)
     if values["list"] and not (statuses or values["rest"]):
         return _list_card(chat, await chat.lms.lecture(values["list"]), values["page"])
     new = await _request(chat, values)
@@ -199,6 +224,20 @@ async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
     lecture = await chat.lms.lecture(receipt.item)
     reply = _marked_card(chat, lecture, statuses) if statuses else _list_card(chat, lecture, values["page"])
     return as_saved(reply, receipt)
+
+
+async def _excuse_ahead(chat: Chat, values: TakeArgs, day: datetime, statuses: dict[str, Presence]) -> Reply:
+    """A student who will be present after all loses the excuse."""
+    if not statuses or values["rest"] is not None or Presence.ABSENT in statuses.values():
+        raise BadValue(
+            _(
+                "{day} has not begun, so you can only excuse students from it. For example: Ada is excused "
+                "next Thursday.",
+                day=chat.calendar.weekday_and_day(day),
+            )
+        )
+    wanted = {student: each if each is Presence.EXCUSED else None for student, each in statuses.items()}
+    return await save_excuses(chat, await find_register(chat, values["register"] or FIRST_ID), day, wanted)
 
 
 def _named_statuses(values: TakeArgs) -> dict[str, Presence]:

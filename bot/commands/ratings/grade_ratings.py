@@ -112,10 +112,17 @@ def _changes(ratings: TeamRatings, plan: RatingGrades, base_label: str) -> list[
             phrases.format_points(change.earned),
         ]
         for change in sorted(plan.changes, key=lambda change: change.earned - change.base)
-        if (member := members.get(change.student))
+        if (member := members.get(change.student)) and not change.excused
     ]
     head = [_("Member"), base_label, _("Factor"), _("Draft grade")]
-    return [Table(head, rows[:NAMES_SHOWN]), *phrases.and_more(len(rows) - NAMES_SHOWN)]
+    table: list[Content] = [Table(head, rows[:NAMES_SHOWN]), *phrases.and_more(len(rows) - NAMES_SHOWN)]
+    excused = sum(change.excused for change in plan.changes)
+    note = ngettext(
+        "{count} student is excused from the column, because the work was not expected of them.",
+        "{count} students are excused from the column, because the work was not expected of them.",
+        excused,
+    )
+    return [*(table if rows else ()), *([note] if excused else [])]
 
 
 def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:

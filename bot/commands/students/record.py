@@ -91,6 +91,8 @@ def _work_row(
         details = [*row.details, *([_("missing")] if is_missing else [])]
         return replace(row, details=details if grade.deducted_hundredths else [*late, *details])
     badge = Badge(_("missing"), Tone.BAD) if is_missing else Badge(_("nothing yet"))
+    if cell.states & lms.CELL_STATE_JOINED_LATER:
+        badge = Badge(_("due before they joined"))
     return Row(label, badge=badge, button=button(label, "assignments", column.assignment_id))
 
 

@@ -68,7 +68,8 @@ _TIME = re.compile(
     rf"|(?P<named>{_any_of(_NAMED_TIMES)}))$"
 )
 _PREPOSITION = re.compile(
-    r"^(?:(?:on|by|until|this|next|am|bis|(?:diese|nächste|naechste|kommende)[nrm]?|zum) )+", re.IGNORECASE
+    r"^(?:(?:on|by|until|this|next|coming|am|bis|(?:diese|nächste|naechste|kommende)[nrm]?|zum) )+",
+    re.IGNORECASE,
 )
 _ARTICLE = re.compile(r"\b(?:of|the|den|dem) ")
 _PART_OF_DAY = re.compile(
@@ -77,7 +78,8 @@ _PART_OF_DAY = re.compile(
 )
 """ "tomorrow evening", "freitagabend", "at 6 in the evening". "morgen" is one only after a weekday."""
 _NEXT_WEEK = re.compile(r"\b(?:next week|n(?:ä|ae)chste[rn]? woche) ?")
-_NEXT = re.compile(r"\b(?:next|(?:nächste|naechste|kommende)[nrm]?) ")
+_THIS = re.compile(r"\b(?:this|diese[nrm]?) ")
+_NEXT = re.compile(r"\b(?:next|coming|(?:nächste|naechste|kommende)[nrm]?) ")
 _WEEKDAY = re.compile(rf"({_any_of(_WEEKDAYS)})(?:\. ?| |$)")
 _LAST_WEEKDAY = re.compile(rf"(?:last|letzte[nrm]?) ({_any_of(_WEEKDAYS)})\.?")
 _MONTH = rf"(?P<month_name>{_any_of(_MONTHS)})\.?"
@@ -119,7 +121,7 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
     """The local date and time that `words` mean at the local time `now`. `alone` is the default time.
 
     `back`: a weekday or a date without a year is the last one, not the next one. Only then are "yesterday"
-    and "last monday" dates.
+    and "last monday" dates. "Next monday" is always to come, and "this monday" is then in this week.
 
     Raises BadValue if there are two meanings or the weekday is wrong, otherwise ValueError or OverflowError.
     """
@@ -128,7 +130,7 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
     day_words, at, lacks_time = _split(in_words)
     if at and not day_words:
         raise BadValue(_("On which day? For example: {example}", example=_("tomorrow {time}", time=words)))
-    at = at or alone
+    at, back = at or alone, back and not _NEXT.search(words)
 
     def nearest(days: Iterable[date]) -> date:
         """The first one after now, or the last one before."""
@@ -136,6 +138,8 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
 
     if back and (days_ago := _days_ago(day_words, now.date())):
         day = now.date() - timedelta(days=days_ago)
+    elif back and day_words in _WEEKDAYS and _THIS.search(words):
+        day = now.date() + timedelta(days=_WEEKDAYS[day_words] - now.weekday())
     elif not is_next_week:
         day = _day(day_words, now.date(), nearest)
         if day == now.date() and day_words.rstrip(".") in _WEEKDAYS and _NEXT.search(words):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from bot.arguments.goals import read_goal
 from bot.arguments.letter_scales import scale_in_use
 from bot.client import Assignment, Selection
-from bot.commands.gradebook.goals import read_goal
 from bot.core.command import BadValue
 from bot.core.phrases import plain_points
 from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written

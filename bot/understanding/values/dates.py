@@ -11,7 +11,7 @@ from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
-from bot.client import Assignment
+from bot.client import Assignment, Presence
 from bot.core.command import BadValue
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD
@@ -25,6 +25,10 @@ from bot.understanding.values.slot import Slot
 _DAY = timedelta(days=1)
 _ALMOST_A_YEAR = 330 * _DAY
 _NIGHT = "22:00-07:00"
+_LOOKS_AHEAD = re.compile(
+    r"\b(?:will|won['’]?t|going to|wird|werden|in \w+ (?:days|weeks))\b|['’]ll\b", re.IGNORECASE
+)
+_LOOKS_BACK = re.compile(r"\b(?:last|yesterday|ago|letzte\w?|gestern|vor)\b")
 _FOR = re.compile(r"\b(?:for|up to|für|bis zu) $", re.IGNORECASE)
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
@@ -85,6 +89,8 @@ def _moved(slot: Slot, start: datetime | None, period: timedelta | None) -> list
 async def read_date(slot: Slot) -> list[str]:
     now = slot.chat.calendar.now()
     is_past = slot.arg.takes("-7d") and not slot.arg.takes("+7d")
+    if slot.arg.kind is Kind.DAY and slot.job.command.arg("excused"):
+        is_past = not await _is_coming_meeting(slot)
     is_earlier = slot.one("direction") == "earlier"
     said = list(dict.fromkeys(slot.typed(span) for span in slot.take("", "more") if not span.fixed))
     if not said:
@@ -112,6 +118,25 @@ async def read_date(slot: Slot) -> list[str]:
             return moved
         loose = replace(loose, day=moved[0].split()[0])
     return [_past(slot, loose) if is_past else await _coming(slot, loose, is_earlier=is_earlier)]
+
+
+async def _is_coming_meeting(slot: Slot) -> bool:
+    """A day without "next" or "last" is the last one, unless the sentence is in the future tense, or excuses
+    students who were there on that day."""
+    said = LooseDate.of(" ".join(slot.typed(span) for span in slot.spans if not span.fixed))
+    today, calendar = _today(slot), slot.chat.calendar
+    if not said.day or _LOOKS_BACK.search(said.day):
+        return False
+    if _LOOKS_AHEAD.search(slot.job.source.text):
+        return True
+    excused = slot.row.get("excused", "").replace(",", " ").split()
+    if not (said.is_weekday and len(excused) == 1):
+        return False
+    last = day_of(calendar.parse_nearby(said.day), calendar)
+    return last < today and any(
+        day_of(each.started_at, calendar) == last and each.attendees[0].presence is Presence.PRESENT
+        for each in await slot.chat.lms.lectures(excused[0])
+    )
 
 
 def _awaits_item(slot: Slot) -> bool:

@@ -18,6 +18,7 @@ from bot.understanding.values.clauses import clauses
 from bot.understanding.values.edges import with_fitted_edges
 from bot.understanding.values.implied import (
     add_admission,
+    add_course_result,
     add_exam,
     add_latest_work,
     commented_assignment,
@@ -151,6 +152,7 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
         found += rows
     for row in found:
         await add_exam(job, row)
+        add_course_result(job, row)
     return joint(job, found)
 
 

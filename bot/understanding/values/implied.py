@@ -1,4 +1,4 @@
-"""The assignment of a request in which no span names one, and the admission to an exam that it names."""
+"""The assignment of a request in which no span names one, and the admission or result that it asks about."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from operator import eq
 
 from bot.arguments.all_assignments import ALL
 from bot.arguments.exams import exams_with_admission
+from bot.arguments.goals import PASS
 from bot.core.command import Arg, Command
 from bot.core.declarations.meanings import Sort
 from bot.core.errors import unless_failed
@@ -119,6 +120,17 @@ async def add_exam(job: Job, row: Row) -> None:
         exams = await exams_with_admission(job.source.chat)
         if len(exams) == 1 and row.keys() - {"section"} == {"minimums"} and not job.unused:
             row["assignment"] = exams[0]
+
+
+def add_course_result(job: Job, row: Row) -> None:
+    """Failing the course is more than a low total: a minimum or a final grade can decide it."""
+    if not job.command.arg("passed"):
+        return
+    for span in job.spans:
+        is_total = span.arg.startswith("total") or "assignment" not in row
+        if (span.part, span.fixed) == ("word", PASS) and span.arg in row and is_total:
+            del row[span.arg]
+            row["passed"] = "no" if span.arg in {"below", "totalbelow", "atmost"} else "yes"
 
 
 async def add_admission(job: Job, row: Row) -> None:

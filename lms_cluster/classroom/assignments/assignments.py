@@ -41,9 +41,9 @@ from lms_cluster.classroom.quiz_content.pictures import check_pictures
 from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.rules_versions import ASSIGNMENT_GROUPS_VERSION, CRITERION_NAMES_VERSION
+from lms_cluster.classroom.standing.expectations import Expectations, lacking_zeros
 from lms_cluster.classroom.standing.grade_versions import count_grades
 from lms_cluster.classroom.standing.late_days import load_late_days
-from lms_cluster.classroom.standing.missing_work import Duties, lacking_zeros
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
@@ -433,7 +433,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
     optional = {
         number for term in {row.past_term for row in rows} for number in extra_credit_assignments(term)
     }
-    duties = Duties(rows, [whose], with_drafts=False) if whose else None
+    expectations = Expectations(rows, [whose], with_drafts=False)
     found = []
     for row in rows:
         dates = extensions.dates(row, whose)
@@ -451,10 +451,11 @@ def find_assignments(search: Search) -> list[lms.Item]:
         item.assignment.extra_credit = row.number in optional
         item.assignment.section_dues.extend(due_messages(row, dues))
         describe_access(item.assignment, row, dates, attempts.get(row.number, 0), search.now_ms)
-        if duties is not None:
-            item.assignment.duty = duties.of(row.number, whose, dates.due_ms, search.now_ms)
         if row.reviews:
-            describe_reviewing(item.assignment, row, dates, whose, search.now_ms)
+            is_excused = whose and (row.number, whose) in expectations.excused
+            describe_reviewing(item.assignment, row, dates, "" if is_excused else whose, search.now_ms)
+        if whose:
+            _describe_duty(item.assignment, row.number, whose, dates.due_ms, expectations, search)
         if student and search.in_full:
             _describe_lateness(item.assignment, row, dates, search)
         item.assignment.graded, item.assignment.drafts = grades.get(row.number, (0, 0))
@@ -477,6 +478,14 @@ def find_assignments(search: Search) -> list[lms.Item]:
         _mark_begun_quizzes(found, whose)
         _mark_resits(found, rows, whose)
     return _with_groups(_with_autograders(found, shown))
+
+
+def _describe_duty(
+    item: lms.Assignment, number: int, student: str, due_ms: int, expectations: Expectations, search: Search
+) -> None:
+    item.duty = expectations.duty(number, student, due_ms, search.now_ms)
+    if item.past_due and not item.submissions:
+        item.joined_later = (number, student) in expectations.joined_later
 
 
 def _mark_resits(items: Sequence[lms.Item], rows: Sequence[Assignment], student: str) -> None:

@@ -8,6 +8,7 @@ from lms_cluster.classroom.class_list.sections import put_into_sections
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.mail.addresses import accept_restored_addresses, note_new_addresses
 from lms_cluster.classroom.people.accounts import check_new_username, former_owners, known_roles
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import (
     UnlistedUsers,
@@ -45,6 +46,7 @@ def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str])
     pairs = [(known[row.username], row) for row in data.rows if row.username in known]
     keep_former_names(pairs, context.version)
     note_new_addresses(pairs, context.version)
+    before_enrolment_changes([user.username for user, _ in pairs if user.left_term], context)
     updated = _update_imported(pairs)
     moved = put_into_sections(
         {row.username: own for row, own in zip(data.rows, sections, strict=True) if own}, context

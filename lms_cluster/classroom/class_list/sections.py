@@ -13,6 +13,7 @@ from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, people_among, user_items
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
 from lms_cluster.classroom.section_members import SectionNames, sections_by_user
@@ -32,6 +33,7 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
     moves = {username: sections for username, sections in wanted.items() if sections != before[username]}
     if moves:
         keep_passed_dates(moves, context)
+        before_enrolment_changes([username for username in moves if before[username]], context)
         SectionMember.delete().where(
             among(SectionMember.user, moves) & (without_index(SectionMember.past_term) == 0)
         ).execute()

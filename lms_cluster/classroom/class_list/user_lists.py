@@ -30,7 +30,7 @@ from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
 from lms_cluster.classroom.quizzes.attempt_rows import timed_attempts
 from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
-from lms_cluster.classroom.standing.missing_work import is_settled
+from lms_cluster.classroom.standing.expectations import is_settled, not_expected_to_do
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared.name_order import by_family_name
@@ -43,7 +43,7 @@ from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
 from storage.state.models.threads import Thread
-from storage.state.sets import records, values
+from storage.state.sets import among, records, values
 
 _ROLE_WORDS = {role_name(role) + plural: role for role in EVERYONE for plural in ("", "s")}
 
@@ -107,7 +107,9 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username.not_in(_with_partners(assignment_id, past_term)))
     if assignment_id := search.filter.without_work:
         COLLECTIONS[lms.KIND_SUBMISSION].require_role(search.principal)
-        past_term = existing_assignment(assignment_id).past_term
+        assignment = existing_assignment(assignment_id)
+        past_term = assignment.past_term
+        query = query.where(~among(User.username, not_expected_to_do(assignment)))
         # A grade for work that was not handed in here has a submission, too.
         of_assignment = Submission.assignment == ids.ASSIGNMENT.number(assignment_id)
         of_assignment &= is_settled(with_drafts=True) if search.filter.with_zeros else Submission.attempt >= 0

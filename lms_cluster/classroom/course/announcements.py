@@ -17,8 +17,9 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import READERS, STAFF, Principal, require_allowed
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members, sections_of
-from lms_cluster.classroom.standing.missing_work import is_settled
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields, require_text
@@ -35,7 +36,6 @@ from storage.state.models.sections import (
     SectionMember,
     is_for_class,
 )
-from storage.state.models.submissions import Submission
 from storage.state.sets import insert_rows, values
 
 _sections = CompiledSelect(
@@ -73,7 +73,9 @@ class Readers(NamedTuple):
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
     checked = checked_announcement(data, context)
-    recipients = _without_work(data.without_work, checked.sections) if data.without_work else []
+    recipients = (
+        _without_work(data.without_work, checked.sections, context.version) if data.without_work else []
+    )
     if recipients:
         checked.ClearField("sections")
     row = add_announcement(checked, context.author.username, context)
@@ -83,14 +85,17 @@ def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostRespon
     return context.accepted(_item(row, context.author, readers.sections, len(recipients)))
 
 
-def _without_work(assignment_id: str, sections: Sequence[str]) -> list[str]:
+def _without_work(assignment_id: str, sections: Sequence[str], version: int) -> list[str]:
     """Raises LmsError as `changeable_assignment`, and NOBODY_WITHOUT_WORK."""
-    of_assignment = Submission.assignment == changeable_assignment(assignment_id).number
-    settled = Submission.select(Submission.student).where(of_assignment & is_settled(with_drafts=True))
-    students = class_list().where(User.username.not_in(settled)).order_by(User.username)
+    assignment, students = changeable_assignment(assignment_id), class_list()
     if sections:
         students = students.where(User.username.in_(members(sections)))
-    if not (found := list(values(students))):
+    names = values(students)
+    expectations = Expectations([assignment], names, with_drafts=True)
+    left_out = expectations.settled | (
+        expectations.not_expected if version >= EXPECTATIONS_VERSION else set()
+    )
+    if not (found := sorted(name for name in names if (assignment.number, name) not in left_out)):
         raise lms_error("NOBODY_WITHOUT_WORK", assignment=assignment_id)
     return found
 

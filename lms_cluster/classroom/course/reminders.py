@@ -14,9 +14,12 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list, is_in_class
 from lms_cluster.classroom.people.groups import linked_groups
 from lms_cluster.classroom.permissions import CLUSTER
-from lms_cluster.classroom.rules_versions import RESIT_REMINDERS_VERSION, STANDING_VERSION
-from lms_cluster.classroom.standing.missing_work import Duties
-from lms_cluster.classroom.standing.resits import resit_takers
+from lms_cluster.classroom.rules_versions import (
+    EXPECTATIONS_VERSION,
+    RESIT_REMINDERS_VERSION,
+    STANDING_VERSION,
+)
+from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
 from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -57,10 +60,11 @@ def due_reminders(now_ms: int) -> list[tuple[str, str]]:
     )
     dates = [(number, "", due_ms) for number, due_ms in assignments.tuples().iterator()]
     dates += _own_dates(now_ms)
+    columns = calculated_columns() if dates else ()
     return [
         (ids.ASSIGNMENT.id(number), student)
         for number, student, due_ms in dates
-        if not _is_reminded(number, student, due_ms)
+        if number not in columns and not _is_reminded(number, student, due_ms)
     ]
 
 
@@ -181,7 +185,8 @@ def _students_to_remind(assignment: Assignment, student: str, version: int) -> S
         students = students.where(User.username.not_in(extended))
     dates = Extensions([assignment.number], student or None)
     names = [name for name in values(students) if student or not dates.dates(assignment, name).section]
-    if version >= RESIT_REMINDERS_VERSION:
-        names = sorted(resit_takers([assignment], names).get(assignment.number, names))
-    settled = Duties([assignment], names, with_drafts=True).settled
-    return [name for name in names if (assignment.number, name) not in settled]
+    expectations = Expectations([assignment], names, with_drafts=True)
+    if version >= EXPECTATIONS_VERSION:
+        return [name for name in names if expectations.is_outstanding(assignment.number, name)]
+    left_out = expectations.needless_resits if version >= RESIT_REMINDERS_VERSION else set()
+    return sorted(set(names).difference(name for _, name in expectations.settled | left_out))

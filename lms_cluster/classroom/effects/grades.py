@@ -139,7 +139,9 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
         for student in sorted({students[number] for number in with_unsaved_changes(students)}):
             yield Effect("LEAVES_OUT_CHANGES", student=student)
     unreleased = [number for number, each in grades.items() if each.released_ms is None]
-    yield from left_out_ratings(assignment, {grades[number].student for number in unreleased})
+    yield from left_out_ratings(
+        assignment, {grades[number].student for number in unreleased}, context.version
+    )
     doubtful = students_with_doubtful_pages(unreleased) if assignment.on_paper else []
     yield from (Effect("RELEASES_UNCHECKED_PAPER", student=student) for student in doubtful)
     scores = parts_by_version(grades, RubricScore.place, LINE_SCORE)

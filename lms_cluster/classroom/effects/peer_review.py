@@ -40,7 +40,7 @@ def _claiming(data: lms.NewReviewClaim, context: ApplyContext) -> Iterator[Effec
 @effects_of("grade_reviews")
 def _grading(data: lms.NewReviewGrades, context: ApplyContext) -> Iterator[Effect]:
     """The sentences for attendance fit all calculated grades."""
-    plan = plan_grades(data, context.now_ms)
+    plan = plan_grades(data, context)
     yield Effect("GRADES_ATTENDANCE", plan.grades, count=len(plan.grades))
     if plan.kept:
         yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)

@@ -14,15 +14,15 @@ from storage.state.models.assignments import Assignment
 without_effects("rate_team")
 
 
-def left_out_ratings(assignment: Assignment, students: set[str]) -> Iterator[Effect]:
+def left_out_ratings(assignment: Assignment, students: set[str], version: int) -> Iterator[Effect]:
     """For the release of these students' grades."""
-    if count := len(students & lacking_factors(assignment)):
+    if count := len(students & lacking_factors(assignment, version)):
         yield Effect("LEAVES_OUT_RATINGS", count=count)
 
 
 @effects_of("grade_ratings")
 def _grading(data: lms.NewRatingGrades, context: ApplyContext) -> Iterator[Effect]:
-    plan = plan_for(data)
+    plan = plan_for(data, context.version)
     if points := [(each.student, each.base, each.earned) for each in plan.changes]:
         count = len({student for student, *_ in points})
         yield Effect("GRADES_RATINGS", points, plan.cap_percent, plan.weight_percent, count=count)

@@ -11,12 +11,11 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.cells import CellAttempt, counting, load_cells
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.standing.missing_work import Duties, optional_assignments
+from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
-from storage.state.models.polls import AttendanceGrading
 from storage.state.models.submissions import Submission
 from storage.state.sets import grouped, values
 
@@ -57,16 +56,19 @@ class Cells:
         self.attempts = load_cells(best, students, with_drafts=not search.own)
         self.grades = {key: counting(own, best=best[key[0]]) for key, own in self.attempts.items()}
         self._outstanding = {number: set(students) for number in best}
-        """By assignment: the students who have neither work nor points nor an excuse."""
+        """By assignment: the students of whom it is expected, and who have neither work nor points."""
         for (number, student), own in self.attempts.items():
             # Only the first attempt can be a recorded one.
             if own[-1].is_settled:
                 self._outstanding[number].discard(student)
+        expectations = Expectations(assignments, students, with_drafts=not search.own)
+        self._joined_later = expectations.joined_later
+        for number, student in expectations.not_expected:
+            self._outstanding[number].discard(student)
         self._maximums = {row.number: row.maximum for row in assignments}
         self._dates = Extensions(best, search.principal.username if search.own else None)
         self.shown_dates = self._dates.seen_by(search.principal)
-        optional = optional_assignments(assignments)
-        self._required = {row.number: row for row in assignments if row.number not in optional}
+        self._required = {row.number: row for row in assignments if row.number not in expectations.optional}
 
     def results(self, student: str) -> dict[int, Result]:
         """Returns the grades that count, by assignment number."""
@@ -100,6 +102,8 @@ class Cells:
             states |= lms.CELL_STATE_LATE
         if not work and not assignment.on_paper and self._is_overdue(assignment, student):
             states |= lms.CELL_STATE_MISSING
+        if not grade and (assignment.number, student) in self._joined_later:
+            states |= lms.CELL_STATE_JOINED_LATER
         return states
 
     def states(self, assignment: Assignment, student: str) -> int:
@@ -112,7 +116,7 @@ class Cells:
             states |= lms.CELL_STATE_OUTSTANDING
             if assignment.number in self._written_exams and self._is_overdue(assignment, student):
                 states |= lms.CELL_STATE_MISSED_EXAM
-        elif attempts[-1].attempt or not attempts[-1].excused:
+        elif attempts and (attempts[-1].attempt or attempts[-1].earned > 0):
             states |= lms.CELL_STATE_HANDED_IN
         return states
 
@@ -145,14 +149,15 @@ class Cells:
             return {}
         everybody = values(class_list(assignments[0].past_term))
         others = set(everybody).difference(self._students)
-        settled = Duties(assignments, others, with_drafts=True).settled
+        expectations = Expectations(assignments, others, with_drafts=True)
         turnouts = {}
         for row in assignments:
             number = row.number
-            without_work = [student for student in others if (number, student) not in settled]
+            without_work = [student for student in others if expectations.is_outstanding(number, student)]
             without_work += self._outstanding[number]
             overdue = sum(self._has_no_time(row, student) for student in without_work)
-            turnouts[number] = Turnout(len(everybody) - len(without_work), overdue)
+            joined_later = sum(key[0] == number for key in expectations.joined_later | self._joined_later)
+            turnouts[number] = Turnout(len(everybody) - joined_later - len(without_work), overdue)
         return turnouts
 
     @cached_property
@@ -160,8 +165,8 @@ class Cells:
         """The exams on paper whose results are in. A student gets none, since that would tell of drafts."""
         if self._search.own:
             return set()
-        for_attendance = set(values(AttendanceGrading.select(AttendanceGrading.assignment)))
-        exams = [row for row in self._required.values() if row.on_paper and row.number not in for_attendance]
+        calculated = calculated_columns()
+        exams = [row for row in self._required.values() if row.on_paper and row.number not in calculated]
         return {
             number for number, turnout in self.turnouts(exams).items() if _has_all_results(number, turnout)
         }

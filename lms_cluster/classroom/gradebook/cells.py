@@ -41,7 +41,7 @@ class CellAttempt(NamedTuple):
 
     @property
     def is_settled(self) -> bool:
-        """Whether it was handed in, is excused, or has points. `missing_work.is_settled` says so in SQL."""
+        """Whether it was handed in, is excused, or has points. `expectations.is_settled` says so in SQL."""
         return self.attempt > 0 or self.excused or self.earned > 0
 
 

@@ -79,10 +79,13 @@ def course_total(
     extra_credit: Mapping[int, int] = MappingProxyType({}),
     scale: lms.LetterScale | None = None,
     tasks: Mapping[int, Task] = MappingProxyType({}),
+    joined_after: frozenset[int] = frozenset(),
 ) -> lms.CourseTotal:
     """`results` are by assignment number, without withdrawn assignments. `extra_credit` has the maximum of
-    each assignment that is extra credit. Only a rule that counts passed assignments needs `tasks`."""
-    calculation = Calculation(groups, rules, {}, extra_credit, tasks, dropping).with_results(results)
+    each assignment that is extra credit. Only a rule that counts passed assignments needs `tasks` and
+    `joined_after`."""
+    calculation = Calculation(groups, rules, {}, extra_credit, tasks, dropping, joined_after)
+    calculation = calculation.with_results(results)
     outcomes = calculation.outcomes()
     best = max(outcomes, key=_height)
     total = _message(best)
@@ -129,6 +132,8 @@ class Calculation:
     extra_credit: Mapping[int, int]
     tasks: Mapping[int, Task]
     dropping: Dropping = most_harmful
+    joined_after: frozenset[int] = frozenset()
+    """The assignments that were due before the student joined. They count only if they have a grade."""
 
     def with_results(self, results: Mapping[int, Result]) -> Calculation:
         if within := numbers_of(extra_by_rules(self.rules)):
@@ -230,12 +235,27 @@ class Calculation:
         return lms.AppliedRule(rule=rule, after=max(known), unmet=max(known) < rule.amount) if known else None
 
     def expected(self, work: lms.RuleWork) -> list[int]:
-        """The assignments from which the student is not excused."""
-        excused = {number for number, each in self.results.items() if each.excused}
-        return [number for number in self.numbers(work) if number in self.tasks and number not in excused]
+        """The assignments that the student has to do."""
+        left_out = {number for number, each in self.results.items() if each.excused}
+        left_out |= self.joined_after - self.results.keys()
+        return [number for number in self.numbers(work) if number in self.tasks and number not in left_out]
 
     def ungraded(self, work: lms.RuleWork) -> list[int]:
         return [number for number in self.expected(work) if number not in self.results]
+
+    def stand_ins(self, work: lms.RuleWork) -> dict[int, list[int]]:
+        """Maps each excused assignment that a rule replaces to the expected work which takes its place."""
+        excused = {number for number, each in self._results(work) if each.excused and number in self.tasks}
+        found: dict[int, list[int]] = {}
+        for rule in self._rules(lms.RULE_KIND_REPLACE) if excused else ():
+            if rule.replaces in _EXCUSED and (sources := self.expected(rule.source)):
+                for number in sorted(excused.intersection(self.numbers(rule.work))):
+                    found.setdefault(number, []).extend(sources)
+        return found
+
+    def to_pass(self, work: lms.RuleWork) -> list[int]:
+        """The assignments that can be passed, also by a resit in place of an excuse."""
+        return [*self.expected(work), *self.stand_ins(work)]
 
     def _passed(
         self, rule: lms.TotalRule, outcomes: Sequence[_Outcome], *, is_final: bool
@@ -246,15 +266,19 @@ class Calculation:
             return None
         marks = {
             number: rule.amount or 100 * (self.tasks[number].pass_percent or DEFAULT_PASS_PERCENT)
-            for number in self.expected(rule.work)
+            for number in self.to_pass(rule.work)
         }
+        existing = sum(number in self.tasks for number in self.numbers(rule.work))
+        if existing and not marks:
+            return None
         passed = max(
             sum(rounded(FULL * (each.scores.share(number) or 0)) >= mark for number, mark in marks.items())
             for each in outcomes
         )
         needed = rule.count or len(marks)
-        existing = sum(number in self.tasks for number in self.numbers(rule.work))
-        is_possible = not is_final and (existing < needed or passed + len(self.ungraded(rule.work)) >= needed)
+        awaited = sum(self.results.keys().isdisjoint(own) for own in self.stand_ins(rule.work).values())
+        open_count = len(self.ungraded(rule.work)) + awaited
+        is_possible = not is_final and (existing < needed or passed + open_count >= needed)
         return lms.AppliedRule(rule=rule, after=passed, unmet=passed < needed and not is_possible)
 
     def _candidates(self, lowest_first: Sequence[int], scores: _Scores) -> list[int]:

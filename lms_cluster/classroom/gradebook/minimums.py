@@ -32,30 +32,39 @@ class MinimumCheck:
         resits = {number for work in sources for number in course.expected(work)} - own - exam
         self._rule, self._course, self._resits = rule, replace(course, groups=groups), sorted(resits)
         self.exams = exam
-        self._known: dict[tuple[Result | None, ...], lms.Minimum] = {}
+        self._known: dict[tuple[object, ...], lms.Minimum] = {}
 
-    def of(self, results: Mapping[int, Result]) -> lms.Minimum:
-        key = tuple(map(results.get, self._read))
+    def of(self, results: Mapping[int, Result], joined_after: frozenset[int] = frozenset()) -> lms.Minimum:
+        key = joined_after, *map(results.get, self._read)
         if key not in self._known:
             read = {number: results[number] for number in self._read if number in results}
-            self._known[key] = self._check(self._course.with_results(read))
+            self._known[key] = self._check(
+                replace(self._course, joined_after=joined_after).with_results(read)
+            )
         return self._known[key]
 
     def _check(self, student: Calculation) -> lms.Minimum:
         rule, now = self._rule, student.minimum(self._rule)
         minimum = lms.Minimum(rule=rule, state=lms.MINIMUM_STATE_OPEN, so_far=now.after if now else None)
         ungraded = student.ungraded(rule.work)
-        resits = [number for number in self._resits if number not in student.results]
+        resits = [
+            number for number in self._resits if number not in student.results.keys() | student.joined_after
+        ]
         if not self._course.expected(rule.work):
             return minimum  # None of its work is published yet.
+        if rule.kind != lms.RULE_KIND_MISSED and now is None and not student.to_pass(rule.work):
+            minimum.without_work = True
+            return minimum
         if rule.kind == lms.RULE_KIND_MINIMUM:
-            # A resit is named only to those who cannot do without it.
-            _add_points(minimum, student, ungraded)
-            if resits and minimum.state == lms.MINIMUM_STATE_UNMET:
+            # A resit is named only to those who cannot do without it, or for whom it replaces an excuse.
+            stand_ins = {number for own in student.stand_ins(rule.work).values() for number in own}
+            open_work = ungraded + [number for number in resits if number in stand_ins]
+            _add_points(minimum, student, open_work)
+            if minimum.state == lms.MINIMUM_STATE_UNMET and set(resits) - stand_ins:
                 _add_points(minimum, student, ungraded + resits)
             return minimum
         if rule.kind == lms.RULE_KIND_PASSED:
-            minimum.needed = max(0, (rule.count or len(student.expected(rule.work))) - minimum.so_far)
+            minimum.needed = max(0, (rule.count or len(student.to_pass(rule.work))) - minimum.so_far)
         elif minimum.so_far <= rule.count:
             minimum.needed = max(0, len(ungraded) + minimum.so_far - rule.count)
         best = _with_points(student, resits, _maximum(student, resits)).minimum(rule) if resits else now
@@ -73,12 +82,13 @@ def _add_points(minimum: lms.Minimum, student: Calculation, open_work: Sequence[
 
     @cache
     def percent(step: int) -> int:
-        """A student who is excused from all of the work reaches the goal."""
         applied = _with_points(student, open_work, min(maximum, _STEP * step)).minimum(minimum.rule)
-        return applied.after if applied else goal
+        return applied.after if applied else 0
 
     if percent(0) >= goal:
         minimum.state = lms.MINIMUM_STATE_MET
+    elif not open_work and not minimum.HasField("so_far"):
+        minimum.without_work = True  # Only the exam to which it admits could replace the excuse.
     elif percent(steps) < goal:
         minimum.state = lms.MINIMUM_STATE_UNMET
     else:

@@ -21,8 +21,8 @@ from lms_cluster.classroom.past_terms import material_existed_in
 from lms_cluster.classroom.people.accounts import counted_in_statistics, is_in_class
 from lms_cluster.classroom.people.name_lists import usernames_fitting, window_by_name
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import EARNED, counting_attempt, has_not_ended
-from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.standing.stored_grades import counting_grades, newest_grades
 from lms_cluster.classroom.submissions.stored_work import load_attempts
 from protos import lms_pb2 as lms
@@ -60,7 +60,10 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     ]
     grades = [row for row in current if not row.excused]
     scores = sorted(row.score for row in grades)
-    extensions, duties = Extensions([assignment.number]), Duties([assignment], students, with_drafts=True)
+    extensions, expectations = (
+        Extensions([assignment.number]),
+        Expectations([assignment], students, with_drafts=True),
+    )
     due = {student: extensions.due_ms(assignment, student) for student in students}
     data = lms.Statistics(
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
@@ -70,7 +73,7 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
         students=len(students),
         submitted=len(newest),
         late=sum(has_passed_ms(due[student], row.submitted_ms) for student, row in newest.items()),
-        missing=sum(duties.is_missing(assignment.number, *each, search.now_ms) for each in due.items()),
+        missing=sum(expectations.is_missing(assignment.number, *each, search.now_ms) for each in due.items()),
         graded=len(scores),
         released=sum(row.released_ms is not None for row in grades),
         scores_hundredths=scores,
@@ -136,9 +139,9 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
     work = Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct())).join(Assignment)
     work = work.where(is_counted & ~Assignment.on_paper & (Submission.attempt > 0))
     submitted = dict(tuples(work.where(Submission.student.in_(usernames)).group_by(Submission.student)))
-    totals = Totals(past_term)
+    totals = Totals(past_term, usernames)
     has_proposal = search.filter.HasField("proposal") and not search.own
-    proposed = Totals(past_term, search.filter.proposal) if has_proposal else None
+    proposed = Totals(past_term, usernames, search.filter.proposal) if has_proposal else None
     with_drafts = proposed or (totals.groups and not search.own)
     released = results_of(usernames, past_term, with_drafts=False)
     drafts = results_of(usernames, past_term, with_drafts=True) if with_drafts else {}

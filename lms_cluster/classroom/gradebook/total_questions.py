@@ -19,7 +19,7 @@ from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for
 from lms_cluster.classroom.gradebook.total_rules import counted_by_rules
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.standing.missing_work import Duties
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.stored_rules import assignments_in
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
@@ -39,11 +39,13 @@ def explain_total(
     has_question = totals.groups and search.filter.HasField("total_question")
     return lms.Progress(
         missing=missing,
-        minimums=totals.minimums(released),
+        minimums=totals.minimums(student, released),
         total_with_missing=totals.of(student, {**released, **zeros}) if zeros else None,
         parts=parts if has_question else (),
-        needed=_needed(totals, parts, released, search.filter.total_question) if has_question else None,
-        supposed_total=_supposed(totals, parts, released, search.filter.total_question)
+        needed=_needed(totals, student, parts, released, search.filter.total_question)
+        if has_question
+        else None,
+        supposed_total=_supposed(totals, student, parts, released, search.filter.total_question)
         if has_question
         else None,
     )
@@ -51,6 +53,7 @@ def explain_total(
 
 def _supposed(
     totals: Totals,
+    student: str,
     parts: Sequence[lms.TotalPart],
     released: Mapping[int, Result],
     question: lms.TotalQuestion,
@@ -64,7 +67,7 @@ def _supposed(
         for part in parts
         if part.assignment_id in scores
     }
-    return totals.calculated({**released, **supposed}) if supposed else None
+    return totals.calculated(student, {**released, **supposed}) if supposed else None
 
 
 def _missed_exams(parts: Sequence[lms.TotalPart], student: str, search: Search) -> set[int]:
@@ -79,17 +82,17 @@ def _missed_exams(parts: Sequence[lms.TotalPart], student: str, search: Search) 
 def _parts(
     totals: Totals, student: str, released: Mapping[int, Result], search: Search
 ) -> list[lms.TotalPart]:
-    """The assignments of the total, except withdrawn ones and practice quizzes without a grade. Without
-    groups, all assignments count."""
+    """The assignments of the total, except withdrawn ones. Practice quizzes and work from before the student
+    joined need a grade to be listed. Without groups, all assignments count."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
     assignments = (
         Assignment.select().where(counts, IS_PUBLISHED).order_by(Assignment.due_ms, Assignment.number)
     )
     rows = {ids.ASSIGNMENT.id(row.number): row for row in assignments}
     numbers = [row.number for row in rows.values()]
-    practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice} - released.keys()
+    practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice}
     extensions = Extensions(numbers, student).seen_by(search.principal)
-    duties = Duties(list(rows.values()), [student], with_drafts=False)
+    expectations = Expectations(list(rows.values()), [student], with_drafts=False)
 
     def part(group: str, row: Assignment) -> lms.TotalPart:
         result, due_ms = released.get(row.number), extensions.due_ms(row, student)
@@ -101,7 +104,7 @@ def _parts(
             earned=result.earned if result and not result.excused else None,
             deducted=result.deducted if result else 0,
             excused=bool(result and result.excused),
-            missing=duties.is_missing(row.number, student, due_ms, search.now_ms),
+            missing=expectations.is_missing(row.number, student, due_ms, search.now_ms),
             extra_credit=row.number in totals.extra_credit,
             may_be_late=bool(row.late_percent) and has_passed_ms(due_ms, search.now_ms),
         )
@@ -109,15 +112,17 @@ def _parts(
     groups = {id_: group.name for group in totals.groups for id_ in group.assignment_ids}
     others = counted_by_rules(totals.rules) if totals.groups else rows
     groups |= {id_: "" for id_ in others if id_ not in groups}
+    left_out = {*practice, *(number for number, _ in expectations.joined_later)} - released.keys()
     return [
         part(group, rows[id_])
         for id_, group in groups.items()
-        if id_ in rows and rows[id_].number not in practice
+        if id_ in rows and rows[id_].number not in left_out
     ]
 
 
 def _needed(
     totals: Totals,
+    student: str,
     parts: Sequence[lms.TotalPart],
     released: Mapping[int, Result],
     question: lms.TotalQuestion,
@@ -151,7 +156,7 @@ def _needed(
             _number(each.assignment_id): Result(each.score, 0, each.maximum, excused=False)
             for each in (*others, *scores)
         }
-        total = totals.calculated({**released, **assumed})
+        total = totals.calculated(student, {**released, **assumed})
         return lms.NeededScores(
             reachable=_reaches(total, question, totals.scale),
             scores=scores,

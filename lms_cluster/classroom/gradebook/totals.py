@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from functools import cached_property
 
 from lms_cluster.classroom import ids
@@ -15,17 +15,22 @@ from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numb
 from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, counted_by_rules, with_assignments
 from lms_cluster.classroom.gradebook.weights import checked_rules, published_part
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.stored_rules import course_rules, extra_credit_in, stored_weights
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
+from storage.state.sets import grouped, rows_by_key
 
 
 class Totals:
     """Reads the definition once. A total needs only the grades of its student."""
 
-    def __init__(self, past_term: int, proposal: lms.TotalProposal | None = None) -> None:
+    def __init__(
+        self, past_term: int, students: Collection[str], proposal: lms.TotalProposal | None = None
+    ) -> None:
         """Raises LmsError INVALID_FIELD for a proposal that could not be saved."""
+        self._students = students
         weights = stored_weights(past_term)
         self.scale = scale_of(course_rules(past_term))
         if proposal and proposal.HasField("weights"):
@@ -43,7 +48,7 @@ class Totals:
         """None if the term has no course total."""
         if not self.groups:
             return None
-        total = self.calculated(results)
+        total = self.calculated(student, results)
         if grade := self._by_hand.get(student):
             total.final_grade.CopyFrom(grade)
             letter = grade.letter or letter_for(grade.percent_hundredths, self.scale)
@@ -76,7 +81,7 @@ class Totals:
         grouped = (id_ for group in self.groups for id_ in group.assignment_ids)
         return set(numbers_of([*grouped, *counted_by_rules(self.rules)]))
 
-    def calculated(self, results: Mapping[int, Result]) -> lms.CourseTotal:
+    def calculated(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal:
         total = course_total(
             self.groups,
             results,
@@ -84,14 +89,28 @@ class Totals:
             extra_credit=self.extra_credit,
             scale=self.scale,
             tasks=self._tasks,
+            joined_after=self._joined_after.get(student, frozenset()),
         )
         total.failed |= total.letter in self._failing
         return total
 
-    def minimums(self, results: Mapping[int, Result], exam: int | None = None) -> list[lms.Minimum]:
+    def minimums(
+        self, student: str, results: Mapping[int, Result], exam: int | None = None
+    ) -> list[lms.Minimum]:
         """If some minimums admit to the assignment `exam`, the others are left out."""
         checks = [check for check in self._checks if exam in check.exams] or self._checks
-        return [check.of(results) for check in checks]
+        return [check.of(results, self._joined_after.get(student, frozenset())) for check in checks]
+
+    @cached_property
+    def _joined_after(self) -> Mapping[str, frozenset[int]]:
+        """By username: the work that was due before they joined. Only minimums depend on it."""
+        if not self._tasks:
+            return {}
+        rows = list(rows_by_key(Assignment, self._tasks).values())
+        pairs = Expectations(rows, self._students, with_drafts=False).joined_later
+        return {
+            name: frozenset(own) for name, own in grouped((name, number) for number, name in pairs).items()
+        }
 
     @cached_property
     def _checks(self) -> list[MinimumCheck]:

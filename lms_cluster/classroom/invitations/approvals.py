@@ -13,6 +13,7 @@ from lms_cluster.classroom.invitations.matching import Fit, Match, Student, matc
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
 from lms_cluster.classroom.people.arrivals import is_expected, is_former_student, is_unused
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
 from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
@@ -186,6 +187,7 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     usernames = [username for _, username in admitted]
     _require_right_to_accounts([name for name in usernames if name not in new.names], context)
     revoke_access(revoked, context.version)
+    before_enrolment_changes([name for name in usernames if name in former], context)
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
     new.store(context)
     # If several requests take over one account, only the last gets it. `signed_out` has its position.

@@ -14,6 +14,8 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.peer_review.pool import Pool
 from lms_cluster.classroom.peer_review.spreading import Demand, least_reviewed
 from lms_cluster.classroom.permissions import STUDENT
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
+from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.peer_review import PeerReview, ReviewerLimit
@@ -49,7 +51,7 @@ def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostRes
     """The attempts also end after the cut-off, since an extension or a new due date can move that."""
     (pool, number), student = plan_claim(data, context), context.author.username
     if number is None:
-        piece = _choose(pool, student, context.index)
+        piece = _choose(pool, student, context)
         number = PeerReview.create(
             assignment=pool.assignment, piece=piece, reviewer=student, dealt_ms=context.now_ms
         ).number
@@ -60,17 +62,18 @@ def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostRes
     return context.accepted(lms.Item(id=ids.REVIEW.id(number)))
 
 
-def _choose(pool: Pool, reviewer: str, log_index: int) -> int | None:
+def _choose(pool: Pool, reviewer: str, context: ApplyContext) -> int | None:
     # In the order of handing in, a reviewer could tell whose work comes next.
-    shuffled = sorted(pool.due_pieces, key=lambda piece: sha256(b"%d %d" % (log_index, piece)).digest())
+    shuffled = sorted(pool.due_pieces, key=lambda piece: sha256(b"%d %d" % (context.index, piece)).digest())
     loads = dict.fromkeys(shuffled, 0)
     for review in pool.reviews:
         is_abandoned = not review.is_sent and review.dealt_ms + RESERVED_MS < pool.now_ms
         if review.piece in loads and not is_abandoned and pool.counts(review):
             loads[review.piece] += 1
+    exempt = exempt_from(pool.assignment) - {reviewer} if context.version >= EXPECTATIONS_VERSION else ()
     demands = {
         student: Demand(left, pool.barred(student))
         for student in pool.newest
-        if (left := pool.assignment.reviews - len(pool.by_reviewer[student])) > 0
+        if student not in exempt and (left := pool.assignment.reviews - len(pool.by_reviewer[student])) > 0
     }
     return least_reviewed(loads, demands, reviewer)

@@ -21,6 +21,8 @@ from lms_cluster.classroom.peer_review.report import (
 )
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
+from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -42,9 +44,9 @@ class Plan(NamedTuple):
     """The students whose grade staff have entered."""
 
 
-def plan_grades(data: lms.NewReviewGrades, now_ms: int) -> Plan:
+def plan_grades(data: lms.NewReviewGrades, context: ApplyContext) -> Plan:
     """Only reads. Raises LmsError."""
-    pool = Pool(changeable_assignment(data.assignment_id), now_ms)
+    pool = Pool(changeable_assignment(data.assignment_id), context.now_ms)
     if not pool.assignment.reviews:
         raise lms_error("NO_PEER_REVIEW", assignment=pool.id)
     if not any(review.is_sent for review in pool.reviews):
@@ -53,7 +55,8 @@ def plan_grades(data: lms.NewReviewGrades, now_ms: int) -> Plan:
     stored = _grades_of(target) if target else {}
     own_times = set(values(ReviewGrading.select(ReviewGrading.graded_ms)))
     plan = Plan(pool.assignment, target, [], [])
-    for grade, earned in _for_reviewing(pool, 100 * data.points) if data.points else _medians(pool):
+    results = _for_reviewing(pool, 100 * data.points, context.version) if data.points else _medians(pool)
+    for grade, earned in results:
         old = stored.get(grade.student)
         replaced = old if old and grade.submission_id in {"", ids.SUBMISSION.id(old.submission)} else None
         if replaced and (replaced.earned, replaced.excused) == (earned, grade.excused):
@@ -101,9 +104,12 @@ def _medians(pool: Pool) -> Iterator[tuple[lms.ImportedGrade, int]]:
             yield lms.ImportedGrade(student=student, submission_id=id_), median(earned)
 
 
-def _for_reviewing(pool: Pool, maximum: int) -> Iterator[tuple[lms.ImportedGrade, int]]:
-    """Students are excused if there was nothing to review, or if they are excused from the work itself."""
-    excused = {student for student, grade in _grades_of(pool.assignment).items() if grade.excused}
+def _for_reviewing(pool: Pool, maximum: int, version: int) -> Iterator[tuple[lms.ImportedGrade, int]]:
+    """Students are excused if there was nothing to review, or if the work itself is not expected of them."""
+    if version >= EXPECTATIONS_VERSION:
+        excused = exempt_from(pool.assignment)
+    else:
+        excused = {student for student, grade in _grades_of(pool.assignment).items() if grade.excused}
     for student in sorted(values(class_list())):
         record = reviewer_record(pool, student)
         if not record.expected or (student in excused and record.written < record.expected):
@@ -123,7 +129,7 @@ def _for_reviewing(pool: Pool, maximum: int) -> Iterator[tuple[lms.ImportedGrade
     since=14,
 )
 def grade_reviews(data: lms.NewReviewGrades, context: ApplyContext) -> lms.PostResponse:
-    reviewed, target, grades, _ = plan_grades(data, context.now_ms)
+    reviewed, target, grades, _ = plan_grades(data, context)
     if target is None:
         due = timestamp(min(context.now_ms, reviews_end_ms(reviewed, reviewed.due_ms)))
         new = lms.NewAssignment(title=data.title, points=data.points, due=due, on_paper=True)

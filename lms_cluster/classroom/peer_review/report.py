@@ -10,6 +10,7 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.peer_review.pool import Pool
 from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.standing.expectations import exempt_from
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.peer_review import ReviewGrading
@@ -80,9 +81,13 @@ def _report(pool: Pool) -> lms.ReviewReport:
         )
         ranked.append((-spread if work.disputed else 0, min(len(earned), assignment.reviews), piece, work))
     report = lms.ReviewReport(works=[work for *_, work in sorted(ranked)])
+    exempt = exempt_from(assignment)
     for student in pool.newest:
-        report.reviewers.append(reviewer_record(pool, student))
-        report.reviewers[-1].student_name = names[student]
+        record = reviewer_record(pool, student)
+        record.student_name = names[student]
+        if student in exempt:
+            record.expected = record.written
+        report.reviewers.append(record)
     if column := points_column(assignment):
         report.column_id = ids.ASSIGNMENT.id(column.number)
     return report

@@ -14,6 +14,7 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.authentications import note_sign_out
 from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import check_same_person, keep_former_names
 from lms_cluster.classroom.people.mini_app_sessions import (
@@ -266,6 +267,7 @@ def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostR
         check_same_person(fields, "username", row, user, context.version)
     fields.done()
     keep_former_names([(user, row)], context.version)
+    before_enrolment_changes([user.username], context)
     user.display_name, user.left_term = data.display_name, 0
     if data.password_hash:
         user.password_hash = data.password_hash
@@ -301,6 +303,8 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
     user = existing_user(data.username)
     if data.disabled and user.username == context.author.username:
         raise lms_error("OWN_ACCOUNT_DISABLED")
+    if user.disabled != data.disabled:
+        before_enrolment_changes([user.username], context)
     user.disabled = data.disabled
     user.save()
     if data.disabled:

@@ -12,6 +12,7 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.polls.advance_excuses import coming_excuses
 from lms_cluster.classroom.polls.attendance_grades import column_message
 from lms_cluster.classroom.polls.lectures import (
     ANSWERED,
@@ -19,6 +20,7 @@ from lms_cluster.classroom.polls.lectures import (
     POLLS,
     PRESENCE,
     counting_lectures,
+    excuse_as_planned,
     expect,
     seat_of,
 )
@@ -29,6 +31,7 @@ from lms_cluster.classroom.polls.registers import (
     register_item,
     require_fitting_section,
 )
+from lms_cluster.classroom.polls.section_moves import surplus_seats
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
@@ -55,6 +58,7 @@ def correct_attendance(data: lms.NewAttendance, context: ApplyContext) -> lms.Po
         require_fitting_section(register, lecture.section)
         lecture.register = register.number
         lecture.save()
+        excuse_as_planned(lecture)
     if data.student or not (data.HasField("counts") or data.register_id):
         student, fields = existing_student(data.student, lecture.past_term).username, Fields()
         fields.between("presence", data.presence, lms.PRESENCE_PRESENT, lms.PRESENCE_EXCUSED)
@@ -77,10 +81,12 @@ def find_registers(search: Search) -> list[lms.Item]:
     if search.keys is not None:
         rows = [row for row in rows if row.number in search.keys]
     has_columns = not (search.own or search.past_term)
-    return [
-        register_item(row, column_message(row.number) if has_columns else None)
-        for row in rows[: search.limit]
-    ]
+    items = []
+    for row in rows[: search.limit]:
+        items.append(register_item(row, column_message(row.number) if has_columns else None))
+        if not search.past_term:
+            items[-1].register.advance_excuses.extend(coming_excuses(row.number, search))
+    return items
 
 
 def _made_up(student: str, counting: list[int]) -> set[int]:
@@ -114,6 +120,7 @@ def find_lectures(search: Search) -> list[lms.Item]:
         return []
     term = rows[0].past_term
     counting, registers = counting_lectures(term), all_registers()
+    surplus = surplus_seats(counting, term)
     used = {row.register for row in rows}
     columns = {} if search.own or term else {number: column_message(number) for number in used}
     has_several = sum(number in used or not row.is_removed for number, row in registers.items()) > 1
@@ -134,13 +141,20 @@ def find_lectures(search: Search) -> list[lms.Item]:
         sums = seats.select_extend(fn.SUM(PRESENCE == lms.PRESENCE_PRESENT), fn.COUNT(Attendance.student))
         for number, present, expected in tuples(sums.group_by(Attendance.lecture)):
             lectures[number].present, lectures[number].expected = present, expected
+        if surplus:
+            elsewhere = seats.select_extend(Attendance.student).where(
+                among(Attendance.student, {name for _, name in surplus}), PRESENCE != lms.PRESENCE_PRESENT
+            )
+            for number, _ in surplus.intersection(tuples(elsewhere)):
+                lectures[number].expected -= 1
     if student or search.in_full:
         seats = seats.select_extend(
             Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED, Attendance.is_guest
         )
         found = tuples(seats.order_by(Attendance.student))
         names = shown_names(row[1] for row in found)
-        made_up = _made_up(student, counting) if student else ()
+        own = [number for number in counting if (number, student) not in surplus]
+        made_up = _made_up(student, own) if student else ()
         for number, username, presence, correction, polls, answered, is_guest in found:
             lectures[number].attendees.add(
                 student=username,
@@ -151,5 +165,6 @@ def find_lectures(search: Search) -> list[lms.Item]:
                 answered=answered,
                 guest=bool(is_guest),
                 made_up=number in made_up,
+                counts_elsewhere=(number, username) in surplus,
             )
     return [lms.Item(id=LECTURE.id(number), lecture=data) for number, data in lectures.items()]

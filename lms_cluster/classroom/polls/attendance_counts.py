@@ -7,9 +7,10 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom.polls.lectures import PRESENCE, counting_lectures
+from lms_cluster.classroom.polls.section_moves import counting_seats
 from protos import lms_pb2 as lms
 from storage.state.models.polls import Attendance, Lecture
-from storage.state.sets import among, tuples
+from storage.state.sets import tuples
 
 
 class Counts(NamedTuple):
@@ -28,7 +29,7 @@ def attendance_counts(past_term: int = 0, register: int | None = None) -> dict[s
         fn.SUM(is_expected & (Attendance.correction == lms.PRESENCE_EXCUSED)),
         fn.SUM(PRESENCE == lms.PRESENCE_PRESENT),
     )
-    sums = sums.join(Lecture).where(among(Attendance.lecture, counting_lectures(past_term, register)))
+    sums = sums.join(Lecture).where(counting_seats(counting_lectures(past_term, register), past_term))
     counts: dict[str, Counts] = {}
     for student, expected, excused, attended in tuples(sums.group_by(Attendance.student, Lecture.register)):
         if expected:

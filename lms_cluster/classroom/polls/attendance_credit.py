@@ -9,6 +9,7 @@ from math import lcm
 from peewee import fn
 
 from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE
+from lms_cluster.classroom.polls.section_moves import counting_seats
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer, is_right
 from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from protos import lms_pb2 as lms
@@ -48,7 +49,7 @@ def records_at(lectures: list[int], polls_percent: int, right_percent: int) -> d
         Attendance.student, Attendance.lecture, Attendance.is_guest, is_expected, has_credit
     )
     records = defaultdict[str, Record](lambda: Record(100 * one_percent))
-    seats = seats.join(Lecture).where(among(Attendance.lecture, lectures))
+    seats = seats.join(Lecture).where(counting_seats(lectures))
     for student, lecture, is_guest, was_expected, was_present in tuples(seats):
         record = records[student]
         record.expected += was_expected

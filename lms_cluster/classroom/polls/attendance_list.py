@@ -11,9 +11,12 @@ from collections.abc import Sequence
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.enrolments import Enrolments
 from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.polls.advance_excuses import excuse_in_advance
 from lms_cluster.classroom.polls.lectures import LECTURE, PRESENCE, begin_lecture, lectures_of, may_begin
 from lms_cluster.classroom.polls.registers import existing_register, require_fitting_section
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.times import DAY_MS, instant_ms
 from lms_cluster.classroom.validation import Fields
@@ -32,16 +35,19 @@ _KEY = Attendance.lecture, Attendance.student
     action="take attendance",
     label="attendance is taken",
     since=14,
+    new_fields={"NewAttendanceList.in_advance": 15},
 )
 def take_attendance(data: lms.NewAttendanceList, context: ApplyContext) -> lms.PostResponse:
     fields = Fields(named_max=1)
     for status in data.statuses:
         fields.between("presence", status.presence, lms.PRESENCE_UNSPECIFIED, lms.PRESENCE_EXCUSED)
     fields.done()
+    if data.in_advance:
+        return excuse_in_advance(data, context)
     lecture = (
         LECTURE.existing(Lecture, data.lecture_id) if data.lecture_id else _lecture_on_day(data, context)
     )
-    _store_statuses(lecture, data.statuses)
+    _store_statuses(lecture, data.statuses, context.version)
     if data.rest_present:
         absent = Attendance.select(Attendance.student).join(Lecture).where(PRESENCE == lms.PRESENCE_ABSENT)
         rest = values(absent.where(Attendance.lecture == lecture.number, Attendance.correction == 0))
@@ -76,13 +82,23 @@ def _lecture_on_day(data: lms.NewAttendanceList, context: ApplyContext) -> Lectu
     return begin_lecture(register.number, section, started_ms, context, day_ends_ms)
 
 
-def _store_statuses(lecture: Lecture, statuses: Sequence[lms.AttendanceStatus]) -> None:
+def _own_students(lecture: Lecture, in_class: set[str], version: int) -> set[str]:
+    """The students who are no guests at this meeting."""
+    if not lecture.section:
+        return in_class
+    if version < EXPECTATIONS_VERSION:
+        return set(values(members([lecture.section], lecture.past_term)))
+    return Enrolments(in_class, lecture.past_term).members_at(lecture.section, lecture.started_ms)
+
+
+def _store_statuses(lecture: Lecture, statuses: Sequence[lms.AttendanceStatus], version: int) -> None:
     seats = Attendance.select(Attendance.student, Attendance.correction, Attendance.is_guest)
     rows = tuples(seats.where(Attendance.lecture == lecture.number))
     stored = {student: correction for student, correction, _ in rows}
     in_class = set(values(class_list(lecture.past_term)))
-    in_section = set(values(members([lecture.section], lecture.past_term))) if lecture.section else in_class
-    guests = (in_class - in_section - stored.keys()) | {student for student, _, is_guest in rows if is_guest}
+    guests = {student for student, _, is_guest in rows if is_guest}
+    if unlisted := in_class.intersection(status.student for status in statuses) - stored.keys():
+        guests |= unlisted - _own_students(lecture, in_class, version)
     wanted: dict[str, int] = {}
     for status in statuses:
         student = status.student

@@ -10,15 +10,16 @@ from peewee import Case, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.enrolments import Enrolments
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.rules_versions import REGISTERS_VERSION
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, REGISTERS_VERSION
 from lms_cluster.classroom.section_members import members, sections_of
-from lms_cluster.classroom.times import HOUR_MS
+from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.attempts import Attempt, Entry
 from storage.state.models.people import User
-from storage.state.models.polls import Attendance, Lecture, Poll
+from storage.state.models.polls import AdvanceExcuse, Attendance, Lecture, Poll
 from storage.state.sets import insert_rows, values
 
 LECTURE = ids.IdKind("D", "lecture")
@@ -89,13 +90,39 @@ def begin_lecture(
         day_ends_ms=day_ends_ms,
         code=str(1000 + int.from_bytes(digest) % 9000),
         has_code=bool(last and last.has_code),
+        entered_ms=context.now_ms
+        if started_ms < context.now_ms and context.version >= EXPECTATIONS_VERSION
+        else 0,
     )
-    expect(lecture, students_of(section))
+    expect(lecture, _expected_at(lecture) if lecture.entered_ms else students_of(section))
+    excuse_as_planned(lecture)
     return lecture
+
+
+def _expected_at(lecture: Lecture) -> list[str]:
+    """The students of today's class who were in it, and in the meeting's section, when it took place."""
+    students = values(class_list())
+    enrolments = Enrolments(students)
+    expected = (
+        enrolments.members_at(lecture.section, lecture.started_ms) if lecture.section else set(students)
+    )
+    return sorted(expected.difference(enrolments.outside_at(lecture.started_ms)))
 
 
 def expect(lecture: Lecture, students: list[str]) -> None:
     insert_rows((Attendance.lecture, Attendance.student), [(lecture.number, each) for each in students])
+
+
+def excuse_as_planned(lecture: Lecture) -> None:
+    """Excuses the students who were excused for the meeting's day in advance, unless they have a status."""
+    planned = AdvanceExcuse.select(AdvanceExcuse.student).where(
+        AdvanceExcuse.past_term == lecture.past_term,
+        AdvanceExcuse.register == lecture.register,
+        AdvanceExcuse.day_ms.between(lecture.started_ms - DAY_MS + 1, lecture.started_ms),
+    )
+    Attendance.update(correction=lms.PRESENCE_EXCUSED).where(
+        Attendance.lecture == lecture.number, Attendance.correction == 0, Attendance.student.in_(planned)
+    ).execute()
 
 
 class Seat(NamedTuple):

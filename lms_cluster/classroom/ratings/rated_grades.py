@@ -14,6 +14,8 @@ from lms_cluster.classroom.gradebook.grade_import import import_rows
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
+from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.standing.mark_points import nearest
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades
 from lms_cluster.classroom.times import timestamp
@@ -36,16 +38,19 @@ class Result(NamedTuple):
     base: int
     earned: int
     has_factor: bool
+    excused: bool = False
 
     @property
     def changes(self) -> bool:
-        return self.old is None or self.old.earned != self.earned
+        return self.old is None or (self.old.earned, self.old.excused) != (self.earned, self.excused)
 
 
 class Plan:
     """The grades that a request would give. It only reads. Points are in hundredths."""
 
-    def __init__(self, data: lms.NewRatingGrades, assignment: Assignment, teams: Sequence[RatedTeam]) -> None:
+    def __init__(
+        self, data: lms.NewRatingGrades, assignment: Assignment, teams: Sequence[RatedTeam], version: int
+    ) -> None:
         self.assignment = assignment
         self.target = column_of(assignment, data.title) if data.column_points else assignment
         """None for a column that does not exist yet."""
@@ -66,9 +71,11 @@ class Plan:
             of_target, Submission.attempt >= 0
         )
         self._attempts = grouped(sorted(tuples(attempts), reverse=True))
+        excused = self._excuse_from_column() if data.column_points and version >= EXPECTATIONS_VERSION else ()
         for team in teams:
             if data.column_points:
-                self._fill_column(team, 100 * data.column_points)
+                members = [each for each in team.members if each not in excused]
+                self._fill_column(team, members, 100 * data.column_points)
             else:
                 self._multiply(team)
 
@@ -105,10 +112,26 @@ class Plan:
                     base = earlier.base if earlier else grade.earned
                     self._add(team, grade.student, grade, base, most=max(base, self.assignment.maximum))
 
-    def _fill_column(self, team: RatedTeam, maximum: int) -> None:
-        for member in team.members:
+    def _is_by_staff(self, grade: StoredGrade) -> bool:
+        """For a grade in the column. The excuses that ratings have written there have no base."""
+        earlier = self.earlier.get(grade.submission)
+        return earlier is None or self._was_changed(grade) or bool(grade.excused) != (earlier.base == 0)
+
+    def _excuse_from_column(self) -> list[str]:
+        """Excuses the students of whom the rated work is not expected, and returns their usernames."""
+        excused = sorted(exempt_from(self.assignment))
+        for student in excused:
+            old = next(iter(self._grades_of(student)), None)
+            if not (old and self._is_by_staff(old)):
+                self.results.append(Result(student, old, 0, 0, has_factor=False, excused=True))
+            elif not old.excused:
+                self.kept.append(student)
+        return excused
+
+    def _fill_column(self, team: RatedTeam, members: Sequence[str], maximum: int) -> None:
+        for member in members:
             old = next(iter(self._grades_of(member)), None)
-            if old and (old.excused or old.submission not in self.earlier or self._was_changed(old)):
+            if old and self._is_by_staff(old):
                 self.kept.append(member)
             else:
                 self._add(team, member, old, maximum, most=maximum)
@@ -140,7 +163,7 @@ def column_of(assignment: Assignment, title: str = "") -> Assignment | None:
     return column
 
 
-def plan_for(data: lms.NewRatingGrades) -> Plan:
+def plan_for(data: lms.NewRatingGrades, version: int) -> Plan:
     """Raises LmsError."""
     assignment, fields = rated_assignment(data.assignment_id), Fields()
     fields.between("cap_percent", data.cap_percent or 100, 100, CAP_PERCENT_MAX)
@@ -148,7 +171,7 @@ def plan_for(data: lms.NewRatingGrades) -> Plan:
     if data.column_points:
         check_task(lms.NewAssignment(title=data.title, points=data.column_points), fields)
     fields.done()
-    plan = Plan(data, assignment, rated_teams(assignment))
+    plan = Plan(data, assignment, rated_teams(assignment, version=version), version)
     if data.column_points and plan.target and plan.target.points != data.column_points:
         id_ = ids.ASSIGNMENT.id(plan.target.number)
         raise lms_error("RATING_COLUMN_POINTS", assignment=id_, points=plan.target.points)
@@ -159,19 +182,21 @@ def is_multiplied(assignment: Assignment) -> bool:
     return RatingGrading.get_or_none(RatingGrading.target == assignment.number) is not None
 
 
-def outdated_students(assignment: Assignment, target: Assignment, teams: Sequence[RatedTeam]) -> set[str]:
+def outdated_students(
+    assignment: Assignment, target: Assignment, teams: Sequence[RatedTeam], version: int = RULES_VERSION
+) -> set[str]:
     """The students whose grade in `target` differs from what the ratings give now."""
     request = lms.NewRatingGrades(column_points=0 if target == assignment else target.points)
-    return {result.student for result in Plan(request, assignment, teams).changes}
+    return {result.student for result in Plan(request, assignment, teams, version).changes}
 
 
-def lacking_factors(target: Assignment) -> set[str]:
+def lacking_factors(target: Assignment, version: int) -> set[str]:
     """Like `outdated_students`, for any assignment. If ratings have a column, they need not multiply too."""
     grading = RatingGrading.get_or_none(RatingGrading.target == target.number)
     assignment = grading.assignment if grading else target
     if assignment.ratings_due_ms is None or (grading is None and column_of(assignment)):
         return set()
-    return outdated_students(assignment, target, rated_teams(assignment))
+    return outdated_students(assignment, target, rated_teams(assignment, version=version), version)
 
 
 def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> set[str]:
@@ -203,7 +228,7 @@ def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> 
 )
 def grade_ratings(data: lms.NewRatingGrades, context: ApplyContext) -> lms.PostResponse:
     """A repetition starts from the points before the factor, so it never multiplies twice."""
-    plan = plan_for(data)
+    plan = plan_for(data, context.version)
     context.object = ids.ASSIGNMENT.id(plan.assignment.number)
     response = context.accepted(changed=len({result.student for result in plan.changes}))
     if data.dry_run:
@@ -223,6 +248,7 @@ def _imported(result: Result, target: Assignment) -> lms.ImportedGrade:
     row = lms.ImportedGrade(assignment_id=ids.ASSIGNMENT.id(target.number), student=result.student)
     row.points, row.hundredths = divmod(result.earned, 100)
     row.bonus, row.recorded = result.earned > target.maximum, result.old is None
+    row.excused = result.excused
     if result.old:
         row.submission_id, row.version = ids.SUBMISSION.id(result.old.submission), result.old.version
     return row
@@ -252,7 +278,8 @@ def _record(plan: Plan, target: Assignment) -> None:
 def _described(plan: Plan) -> lms.RatingGrades:
     return lms.RatingGrades(
         changes=[
-            lms.RatedPoints(student=each.student, base=each.base, earned=each.earned) for each in plan.changes
+            lms.RatedPoints(student=each.student, base=each.base, earned=each.earned, excused=each.excused)
+            for each in plan.changes
         ],
         ungraded=plan.ungraded,
         kept=sorted(set(plan.kept)),

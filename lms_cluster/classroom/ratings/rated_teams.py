@@ -11,6 +11,8 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.ratings.factors import Factor, factors_of
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.errors import lms_error
 from protos.shared.team_ratings import criteria_in
@@ -25,9 +27,9 @@ from storage.state.sets import among, grouped, tuples, values
 @dataclass
 class RatedTeam:
     everybody: Sequence[str]
-    """Includes those who have left the class. Their ratings still count, so that no factor changes."""
+    """Includes those who have left or are excused. Their ratings still count, so that no factor changes."""
     members: Sequence[str]
-    """Those who are in the class."""
+    """Those who are in the class, and have no released excuse for the work."""
     criteria: int
     scores: dict[tuple[str, str], dict[int, int]] = field(default_factory=lambda: defaultdict(dict))
     """By rater and teammate, and then by criterion."""
@@ -62,11 +64,14 @@ def rated_assignment(assignment_id: str) -> Assignment:
     return assignment
 
 
-def rated_teams(assignment: Assignment, student: str = "") -> list[RatedTeam]:
+def rated_teams(assignment: Assignment, student: str = "", version: int = RULES_VERSION) -> list[RatedTeam]:
     """Returns all teams with their scores, or only that of the student."""
     groups = [group for group in _groups(assignment) if not student or student in group]
     people = [each for group in groups for each in group]
     in_class = set(values(class_list(assignment.past_term).where(among(User.username, people))))
+    if version >= EXPECTATIONS_VERSION:
+        # Teammates see who is left out, so a draft must not count.
+        in_class -= {each for _, each in Expectations([assignment], in_class, with_drafts=False).excused}
     criteria = len(criteria_in(assignment.rating_criteria))
     teams = [RatedTeam(group, [each for each in group if each in in_class], criteria) for group in groups]
     team_of = {each: team for team in teams for each in team.everybody}

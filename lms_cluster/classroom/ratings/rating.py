@@ -9,6 +9,8 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
 from lms_cluster.classroom.ratings.rated_grades import with_released_factor
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
+from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -47,8 +49,8 @@ def rate_team(data: lms.NewTeamRating, context: ApplyContext) -> lms.PostRespons
     """A released factor closes its team's ratings: a second grade would reveal the one that has changed."""
     assignment, rater = rated_assignment(data.assignment_id), context.author.username
     context.object = ids.ASSIGNMENT.id(assignment.number)
-    team = next(iter(rated_teams(assignment, rater)), None)
-    if team is None:
+    team = next(iter(rated_teams(assignment, rater, context.version)), None)
+    if team is None or rater not in team.members:
         raise lms_error("NO_TEAMMATES", assignment=context.object)
     if not accepts_ratings(assignment, context.now_ms) or with_released_factor(assignment, [team]):
         raise lms_error("RATINGS_CLOSED", assignment=context.object)
@@ -82,7 +84,7 @@ def _store_scores(data: lms.NewTeamRating, assignment: Assignment, team: RatedTe
     insert_rows(TeammateScore._meta.sorted_fields, rows)
 
 
-def ratings_to_request(now_ms: int) -> list[str]:
+def ratings_to_request(now_ms: int, version: int = RULES_VERSION) -> list[str]:
     """The ids of the assignments whose students are to be asked now. One without teams waits for them."""
     rows = Assignment.select().where(Assignment.ratings_due_ms >= first_ms(now_ms), IS_PUBLISHED)
     asked = dict(tuples(RatingRequest.select()))
@@ -90,7 +92,7 @@ def ratings_to_request(now_ms: int) -> list[str]:
         ids.ASSIGNMENT.id(row.number)
         for row in rows.order_by(Assignment.number)
         if accepts_ratings(row, now_ms) and asked.get(row.number, 0) < last_request_ms(row, now_ms)
-        if rated_teams(row)
+        if rated_teams(row, version=version)
     ]
 
 
@@ -103,12 +105,14 @@ def ratings_to_request(now_ms: int) -> list[str]:
     since=14,
 )
 def request_ratings(data: RequestRatings, context: ApplyContext) -> lms.PostResponse:
-    if data.assignment_id not in ratings_to_request(context.now_ms):
+    if data.assignment_id not in ratings_to_request(context.now_ms, context.version):
         raise lms_error("NO_REMINDER", assignment=data.assignment_id)
     assignment = rated_assignment(data.assignment_id)
     RatingRequest.insert(assignment=assignment, asked_ms=context.now_ms).on_conflict_replace().execute()
-    teams = rated_teams(assignment)
+    teams = rated_teams(assignment, version=context.version)
     closed = with_released_factor(assignment, teams)
     owing = [each for team in teams for each in team.members if not (each in closed or team.has_rated(each))]
+    if context.version >= EXPECTATIONS_VERSION:
+        owing = list(set(owing) - exempt_from(assignment))
     context.notify_privately(lms.EVENT_KIND_RATINGS_REQUESTED, data.assignment_id, sorted(owing))
     return context.accepted()

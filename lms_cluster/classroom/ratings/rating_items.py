@@ -19,6 +19,7 @@ from lms_cluster.classroom.ratings.rated_grades import (
 )
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_teams
 from lms_cluster.classroom.ratings.rating import accepts_ratings, last_request_ms
+from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.submissions.submissions import newest_submission
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import invalid_field
@@ -28,7 +29,7 @@ from protos.shared.name_order import by_family_name
 from protos.shared.team_ratings import criteria_in
 from storage.state.models.assignments import Assignment
 from storage.state.models.team_ratings import TeamComment
-from storage.state.sets import among, tuples
+from storage.state.sets import among, tuples, values
 
 
 @collection(
@@ -85,7 +86,8 @@ def _add_for_staff(data: lms.TeamRatings, assignment: Assignment, search: Search
         data.column_id, data.column_points = ids.ASSIGNMENT.id(column.number), column.points
         outdated |= outdated_students(assignment, column, teams)
     if not search.filter.student:
-        data.without_team = class_list(assignment.past_term).count() - len(students)
+        others = set(values(class_list(assignment.past_term))).difference(students)
+        data.without_team = len(others - exempt_from(assignment))
     for team, shown in zip(teams, _add_teams(data, assignment, teams), strict=True):
         for member in shown.members:
             name = member.username

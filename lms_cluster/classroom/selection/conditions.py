@@ -76,6 +76,8 @@ def select(selection: lms.Selection, search: Search) -> Selected:
     for name, measure in _MEASURES.items():
         for side, limit in getattr(selection, name).ListFields():
             records.keep(partial(_compares, partial(measure, records), _COMPARISONS[side.name], limit))
+    if selection.HasField("passed"):
+        records.keep(lambda student: records.has_passed(student, selection.pass_mark) == selection.passed)
     if selection.minimum_states:
         records.exam = named.number if named else None
         records.keep(lambda student: records.minimum_state(student) in selection.minimum_states)

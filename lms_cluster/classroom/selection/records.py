@@ -10,6 +10,7 @@ from lms_cluster.classroom.deadlines.due_dates import extended_dates
 from lms_cluster.classroom.gradebook.cell_states import BEYOND_GRID, Cells
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.gradebook.group_shares import FULL
+from lms_cluster.classroom.gradebook.letters import letter_for
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
 from lms_cluster.classroom.section_members import sections_by_user
@@ -97,7 +98,7 @@ class Records:
 
     @cached_property
     def totals(self) -> Totals:
-        return Totals(self.past_term)
+        return Totals(self.past_term, self.students)
 
     def total_with(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal:
         """Without groups, every point counts the same."""
@@ -113,7 +114,24 @@ class Records:
         return percent_of(self.total(student))
 
     def minimums(self, student: str) -> list[lms.Minimum]:
-        return self.totals.minimums(self.cells.results(student), self.exam) if self.totals.rules else []
+        if not self.totals.rules:
+            return []
+        return self.totals.minimums(student, self.cells.results(student), self.exam)
+
+    def has_passed(self, student: str, pass_mark: str) -> bool | None:
+        """None if that is not decided. `pass_mark` is for a scale that has none."""
+        total, scale = self.total(student), self.totals.scale
+        names = [letter.name for letter in scale.letters]
+        lowest, letter = scale.pass_mark or pass_mark, total.letter
+        if not self.totals.groups and total.HasField("percent_hundredths"):
+            letter = letter_for(total.percent_hundredths, scale)
+        if total.failed or letter not in names or lowest not in names:
+            return False if total.failed else None
+        if names.index(letter) > names.index(lowest):
+            return False
+        minimums = self.totals.minimums(student, self.cells.results(student))
+        lacks_grade = any(each.without_work for each in minimums) and not total.HasField("final_grade")
+        return None if lacks_grade else True
 
     def minimum_state(self, student: str) -> int:
         return max((each.state for each in self.minimums(student)), default=lms.MINIMUM_STATE_MET)

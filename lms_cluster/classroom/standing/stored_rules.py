@@ -62,16 +62,20 @@ def extra_credit_assignments(past_term: int) -> dict[int, int]:
 
 
 def voluntary_assignments(past_term: int) -> set[int]:
-    """The numbers of extra credit and of limited resits."""
+    """The numbers of extra credit and of resits."""
     stored = stored_weights(past_term)
-    return {*extra_credit_in(stored.groups, stored.rules.rules), *limited_resits(stored)}
+    return {*extra_credit_in(stored.groups, stored.rules.rules), *_resits(stored.rules.rules, stored.groups)}
 
 
 def limited_resits(stored: lms.NewGradeWeights) -> set[int]:
     """The numbers of the resits without a group that have a cap or a limit."""
-    limited = (rule for rule in stored.rules.rules if rule.cap or rule.below)
-    resits = {id_ for rule in limited for id_ in rule.source.assignment_ids}
-    resits.difference_update(*(group.assignment_ids for group in stored.groups))
+    return _resits([rule for rule in stored.rules.rules if rule.cap or rule.below], stored.groups)
+
+
+def _resits(rules: Sequence[lms.TotalRule], groups: Sequence[lms.GradeGroup]) -> set[int]:
+    """A resit has no group, and counts only by replacing another score."""
+    resits = {id_ for rule in rules for id_ in rule.source.assignment_ids}
+    resits.difference_update(*(group.assignment_ids for group in groups))
     return {ids.ASSIGNMENT.number(each) or 0 for each in resits}
 
 

@@ -52,6 +52,8 @@ class Lecture(BaseModel):
     register = since(13, IntegerField(default=FIRST_REGISTER))
     day_ends_ms = since(13, BigIntegerField(default=0))
     """If a list has begun the meeting, polls join it until then. Otherwise 0."""
+    entered_ms = since(14, PastTimeField(default=0))
+    """When a list was begun for an earlier day. Otherwise 0."""
 
     class Meta:
         since = 12
@@ -126,6 +128,21 @@ class Attendance(BaseModel):
     class Meta:
         since = 12
         primary_key = CompositeKey("lecture", "student")
+        personal = Owned("student", Fate.DELETED)
+
+
+class AdvanceExcuse(BaseModel):
+    """The student is excused from each meeting of the register that begins on this day."""
+
+    number = AutoField()
+    past_term = IntegerField(default=0)
+    register = IntegerField()
+    day_ms = BigIntegerField()
+    """When the day begins."""
+    student = ForeignKeyField(User, column_name="student")
+
+    class Meta:
+        since = 14
         personal = Owned("student", Fate.DELETED)
 
 

@@ -2,7 +2,17 @@
 
 from __future__ import annotations
 
-from peewee import BigIntegerField, CompositeKey, Expression, ForeignKeyField, IntegerField, TextField, fn
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BooleanField,
+    CompositeKey,
+    Expression,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+    fn,
+)
 
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
@@ -25,6 +35,22 @@ class SectionMember(BaseModel):
         since = 8
         primary_key = CompositeKey("past_term", "section", "user")
         personal = Owned("user", Fate.KEPT)
+
+
+class FormerEnrolment(BaseModel):
+    """A student's place in the class until a change. Before their account was made, they had none."""
+
+    number = AutoField()
+    past_term = IntegerField(default=0)
+    student = ForeignKeyField(User, column_name="student")
+    until_ms = PastTimeField()
+    in_class = BooleanField()
+    sections = impersonal(TextField())
+    """With commas, which no section's name has."""
+
+    class Meta:
+        since = 14
+        personal = Owned("student", Fate.DELETED)
 
 
 class SectionDue(BaseModel):

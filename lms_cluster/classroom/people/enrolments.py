@@ -1,0 +1,119 @@
+"""Who was in the class, and in which sections, at an earlier time.
+
+A course can be older than its accounts: an instructor imports the roster in the third week, and then enters
+the first weeks' lists. So a time before half of the class had joined stands for the course's first hand-in or
+meeting after that.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from functools import cached_property
+from typing import NamedTuple
+
+from peewee import fn
+
+from lms_cluster.classroom.context import without_index
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.section_members import sections_by_user
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.models.polls import Lecture
+from storage.state.models.sections import FormerEnrolment
+from storage.state.models.submissions import Submission
+from storage.state.sets import values
+
+_NEVER_MS = 2**62
+_created = CompiledSelect(
+    User.select(User.username, User.created_ms).where(User.username.in_(LIST_PARAMETER))
+)
+_former = CompiledSelect(
+    FormerEnrolment.select(
+        FormerEnrolment.student, FormerEnrolment.until_ms, FormerEnrolment.in_class, FormerEnrolment.sections
+    )
+    .where(FormerEnrolment.student.in_(LIST_PARAMETER), without_index(FormerEnrolment.past_term) == PARAMETER)
+    .order_by(FormerEnrolment.number)
+)
+
+
+class _Enrolment(NamedTuple):
+    until_ms: int
+    in_class: bool
+    sections: frozenset[str] = frozenset()
+
+
+class Enrolments:
+    """The history of some students who are in the class now, or were at the end of the past term."""
+
+    def __init__(self, students: Collection[str], past_term: int = 0) -> None:
+        self._past_term = past_term
+        self._history = {name: [_Enrolment(ms, False)] for name, ms in _created.tuples(sorted(students))}
+        """By username, the oldest first. It lacks the present enrolment."""
+        for name, until_ms, in_class, sections in _former.tuples(sorted(students), past_term):
+            names = frozenset(filter(None, sections.split(",")))
+            self._history[name].append(_Enrolment(until_ms, bool(in_class), names))
+        self._last_entry_ms = max(map(self._entered_ms, self._history), default=0)
+
+    def was_in_class(self, student: str, at_ms: int) -> bool:
+        return self._is_in_class(student, at_ms) or self._is_in_class(student, self._recorded(at_ms))
+
+    def outside_at(self, at_ms: int) -> list[str]:
+        """The students who had not joined yet, or were disabled."""
+        if at_ms >= self._last_entry_ms:
+            return []
+        return [student for student in self._history if not self.was_in_class(student, at_ms)]
+
+    def members_at(self, section: str, at_ms: int) -> set[str]:
+        """A student who had no section yet is taken to be in their first one. If the section had nobody, it
+        has got its name since, and its present members count."""
+        at_ms = self._recorded(at_ms)
+        members = {each for each in self._history if section in self.sections_between(each, at_ms, at_ms)[0]}
+        return members or {each for each, sections in self._sections.items() if section in sections}
+
+    def sections_between(self, student: str, first_ms: int, last_ms: int) -> list[frozenset[str]]:
+        """Each set of sections that the student had in this time."""
+        found = []
+        for each in self._history[student]:
+            if each.until_ms > first_ms and each.sections:
+                found.append(each.sections)
+                if each.until_ms > last_ms:
+                    return found
+        return [*found, frozenset(self._sections[student])]
+
+    def moves(self) -> list[tuple[str, int]]:
+        """The username and the time of each change that may have taken a student out of a section."""
+        return [(name, each.until_ms) for name, own in self._history.items() for each in own if each.sections]
+
+    def _is_in_class(self, student: str, at_ms: int) -> bool:
+        return next((each.in_class for each in self._history[student] if each.until_ms > at_ms), True)
+
+    def _entered_ms(self, student: str) -> int:
+        """When the student last came into the class."""
+        return max(each.until_ms for each in self._history[student] if not each.in_class)
+
+    def _recorded(self, at_ms: int) -> int:
+        return at_ms if at_ms >= self._half_joined_ms else self._first_use_ms
+
+    @cached_property
+    def _sections(self) -> Mapping[str, list[str]]:
+        return sections_by_user(self._history, self._past_term)
+
+    @cached_property
+    def _half_joined_ms(self) -> int:
+        everybody = Enrolments(values(class_list(self._past_term)), self._past_term)
+        times = sorted(map(everybody._entered_ms, everybody._history))
+        return times[(len(times) - 1) // 2] if times else 0
+
+    @cached_property
+    def _first_use_ms(self) -> int:
+        work = Submission.select(fn.MIN(Submission.submitted_ms)).join(Assignment)
+        work = work.where(
+            Assignment.past_term == self._past_term, Submission.submitted_ms >= self._half_joined_ms
+        )
+        begun = fn.MAX(Lecture.started_ms, Lecture.entered_ms)
+        meetings = Lecture.select(fn.MIN(begun))
+        meetings = meetings.where(Lecture.past_term == self._past_term, begun >= self._half_joined_ms)
+        return min(
+            (each for each in (*values(work), *values(meetings)) if each is not None), default=_NEVER_MS
+        )
