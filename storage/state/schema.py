@@ -142,5 +142,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="367b56567c8dc36116a6744820c4b120dfb20f9af167a152b58860a06c8f14bd",
+    digest="2ebb15b1e178fbf406cc889cd5bbc146792da3bcd36cf9bc8c60a622b65c56c9",
 )

@@ -36,11 +36,9 @@ from lms_cluster.classroom.gradebook.total_rules import (
     ONLY_ONE,
     counted_by_rules,
 )
-from lms_cluster.classroom.standing.stored_rules import assignments_in, extra_by_rules
+from lms_cluster.classroom.standing.stored_rules import REPLACING_EXCUSES, assignments_in, extra_by_rules
 from protos import lms_pb2 as lms
 from protos.shared.pass_marks import DEFAULT_PASS_PERCENT
-
-_EXCUSED = (lms.REPLACED_EXCUSED, lms.REPLACED_LOWER_OR_EXCUSED)
 
 
 class Result(NamedTuple):
@@ -179,7 +177,7 @@ class Calculation:
         sources = [(rule, share) for rule in rules if (share := _source_of(rule, curved, groups)) is not None]
         scores = curved
         for rule, source in sources:
-            for number, result in self._results(rule.work) if rule.replaces in _EXCUSED else ():
+            for number, result in self._results(rule.work) if rule.replaces in REPLACING_EXCUSES else ():
                 if result.excused and source >= (scores.share(number) or 0):
                     scores = scores.changed_by(rule, number, source, result.maximum)
         for rule, source in sources:
@@ -248,7 +246,7 @@ class Calculation:
         excused = {number for number, each in self._results(work) if each.excused and number in self.tasks}
         found: dict[int, list[int]] = {}
         for rule in self._rules(lms.RULE_KIND_REPLACE) if excused else ():
-            if rule.replaces in _EXCUSED and (sources := self.expected(rule.source)):
+            if rule.replaces in REPLACING_EXCUSES and (sources := self.expected(rule.source)):
                 for number in sorted(excused.intersection(self.numbers(rule.work))):
                     found.setdefault(number, []).extend(sources)
         return found

@@ -17,15 +17,11 @@ def before_enrolment_changes(usernames: Iterable[str], context: ApplyContext) ->
     """Call it before users change sections, are disabled or enabled, or return from a past term."""
     if context.version < EXPECTATIONS_VERSION or not (wanted := list(usernames)):
         return
-    students = User.select(User.username, ~User.disabled & (User.left_term == 0)).order_by(User.username)
-    in_class = dict(tuples(students.where(among(User.username, wanted), User.role == lms.ROLE_STUDENT)))
-    sections = sections_by_user(in_class)
+    students = User.select(User.username, User.left_term == 0, User.disabled).order_by(User.username)
+    rows = tuples(students.where(among(User.username, wanted), User.role == lms.ROLE_STUDENT))
+    sections = sections_by_user(row[0] for row in rows)
+    state = FormerEnrolment.student, FormerEnrolment.enrolled, FormerEnrolment.disabled
     insert_rows(
-        (
-            FormerEnrolment.student,
-            FormerEnrolment.until_ms,
-            FormerEnrolment.in_class,
-            FormerEnrolment.sections,
-        ),
-        ((name, context.now_ms, was_in, ",".join(sections[name])) for name, was_in in in_class.items()),
+        (*state, FormerEnrolment.sections, FormerEnrolment.until_ms),
+        ((*row, ",".join(sections[row[0]]), context.now_ms) for row in rows),
     )

@@ -1,8 +1,7 @@
-"""Who was in the class, and in which sections, at an earlier time.
+"""When students joined the class, and in which sections they were at an earlier time.
 
 A course can be older than its accounts: an instructor imports the roster in the third week, and then enters
-the first weeks' lists. So a time before half of the class had joined stands for the course's first hand-in or
-meeting after that.
+the first weeks' work and lists. So the time before half of the class had joined makes nobody a late joiner.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom.context import without_index
-from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.accounts import class_list, is_person
 from lms_cluster.classroom.section_members import sections_by_user
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -26,11 +25,15 @@ from storage.state.sets import values
 
 _NEVER_MS = 2**62
 _created = CompiledSelect(
-    User.select(User.username, User.created_ms).where(User.username.in_(LIST_PARAMETER))
+    User.select(User.username, User.created_ms).where(User.username.in_(LIST_PARAMETER), is_person())
 )
 _former = CompiledSelect(
     FormerEnrolment.select(
-        FormerEnrolment.student, FormerEnrolment.until_ms, FormerEnrolment.in_class, FormerEnrolment.sections
+        FormerEnrolment.student,
+        FormerEnrolment.until_ms,
+        FormerEnrolment.enrolled,
+        FormerEnrolment.disabled,
+        FormerEnrolment.sections,
     )
     .where(FormerEnrolment.student.in_(LIST_PARAMETER), without_index(FormerEnrolment.past_term) == PARAMETER)
     .order_by(FormerEnrolment.number)
@@ -39,8 +42,8 @@ _former = CompiledSelect(
 
 class _Enrolment(NamedTuple):
     until_ms: int
-    in_class: bool
-    sections: frozenset[str] = frozenset()
+    disabled: bool
+    sections: frozenset[str]
 
 
 class Enrolments:
@@ -48,21 +51,34 @@ class Enrolments:
 
     def __init__(self, students: Collection[str], past_term: int = 0) -> None:
         self._past_term = past_term
-        self._history = {name: [_Enrolment(ms, False)] for name, ms in _created.tuples(sorted(students))}
+        self._joined_ms: dict[str, int] = dict(_created.tuples(sorted(students)))
+        self._history: dict[str, list[_Enrolment]] = {name: [] for name in self._joined_ms}
         """By username, the oldest first. It lacks the present enrolment."""
-        for name, until_ms, in_class, sections in _former.tuples(sorted(students), past_term):
-            names = frozenset(filter(None, sections.split(",")))
-            self._history[name].append(_Enrolment(until_ms, bool(in_class), names))
-        self._last_entry_ms = max(map(self._entered_ms, self._history), default=0)
+        for name, until_ms, enrolled, disabled, sections in _former.tuples(list(self._history), past_term):
+            if enrolled:
+                names = frozenset(filter(None, sections.split(",")))
+                self._history[name].append(_Enrolment(until_ms, bool(disabled), names))
+            else:
+                self._joined_ms[name] = until_ms
+        self._last_joined_ms = max(self._joined_ms.values(), default=0)
 
-    def was_in_class(self, student: str, at_ms: int) -> bool:
-        return self._is_in_class(student, at_ms) or self._is_in_class(student, self._recorded(at_ms))
+    def has_joined_after(self, student: str, at_ms: int) -> bool:
+        return self._joined_ms[student] > at_ms >= self._half_joined_ms
 
-    def outside_at(self, at_ms: int) -> list[str]:
-        """The students who had not joined yet, or were disabled."""
-        if at_ms >= self._last_entry_ms:
+    def joined_after(self, at_ms: int) -> list[str]:
+        if at_ms >= self._last_joined_ms:
             return []
-        return [student for student in self._history if not self.was_in_class(student, at_ms)]
+        return [student for student in self._history if self.has_joined_after(student, at_ms)]
+
+    def class_at(self, at_ms: int) -> set[str]:
+        """The students who had joined, and were not disabled."""
+        at_ms = self._recorded(at_ms)
+        return {
+            student
+            for student, history in self._history.items()
+            if self._joined_ms[student] <= at_ms
+            and not next((each.disabled for each in history if each.until_ms > at_ms), False)
+        }
 
     def members_at(self, section: str, at_ms: int) -> set[str]:
         """A student who had no section yet is taken to be in their first one. If the section had nobody, it
@@ -85,14 +101,8 @@ class Enrolments:
         """The username and the time of each change that may have taken a student out of a section."""
         return [(name, each.until_ms) for name, own in self._history.items() for each in own if each.sections]
 
-    def _is_in_class(self, student: str, at_ms: int) -> bool:
-        return next((each.in_class for each in self._history[student] if each.until_ms > at_ms), True)
-
-    def _entered_ms(self, student: str) -> int:
-        """When the student last came into the class."""
-        return max(each.until_ms for each in self._history[student] if not each.in_class)
-
     def _recorded(self, at_ms: int) -> int:
+        """A meeting from before the class had accounts is for those who were there at the first use."""
         return at_ms if at_ms >= self._half_joined_ms else self._first_use_ms
 
     @cached_property
@@ -102,11 +112,12 @@ class Enrolments:
     @cached_property
     def _half_joined_ms(self) -> int:
         everybody = Enrolments(values(class_list(self._past_term)), self._past_term)
-        times = sorted(map(everybody._entered_ms, everybody._history))
+        times = sorted(everybody._joined_ms.values())
         return times[(len(times) - 1) // 2] if times else 0
 
     @cached_property
     def _first_use_ms(self) -> int:
+        """The first hand-in or meeting after half of the class had joined."""
         work = Submission.select(fn.MIN(Submission.submitted_ms)).join(Assignment)
         work = work.where(
             Assignment.past_term == self._past_term, Submission.submitted_ms >= self._half_joined_ms

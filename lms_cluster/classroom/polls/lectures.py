@@ -101,12 +101,11 @@ def begin_lecture(
 
 def _expected_at(lecture: Lecture) -> list[str]:
     """The students of today's class who were in it, and in the meeting's section, when it took place."""
-    students = values(class_list())
-    enrolments = Enrolments(students)
-    expected = (
-        enrolments.members_at(lecture.section, lecture.started_ms) if lecture.section else set(students)
-    )
-    return sorted(expected.difference(enrolments.outside_at(lecture.started_ms)))
+    enrolments = Enrolments(values(class_list()))
+    expected = enrolments.class_at(lecture.started_ms)
+    if lecture.section:
+        expected &= enrolments.members_at(lecture.section, lecture.started_ms)
+    return sorted(expected)
 
 
 def expect(lecture: Lecture, students: list[str]) -> None:

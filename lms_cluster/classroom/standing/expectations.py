@@ -100,8 +100,8 @@ class Expectations:
 
     @cached_property
     def joined_later(self) -> Pairs:
-        """The work that was published and due before the student came into the class, unless it is settled.
-        An extension to a day on which they are in the class makes it expected."""
+        """The work that was published and due before the student joined the class, unless it is settled.
+        An extension to a later time makes it expected."""
         late: Pairs = set()
         for past_term in sorted({row.past_term for row in self._assignments.values()}):
             late |= self._joined_later_in(past_term)
@@ -112,14 +112,14 @@ class Expectations:
         enrolments = Enrolments(self._students, past_term)
         # Work that is entered afterwards, with an earlier date, is for the class of that moment.
         times = {row.number: max(row.due_ms, row.created_ms) for row in rows}
-        late = {(number, each) for number, at_ms in times.items() for each in enrolments.outside_at(at_ms)}
+        late = {(number, each) for number, at_ms in times.items() for each in enrolments.joined_after(at_ms)}
         if not late:
             return late
         dates = Extensions.of({number for number, _ in late}, {student for _, student in late})
         return {
             (number, student)
             for number, student in late
-            if not enrolments.was_in_class(
+            if enrolments.has_joined_after(
                 student, max(times[number], dates.due_ms(self._assignments[number], student))
             )
         }

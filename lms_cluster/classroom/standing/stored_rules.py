@@ -11,6 +11,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeWeights
 from storage.state.models.syllabus import CourseRules
 
+REPLACING_EXCUSES = (lms.REPLACED_EXCUSED, lms.REPLACED_LOWER_OR_EXCUSED)
 _rules = CompiledSelect(CourseRules.select(CourseRules.content).where(CourseRules.past_term == PARAMETER))
 _newest_weights = CompiledSelect(
     GradeWeights.select()
@@ -62,9 +63,11 @@ def extra_credit_assignments(past_term: int) -> dict[int, int]:
 
 
 def voluntary_assignments(past_term: int) -> set[int]:
-    """The numbers of extra credit and of resits."""
+    """The numbers of extra credit and of resits. A test that only replaces a lower score is for everybody."""
     stored = stored_weights(past_term)
-    return {*extra_credit_in(stored.groups, stored.rules.rules), *_resits(stored.rules.rules, stored.groups)}
+    rules = stored.rules.rules
+    resits = [rule for rule in rules if rule.cap or rule.below or rule.replaces in REPLACING_EXCUSES]
+    return {*extra_credit_in(stored.groups, rules), *_resits(resits, stored.groups)}
 
 
 def limited_resits(stored: lms.NewGradeWeights) -> set[int]:

@@ -44,7 +44,9 @@ class FormerEnrolment(BaseModel):
     past_term = IntegerField(default=0)
     student = ForeignKeyField(User, column_name="student")
     until_ms = PastTimeField()
-    in_class = BooleanField()
+    enrolled = BooleanField()
+    """False for a student of a past term who has not returned yet."""
+    disabled = BooleanField()
     sections = impersonal(TextField())
     """With commas, which no section's name has."""
 

@@ -54,7 +54,12 @@ def _enroll(course: Course) -> None:
     course.accepted("", create_session=CreateSession(username=HER, token_sha256=token(HER)))
     record = {"service": "telegram", "sealed": b"zqxchat"}
     course.accepted("", save_chats={"chats": [{"token_sha256": token(HER), "record": record}]})
-    course.accepted("root", set_sections={"usernames": [HER, "cleo"], "sections": ["Lab"]})
+    for section in ("Seminar", "Lab"):
+        course.accepted("root", set_sections={"usernames": [HER, "cleo"], "sections": [section]})
+    excused = [{"student": HER, "presence": "PRESENCE_EXCUSED"}]
+    course.accepted(
+        "grace", take_attendance={"in_advance": True, "day": at(course.now_ms), "statuses": excused}
+    )
     identity = {
         "issuer": "https://login.example.edu",
         "subject_sha256": token("her subject"),

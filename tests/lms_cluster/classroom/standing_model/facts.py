@@ -93,6 +93,12 @@ class Term:
     sections: dict[str, set[str]] = field(default_factory=dict)
     """The students of the term, each with their sections."""
     tasks: dict[str, Task] = field(default_factory=dict)
+    published: dict[str, int] = field(default_factory=dict)
+    """When each task was made, by its title."""
+    joined: dict[str, int] = field(default_factory=dict)
+    """When each student came into the term's class. An erasure removes that."""
+    class_list: tuple[str, ...] = ()
+    """Its students now, or when it ended."""
     works: list[Work] = field(default_factory=list)
     late_days: int = 0
     late_days_per_task: int = 0
@@ -127,6 +133,16 @@ class Facts:
     def students(self, term: Term) -> list[str]:
         """The students of the term who are neither disabled nor erased."""
         return [each for each in term.sections if each in self.usernames and each not in self.disabled]
+
+    def note_arrivals(self) -> None:
+        """Call it after each step."""
+        for title in self.term.tasks:
+            self.term.published.setdefault(title, self.now)
+        for student in self.term.sections:
+            self.term.joined.setdefault(student, self.now)
+        self.term.class_list = tuple(self.students(self.term))
+        for term in self.terms:
+            term.joined = {each: time for each, time in term.joined.items() if each in self.usernames}
 
     def student(self, username: str) -> str | None:
         return next((each for each, name in self.usernames.items() if name == username), None)

@@ -189,7 +189,14 @@ class Standing:
         work = self.counting(title, drafts)
         grade = work.grade(drafts) if work else None
         handed_in = any(each.attempt for each in self.term.attempts(self.student, title))
-        return not handed_in and (grade is None or grade.points == 0)
+        return not handed_in and (grade is None or grade.points == 0) and not self._has_joined_after(title)
+
+    def _has_joined_after(self, title: str) -> bool:
+        term = self.term
+        over = max(self.due[title], term.published[title])
+        times = [term.joined[each] for each in term.class_list if each in term.joined]
+        had_accounts = 2 * sum(time <= max(term.tasks[title].due, term.published[title]) for time in times)
+        return term.joined.get(self.student, 0) > over and had_accounts >= len(times)
 
     def is_missing(self, title: str, drafts: bool) -> bool:
         return self.is_owed(title, drafts) and minutes_after(self.now, self.due[title]) > 0

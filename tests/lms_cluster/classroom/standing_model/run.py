@@ -67,6 +67,7 @@ class Run:
         self.course = course
         term = Term(sections={student: set() for student in STUDENTS})
         self.facts = Facts(course.now_ms, [term], {student: student for student in STUDENTS})
+        self.facts.note_arrivals()
         self.shown = Shown()
         self.played: list[Step] = []
         """The steps that had an effect."""
@@ -90,6 +91,7 @@ class Run:
             if not self._posts:
                 self.played.pop()
                 return
+        self.facts.note_arrivals()
         end_zeros(self.term, self.facts.now)
         if check:
             self.check()
