@@ -142,5 +142,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="2ebb15b1e178fbf406cc889cd5bbc146792da3bcd36cf9bc8c60a622b65c56c9",
+    digest="cba7e2089cf15ac37ebc90e0a53fc06ec646aee8c5b4cdfcabc5c1911e6de7dc",
 )
