@@ -28,7 +28,7 @@ from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import RubricScore
 from storage.state.models.working_copies import GradedPart
-from storage.state.sets import among, grouped, tuples, update_rows
+from storage.state.sets import among, tuples, update_rows
 
 
 def version_with_scores(versions: Sequence[StoredGrade]) -> int:
@@ -47,7 +47,6 @@ class TypedTotals:
         self._maximums = maximums(assignment) if is_known else {}
         newest = newest if self._maximums else ()
         self._scores = parts_by_version([number for number, _ in newest], RubricScore.place, LINE_SCORE)
-        self._history = grouped((number, dict(scores)) for (number, _), scores in self._scores.items())
         self._marks = stored_marks(newest if self._scores else ())
         self._tested = criterion_points(assignment, 0).keys() if self._scores else ()
 
@@ -61,18 +60,21 @@ class TypedTotals:
             for criterion, amount in amounts(lms.Mark.FromString(content).comment):
                 by_marks[criterion if criterion in self._maximums else ""] += amount
         change = row.scoring.earned - max(0, sum(scores.values()) + by_marks[""])
-        sign = 1 if change > 0 else -1
+        before = dict(self._scores.get((row.submission, row.scores_from - 1), ()))
         room = {}
         for place, (name, most) in enumerate(self._maximums.items()):
-            if len(scores) == 1:
-                lowest, highest = 0, most
-            else:  # It takes back a typed deduction or a raise, but cannot say where more was lost.
-                lowest = min(each.get(place, most) for each in self._history[row.submission])
-                highest = most + by_marks[name]
-            distance = sign * ((highest if sign > 0 else lowest) - scores[place])
-            room[place] = 0 if name in self._tested else max(0, distance)
-        if not (moves := _only_split(abs(change), room)):
+            score = scores[place]
+            if name in self._tested:
+                room[place] = 0
+            elif len(scores) == 1:
+                room[place] = most - score if change > 0 else score
+            elif change > 0:
+                room[place] = most + by_marks[name] - score
+            else:  # A lower total cannot say where points were lost, but it can take back the last raise.
+                room[place] = score - before.get(place, score)
+        if not (moves := _only_split(abs(change), {place: each for place, each in room.items() if each > 0})):
             return row
+        sign = 1 if change > 0 else -1
         new = [(place, score + sign * moves.get(place, 0)) for place, score in scores.items()]
         return row._replace(scores=new, scores_from=0)
 
