@@ -22,7 +22,7 @@ from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
 from bot.replies import as_saved, button, card
 from bot.replies.links import newcomer_buttons, show_links
-from bot.replies.people_lists import account_rows, first_rows
+from bot.replies.people_lists import account_rows, first_rows, users_in_order
 
 NAMES_SHOWN_MAX = 20
 
@@ -157,7 +157,7 @@ def missing_button() -> Button:
 
 
 async def _not_arrived(chat: Chat) -> Reply:
-    students = await chat.lms.students_not_arrived()
+    students = users_in_order(await chat.lms.students_not_arrived())
     invitation = await chat.lms.invitation()
     waiting = [people_wait(invitation.waiting)] if invitation and invitation.waiting else []
     buttons = [menu_button("approve").primary] if waiting else []

@@ -108,8 +108,14 @@ def needs_administrator(student: User) -> str:
 
 
 def as_file(requests: Sequence[JoinRequest]) -> OutgoingFile:
-    rows = [(each.id, each.introduction, _verdict(each)) for each in requests]
+    rows = [(each.id, each.introduction, _verdict(each)) for each in sorted(requests, key=_by_name)]
     return OutgoingFile("requests.csv", "text/csv", csv_files.write([("request", "typed", "student"), *rows]))
+
+
+def _by_name(request: JoinRequest) -> tuple[str, str, str]:
+    """A newcomer has only the name that they have typed."""
+    known = (by_family_name(each.display_name, each.username) for each in request.candidates)
+    return next(known, by_family_name(request.introduction))
 
 
 def approvable_in_bulk(chat: Chat, requests: Sequence[JoinRequest]) -> list[JoinRequest]:

@@ -21,7 +21,7 @@ from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text
 from bot.replies import button, card, saved_card
 from bot.replies.links import ShownLinks, browser_link, show_links
-from bot.replies.people_lists import account_rows, first_rows
+from bot.replies.people_lists import account_rows, first_rows, in_name_order
 from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? Names with commas, or newcomers for everyone who cannot sign in yet.")
@@ -179,9 +179,9 @@ def _links_card(
 
 
 def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> OutgoingFile:
-    rows = []
-    for link in links:
-        name = user.display_name if (user := users.get(link.username)) else ""
+    rows, names = [], {username: user.display_name for username, user in users.items()}
+    for link in in_name_order(links, lambda each: (names.get(each.username, ""), each.username)):
+        user, name = users.get(link.username), names.get(link.username, "")
         email = user.email if user and not user.email_unproved else ""
         expires = chat.calendar.absolute(link.expires)
         own, in_browser = chat.sign_in_links(link.code)[0], browser_link(chat, link.code)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from operator import itemgetter
 
 from bot.arguments import number_of
 from bot.arguments.titles import original_id
@@ -13,6 +14,7 @@ from bot.content.tables.grade_export import GRADE_COLUMNS, SUBMISSION_COLUMNS
 from bot.content.tables.rubric_columns import column_name, score_cells
 from bot.core import phrases
 from bot.core.dates import Calendar
+from bot.replies.people_lists import in_name_order
 
 TEXT_NAME = "text.txt"
 """The file with the text of a submission."""
@@ -87,11 +89,13 @@ def works_of(submissions: Iterable[Submission]) -> list[Work]:
 
 
 def folders_of(works: Sequence[Work]) -> list[Folder]:
-    """Returns a folder for each student or team, sorted by name."""
+    """Returns a folder for each student or team, sorted by the family name with which it begins."""
     together: dict[str, list[Work]] = {}
     for work in sorted(works, key=lambda work: number_of(work.newest.id)):
         together.setdefault(original_id(work.newest), []).append(work)
-    return sorted(map(Folder, together.values()), key=lambda folder: folder.name.casefold())
+    return in_name_order(
+        map(Folder, together.values()), lambda each: (each.works[0].name, each.works[0].student)
+    )
 
 
 def sheet_rows(
@@ -104,7 +108,7 @@ def sheet_rows(
     """The rows of the CSV file, with the current grades, as /importgrades accepts them. `missing` are
     students who have not handed in here, but may have a grade. `grades` are by submission id."""
     assignment_id, rubric = assignment.id, assignment.rules.rubric
-    rows = [[*_STUDENT_AND_WORK, *map(column_name, rubric), *_GRADE]]
+    rows = []
     for folder in folders:
         for work in folder.works:
             newest = work.newest
@@ -120,7 +124,8 @@ def sheet_rows(
         graded = ["" if grade is None else grade.id, "", "", "", *score_cells(grade, rubric)]
         graded += [""] * len(_GRADE) if grade is None else _grade_cells(grade)
         rows.append(["", user.display_name, user.username, assignment_id, *graded])
-    return rows
+    head = [*_STUDENT_AND_WORK, *map(column_name, rubric), *_GRADE]
+    return [head, *in_name_order(rows, itemgetter(head.index("name"), head.index("username")))]
 
 
 def _grade_cells(grade: Grade | None) -> list[str]:

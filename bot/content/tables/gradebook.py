@@ -14,6 +14,7 @@ from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies import minimum_lines
 from bot.replies.grade_lines import total_and_letter
+from bot.replies.people_lists import users_in_order
 
 Place = tuple[str, str]
 """A student's username and an assignment's id."""
@@ -29,7 +30,7 @@ _TITLES_SHOWN = 5
 @dataclass(frozen=True, slots=True)
 class Gradebook:
     students: Sequence[User]
-    """Sorted by user name, without disabled ones."""
+    """Sorted by family name, without disabled ones."""
     assignments: Sequence[Assignment]
     grades: Mapping[Place, Grade]
     """The grade of the attempt that counts, drafts included."""
@@ -61,7 +62,7 @@ class Gradebook:
 
 
 def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
-    students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
+    students = users_in_order(user for user in users if user.role == "student")
     disabled = {user.username: user for user in students if user.disabled}
     return Gradebook([user for user in students if not user.disabled], assignments, {}, disabled=disabled)
 

@@ -229,7 +229,7 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
         ["7" if name == "points" else cell for name, cell in zip(sheet.columns, row.cells, strict=True)]
         for row in sheet.rows
     ]
-    files["A1-grades.xlsx"] = write_workbook("grades", [sheet.columns, *changed[1:2]])
+    files["A1-grades.xlsx"] = write_workbook("grades", [sheet.columns, *changed[2:]])
     card = await card_of(grace, files)
     assert "Linus, Clocks · New · 7 / 10" in card.reply.text.plain
     await import_(grace, files, card.prepared)

@@ -46,10 +46,10 @@ async def test_many_links_come_as_a_file_in_which_nothing_runs(chat: Chats, regi
     await roster(root, "username,name", 'eve,"=HYPERLINK(""http://evil"")"', "dora,Dora Dahl")
     reply = await root.run("linkcode", who=("eve", "dora"))
     (file,) = reply.files
-    header, eve, dora = file.content.decode("utf-8-sig").splitlines()
+    header, dora, eve = file.content.decode("utf-8-sig").splitlines()
     assert header == "username,name,link,expires,email,browser_link"
     assert eve.startswith("""eve,"'=HYPERLINK""")
-    cells = csv_files.read(file.content).rows[1].cells
+    cells = csv_files.read(file.content).rows[0].cells
     assert cells[:2] == ("dora", "Dora Dahl")
     assert dora.startswith("dora,Dora Dahl,/start ")
     assert "/start " not in reply.text.plain

@@ -59,7 +59,7 @@ async def test_each_student_has_a_folder_with_the_newest_attempt(grace: Chat) ->
         "Linus (linus) S2/Essay.pdf": b"one",
         "Linus (linus) S2/essay (2).pdf": b"two",
     }
-    ada, linus, edsger = rows(sheet)
+    ada, edsger, linus = rows(sheet)
     assert ada == {
         "folder": "Ada (ada) S1",
         "name": "Ada",
@@ -90,7 +90,7 @@ async def test_the_sheet_has_the_current_grades_and_can_be_imported(grace: Chat,
 async def test_the_sheet_takes_points_for_work_that_was_not_handed_in(grace: Chat) -> None:
     sheet = unpacked((await grace.run("download", assignment="A1")).files)["A1-grades.csv"]
     for points in ("4.5", "5"):
-        *_others, edsger = rows(sheet)
+        _ada, edsger, _linus = rows(sheet)
         assert edsger["username"] == "edsger"
         lines = [edsger.keys(), (edsger | {"points": points}).values()]
         file = grace.attach("A1-grades.csv", csv_files.write([list(line) for line in lines]))
@@ -99,7 +99,7 @@ async def test_the_sheet_takes_points_for_work_that_was_not_handed_in(grace: Cha
         assert isinstance(card, Card)
         await grace.run("importgrades", file=(file,), **{PREPARED: card.prepared})
         sheet = unpacked((await grace.run("download", assignment="A1")).files)["A1-grades.csv"]
-        assert rows(sheet)[-1]["points"] == points
+        assert rows(sheet)[1]["points"] == points
 
 
 async def test_earlier_attempts_are_sent_on_request(grace: Chat, chat: Chats) -> None:
@@ -132,7 +132,7 @@ async def test_a_download_over_the_limit_can_be_continued(
     assert first.buttons[0][0].data == "download:A1:after=ada"
     rest = await grace.run("download", assignment="A1", after="ada")
     sheets = [rows(unpacked(reply.files)["A1-grades.csv"]) for reply in (first, rest)]
-    assert [[row["username"] for row in sheet] for sheet in sheets] == [["ada"], ["linus", "edsger"]]
+    assert [[row["username"] for row in sheet] for sheet in sheets] == [["ada"], ["edsger", "linus"]]
     with pytest.raises(BadValue, match="no submissions after linus"):
         await grace.run("download", assignment="A1", after="linus")
 
