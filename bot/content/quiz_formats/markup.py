@@ -25,6 +25,11 @@ _EMPHASIS = {"bold": "**", "highlighted": "**", "italic": "*"}
 _MARKS = {"underlined": "_", "struck": "~~"}
 _BREAK = "\ue000"
 """Marks the edge of an HTML block. Several of them make one line break."""
+_CODE_START, _CODE_END = "\ue001", "\ue002"
+"""Mark code within a line."""
+_TOKEN_BORDER = re.compile(f"{_CODE_END}([ \xa0]*){_CODE_START}")
+"""Code that was pasted with its syntax colours has an element for each token."""
+_CODE = re.compile(f"{_CODE_START}(\\s*+)([^{_CODE_START}{_CODE_END}]*+){_CODE_END}")
 _TAG = re.compile(r"</\w+>|<br ?/?>|<img\s", re.IGNORECASE)
 _LINE_END = re.compile(r"(</(?:t[dhr]|li)>\s*|<(?:tr|ol)>\s*|<\w[^<>]*>)|\n")
 """The group matches where line breaks do not count: in tags, and between cells or items."""
@@ -106,7 +111,7 @@ def html_text(html: str) -> str:
     (root,) = html_blocks(f"<html><body>{html}", without_doubtful=True)
     try:
         marks = _MARKS | (_EMPHASIS if _NAMES_EMPHASIS.search(text_of(root)) else {})
-        text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _text(root, marks))
+        text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _with_backticks(_text(root, marks)))
     except RecursionError:
         return PICTURE
     return re.sub(r"\n{3,}", "\n\n", text.replace("\xa0", " ")).strip()
@@ -118,10 +123,11 @@ def _text(node: Node, marks: Mapping[str, str]) -> str:  # noqa: PLR0911
     if node.kind in {"picture", "missing", "equation", "formula"}:
         return str(node.values.get("written", PICTURE))
     if node.kind in {"code", "literal"}:
-        code = text_of(node).strip("\r\n").rstrip()
+        whole = text_of(node).strip("\r\n")
+        code = whole.rstrip()
         if node.kind == "code" or "\n" in code:
             return f"{_BREAK}{fences.fenced(code)}{_BREAK}"
-        return f"`{code}`" if code else ""
+        return f"{_CODE_START}{whole}{_CODE_END}"
     parts = [_text(child, marks) for child in node.children]
     text = " | ".join(each.strip(f"{_BREAK} ") for each in parts) if node.kind == "row" else "".join(parts)
     if node.kind == "link":
@@ -138,6 +144,14 @@ def _text(node: Node, marks: Mapping[str, str]) -> str:  # noqa: PLR0911
         number = node.values["marker"].strip("-.")
         text = (f"({number}) " if number else "· ") + text.lstrip(f"{_BREAK} ")
     return f"{_BREAK}{text}{_BREAK}" if node.kind in BLOCKS else text
+
+
+def _with_backticks(text: str) -> str:
+    def quoted(found: re.Match[str]) -> str:
+        code = found[2].rstrip()
+        return f"{found[1]}`{code}`{found[2][len(code) :]}" if code else found[1]
+
+    return _CODE.sub(quoted, _TOKEN_BORDER.sub(r"\1", text))
 
 
 def _link(text: str, address: str) -> str:

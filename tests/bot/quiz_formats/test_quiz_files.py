@@ -489,3 +489,17 @@ def test_the_kind_of_a_question_in_qti_is_enough_to_require_all_right_choices() 
     question = item(ALL, "<varequal>c0</varequal><varequal>c2</varequal>", "")
     question = question.replace("<presentation", f"<qtimetadatafield>{kind}</qtimetadatafield><presentation")
     assert qti(question).questions[0].choose_all
+
+
+@pytest.mark.parametrize(
+    ("html", "text"),
+    [
+        ("<code>add(</code><code>7</code><code>);</code>", "`add(7);`"),
+        ("<span><code>int </code></span><span><code>x</code></span> <code>= 1</code>", "`int x = 1`"),
+        ("<code>if</code><code>&nbsp;</code><b><code>x</code></b><code></code>", "`if x`"),
+        ("Use <code>a </code>or <code>b</code>.", "Use `a` or `b`."),
+        ("<div><code>a</code></div><div><code>b</code></div>", "`a`\n`b`"),
+    ],
+)
+def test_adjacent_code_elements_are_one_piece_of_code(html: str, text: str) -> None:
+    assert html_text(html) == text
