@@ -6,7 +6,7 @@ import re
 import tomllib
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 from functools import partial
@@ -38,6 +38,9 @@ ENTRIES_MAX = {
 _LONG_STRING = r'""".*?"""|\'\'\'.*?\'\'\''
 _SHORT_STRING = r""""(?>(?:[^"\\\n]|\\.)*)"|'[^'\n]*+'"""
 _STRING_OR_COMMENT = re.compile(rf"(?P<long>{_LONG_STRING})|{_SHORT_STRING}|#[^\n]*", re.DOTALL)
+_OTHER_SPACE = re.compile("[\xa0\u1680\u2000-\u200a\u202f\u205f\u3000]")
+"""Such as the no-break space, which comes along with text from a web page or a word processor."""
+_TEXT_OR_SPACE = re.compile(rf"(?P<space>{_OTHER_SPACE.pattern})|{_STRING_OR_COMMENT.pattern}", re.DOTALL)
 _HEADER = re.compile(r"\s*\[\[?\s*([\w.-]+)\s*\]")
 _KEY = re.compile(r"""\s*(?:([\w-]+)|"([^"]*)"|'([^']*)')\s*=""")
 _KEY_PART = rf"[ \t]*+(?:[\w-]++|{_SHORT_STRING})[ \t]*+"
@@ -108,14 +111,14 @@ class Table:
         """Numbers, dates and true or false are parsed as their text, so quotes make no difference."""
         value = self.values.get(key)
         with self.problems.at(self.place(key)):
-            return None if value is None else parse(_as_text(value))
+            return None if value is None else _parsed(value, parse)
         return None
 
     def all(self, key: str, parse: Callable[[str], T]) -> list[T]:
         """Parses each value of a list. A single value counts as a list of one."""
         value = self.values.get(key, [])
         with self.problems.at(self.place(key)):
-            return [parse(_as_text(each)) for each in (value if isinstance(value, list) else [value])]
+            return [_parsed(each, parse) for each in (value if isinstance(value, list) else [value])]
         return []
 
     def settings(self, declared: SettingTable, dates: FileDates | None = None) -> dict[str, Any]:
@@ -146,6 +149,7 @@ class CourseFile:
         text, values = "", {}
         with problems.at(COURSE_FILE):
             text = text_of(file) if file else ""
+        text = _TEXT_OR_SPACE.sub(lambda found: " " if found["space"] else found[0], text)
         if _DEEP_KEY.search(text):
             problems.add(COURSE_FILE, _("The name of a setting has too many dots."))
             problems.done()
@@ -199,6 +203,16 @@ def too_many_entries(count: int, limit: int) -> str:
 
 def _too_many_digits() -> str:
     return _("A number has more than {count} digits.", count=DIGITS_MAX)
+
+
+def _parsed(value: object, parse: Callable[[str], T]) -> T:
+    """A text stays as typed. In a date or a number, any space counts as a usual one. Raises BadValue."""
+    typed = _as_text(value)
+    if _OTHER_SPACE.search(typed):
+        with suppress(BadValue):
+            return parse(typed)
+        typed = _OTHER_SPACE.sub(" ", typed).strip()
+    return parse(typed)
 
 
 def _as_text(value: object) -> str:

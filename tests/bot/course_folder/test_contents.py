@@ -254,3 +254,47 @@ def test_a_task_hides_the_same_parts_without_its_beginning(task: str, entry: str
     (lab,) = read({"course.toml": course, "lab.md": task}, calendar).assignments
     shown = student_text(lab.content.instructions)
     assert ("Why?" in shown, "zebra" in shown) == (True, False)
+
+
+SPACED = """start = "2027-03-15"
+opens = "mon 9:00"
+breaks = [ 2027-03-29, "2027-04-05" ]
+late_penalty = "5 % / hour"
+rules = ["minimum Essay: 40 %"]
+
+[[group]]
+name = "Work"
+weight = "100 %"
+
+[[assignment]]
+file = "week 1.md" # the first
+title = "Essay"
+points = 10
+group = "Work"
+opens = "week 1 tue 9:00"
+due = "week 2 fri 6:00 pm +1w"
+cutoff = "+2 days"
+late = "10 % / day"
+rubric = "Proof: 8, Style: 2"
+
+  [[announcement]]
+  text = "Welcome"
+  at = 2027-04-01 10:00:00
+"""
+
+
+@pytest.mark.parametrize("space", ["\xa0", "\u202f"])
+def test_a_no_break_space_counts_as_a_space_and_stays_in_texts(space: str, calendar: Calendar) -> None:
+    def contents(course_file: str) -> tuple:
+        found = read({"course.toml": course_file, "week 1.md": "Write."}, calendar)
+        texts = [each.content for each in found.assignments]
+        return texts, found.announcements, found.weights, found.weeks.start, found.weeks.breaks
+
+    assert contents(SPACED.replace(" ", space)) == contents(SPACED)
+    assert contents(SPACED.replace('03-15"', f'03-15{space}"')) == contents(SPACED)
+    text = f"Room{space}4"
+    for quote in ('"', "'", '"""'):
+        typed = SPACED.replace(" ", space).replace('"Welcome"', f"{quote}{text}{quote}")
+        (announcement,) = contents(typed)[1]
+        assert announcement.content.text == text
+    assert contents(SPACED.replace("Essay", text))[0][0].title == text
