@@ -26,6 +26,7 @@ from bot.content.tables.roster_identities import (
     second_accounts,
     with_other_address_or_number,
 )
+from bot.content.tables.roster_names import CHOICES as NAME_CHOICES
 from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, facts
@@ -136,7 +137,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
 
 
 def _parse_columns(words: str) -> Mapping[str, str]:
-    return parse_columns(words, ("username", "name", "section"), _COLUMNS_EXAMPLE)
+    return parse_columns(words, ("username", *NAME_CHOICES, "section"), _COLUMNS_EXAMPLE)
 
 
 @router.command(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 
 from bot.core import phrases
@@ -18,13 +19,49 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
         *("username", "user", "login", "loginid", "sisloginid", "benutzername", "anmeldename", "kennung"),
         "kürzel",
     ),
-    "email": ("email", "emailaddress", "mail", "emailadresse", "mailadresse"),
+    "email": (
+        "email",
+        "emailaddress",
+        "mail",
+        "emailadresse",
+        "mailadresse",
+        "courriel",
+        "correo",
+        "correoelectrónico",
+        "emailadres",
+    ),
     "name": (
         *("name", "fullname", "displayname", "student", "studentname", "vollständigername", "studierende"),
         *("lastname,firstname", "name,firstname", "name,vorname", "nachname,vorname"),
+        *("nomcomplet", "nom", "nombrecompleto", "nombre", "nomecompleto", "nome", "volledigenaam", "naam"),
+        *("imięinazwisko", "adısoyadı", "adsoyad", "фио", "姓名", "氏名"),
     ),
-    "given_name": ("givenname", "firstname", "vorname"),
-    "family_name": ("familyname", "lastname", "surname", "nachname", "familienname"),
+    "given_name": (
+        *("givenname", "firstname", "givennames", "firstnames", "forename", "forenames"),
+        *("fname", "legalfirstname", "studentfirstname", "vorname", "vornamen", "rufname", "prénom"),
+        *("prenom", "prénoms", "nombres", "primernombre", "primeironome", "nomepróprio", "voornaam"),
+        *("roepnaam", "voornamen", "förnamn", "fornavn", "etunimi", "imię", "jméno", "keresztnév"),
+        *("adı", "имя", "όνομα"),
+    ),
+    "middle_name": (
+        *("middlename", "middlenames", "middleinitial", "zweitervorname", "zweitname"),
+        *("deuxièmeprénom", "segundonombre", "nomedomeio", "secondonome", "drugieimię", "отчество"),
+    ),
+    "family_prefix": (
+        *("tussenvoegsel", "tussenvoegsels", "voorvoegsel", "voorvoegsels", "surnameprefix"),
+        *("lastnameprefix", "familynameprefix", "vorsatzwort", "particule"),
+    ),
+    "family_name": (
+        *("familyname", "lastname", "surname", "lname", "legallastname", "studentlastname"),
+        *("firstsurname", "surname1", "lastname1", "nachname", "familienname", "nomdefamille", "apellidos"),
+        *("apellido", "primerapellido", "apellido1", "apellidopaterno", "sobrenome", "apelido", "cognome"),
+        *("achternaam", "efternamn", "etternavn", "efternavn", "sukunimi", "nazwisko", "příjmení"),
+        *("vezetéknév", "soyad", "soyadı", "фамилия", "επώνυμο"),
+    ),
+    "second_family_name": (
+        *("secondsurname", "secondlastname", "surname2", "lastname2", "segundoapellido", "apellido2"),
+        "apellidomaterno",
+    ),
     "sourced_id": (
         *("sourcedid", "sisid", "sisuserid", "studentid", "studentnumber", "idnumber", "idnummer", "sid"),
         *("matrikelnummer", "matrikelnr.", "matrikelnr", "userid", "id"),
@@ -33,12 +70,15 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
 """The usual names of columns by meaning, normalised by `plain`. If a file has several, the first one here
 counts."""
 
+NAME_PARTS = ("given_name", "middle_name", "family_prefix", "family_name", "second_family_name")
+"""The meanings of the columns that together have a name, in their order."""
+
 PLACEHOLDERS = frozenset({"", "–", "none", "null", "n/a", "#n/a", "keine"})
 """Cells that stand for no value, normalised by `plain`."""
 
 UNUSED_COLUMNS = frozenset(
     {
-        *("datelastmodified", "orgsourcedids", "userids", "middlename", "identifier", "sms", "phone"),
+        *("datelastmodified", "orgsourcedids", "userids", "identifier", "sms", "phone"),
         *("agentsourcedids", "grades", "usermasteridentifier", "resourcesourcedids", "preferredgivenname"),
         *("preferredmiddlename", "preferredfamilyname", "primaryorgsourcedid", "pronouns", "section"),
         *("sections", "group", "groups", "gruppen", "lastaccess", "letzterzugriff", "auth", "city"),
@@ -52,8 +92,9 @@ UNUSED_COLUMNS = frozenset(
 
 def plain(name: str) -> str:
     """Normalises a name: in lower case, without spaces, hyphens, underscores, and a remark such as
-    "[Required]"."""
-    return re.sub(r"[\s_-]|\[[^]]{0,200}+\]$", "", name[:NAME_CHARACTERS_READ]).casefold()
+    "[Required]" or "(s)"."""
+    composed = unicodedata.normalize("NFC", name[:NAME_CHARACTERS_READ])
+    return re.sub(r"[\s_-]|(?:\[[^]]{0,200}+\]|\((?:s|n|en)\))$", "", composed).casefold()
 
 
 def find_columns(names: Sequence[str], known: Mapping[str, Sequence[str]]) -> dict[str, int]:

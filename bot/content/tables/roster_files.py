@@ -25,6 +25,7 @@ from bot.content.tables.columns import (
 )
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet
 from bot.content.tables.grade_export import POINTS_POSSIBLE
+from bot.content.tables.roster_names import CHOICES, NICKNAMES, NameColumns, name_columns
 from bot.content.tables.roster_sections import count_members, read_sections, section_columns
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
 from bot.core import phrases
@@ -37,7 +38,11 @@ from protos.texts import search_words
 
 _COLUMNS: Mapping[str, Sequence[str]] = {
     **PERSON_COLUMNS,
-    "given_name": (*PERSON_COLUMNS["given_name"], "preferredfirstname", "preferred/firstname"),
+    # In a table of grades, the short ones can be titles of assignments.
+    "given_name": (*PERSON_COLUMNS["given_name"], "first", "given", "ad", *NICKNAMES),
+    "middle_name": (*PERSON_COLUMNS["middle_name"], "middle"),
+    "family_prefix": (*PERSON_COLUMNS["family_prefix"], "infix"),
+    "family_name": (*PERSON_COLUMNS["family_name"], "last", "family"),
     "role": ("role", "role1", "rolle"),
     "enabled": ("enableduser", "enabled", "availability", "aktiv"),
     "disabled": ("suspended", "deleted", "gesperrt", "gelöscht", "droppedon"),
@@ -51,6 +56,7 @@ _MEANINGS: Mapping[str, LazyText] = {
     "name": N_("people's names"),
 }
 """The columns that every roster needs."""
+_OPTIONAL = frozenset({"sourced_id", "email", "middle_name", "family_prefix", "second_family_name"})
 _OTHER_ROLES = frozenset(
     {
         *("parent", "guardian", "relative", "aide", "observer", "counselor", "proctor", "guest", "user"),
@@ -112,7 +118,7 @@ def find_unknown_column(content: bytes, chosen: Mapping[str, str]) -> UnknownCol
     """The next column to ask for. `chosen`: the names of columns by meaning. Raises BadFiles, BadSheet."""
     sheet = _sheet(content)
     columns = _columns(sheet.columns, chosen)
-    missing = _missing(columns)
+    missing = _missing(columns, name_columns(sheet, columns, chosen))
     if not missing:
         return None
     free = [place for place in range(len(sheet.columns)) if place not in columns.values()]
@@ -139,10 +145,13 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     with all errors."""
     sheet = _sheet(content)
     columns = with_student_number(_columns(sheet.columns, chosen), sheet.columns, sheet.rows)
-    if missing := _missing(columns):
-        raise BadFiles(_("The column with the {meaning} is missing.", meaning=_MEANINGS[missing]))
+    names = name_columns(sheet, columns, chosen)
+    if missing := _missing(columns, names):
+        why = _("The column with the {meaning} is missing.", meaning=_MEANINGS[missing])
+        hint = _('If several columns have them, add for example columns="first name: A, last name: B + C".')
+        raise BadFiles(f"{why} {hint}" if missing == "name" else why)
     stray = [str(row.line) for row in sheet.rows if _is_header_or_total(row, sheet.columns)]
-    cells = [(row, _cells(row, columns)) for row in sheet.rows if str(row.line) not in stray]
+    cells = [(row, _cells(row, columns, names)) for row in sheet.rows if str(row.line) not in stray]
     cells = [(row, each) for row, each in cells if not _is_of_gradebook(row, each)]
     enabled = [(row.line, each) for row, each in cells if _is_enabled(each)]
     people = [(line, each) for line, each in enabled if _role(each) != ""]
@@ -175,10 +184,10 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         quoted = ", ".join(f"“{sheet.columns[place]}”" for place in places)
         counts = [f"{phrases.shorten(name)} ({count})" for name, count in sizes]
         remarks.append(_("Sections, from {columns}: {sections}", columns=quoted, sections=listed(counts)))
-    if unused := _unused(sheet.columns, [*columns.values(), *places]):
+    if unused := _unused(sheet.columns, [*columns.values(), *names.places, *places]):
         remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
     id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
-    problems, doubtful = _spoilt_cells(sheet, dict(people).keys(), columns, places)
+    problems, doubtful = _spoilt_cells(sheet, dict(people).keys(), columns, names, places)
     rows = _rows(people, id_column, sections, problems)
     if problems:
         raise BadSheet(sorted(problems, key=lambda problem: problem.line))
@@ -258,37 +267,44 @@ def _unused(names: Sequence[str], places: Sequence[int]) -> list[str]:
 def _columns(names: Sequence[str], chosen: Mapping[str, str]) -> dict[str, int]:
     """The position of each known column."""
     found = find_columns(names, _COLUMNS)
-    found |= {meaning: names.index(name) for meaning, name in chosen.items() if name in names}
+    found |= {key: names.index(name) for key, name in chosen.items() if name in names and key not in CHOICES}
     if "email" in found:
         found.setdefault("username", found["email"])
     return found
 
 
-def _missing(columns: Mapping[str, int]) -> str:
+def _missing(columns: Mapping[str, int], names: NameColumns) -> str:
     """The meaning of a necessary column that was not found, else empty."""
     if "username" not in columns:
         return "username"
-    return "" if columns.keys() & {"name", "given_name", "family_name"} else "name"
+    return "" if names.places else "name"
 
 
-def _cells(row: Row, columns: Mapping[str, int]) -> dict[str, str]:
+def _cells(row: Row, columns: Mapping[str, int], names: NameColumns) -> dict[str, str]:
     cells = {meaning: " ".join(row.cells[place].split()) for meaning, place in columns.items()}
+    cells["name"] = names.name(row)
     return cells | {
         meaning: repaired_id(cells[meaning]) for meaning in cells.keys() & {"username", "sourced_id"}
     }
 
 
 def _spoilt_cells(
-    sheet: Sheet, lines: Set[int], columns: Mapping[str, int], section_places: Sequence[int]
+    sheet: Sheet,
+    lines: Set[int],
+    columns: Mapping[str, int],
+    names: NameColumns,
+    section_places: Sequence[int],
 ) -> tuple[list[Problem], list[str]]:
     """The errors for cells in these lines that have lost their value, and remarks on doubtful ones."""
     meanings = dict.fromkeys(section_places, "section")
     meanings |= {place: meaning for meaning, place in columns.items() if meaning in PERSON_COLUMNS}
+    meanings |= dict.fromkeys(names.places, "name")
+    optional = {*section_places, *(columns[each] for each in columns.keys() & _OPTIONAL)}
     lost, doubtful = [], []
     for row, (place, meaning) in product((row for row in sheet.rows if row.line in lines), meanings.items()):
         cell = row.cells[place]
         # A look-up gives #N/A for those who have none.
-        is_none = meaning in {"section", "sourced_id", "email"} and plain(cell) in PLACEHOLDERS
+        is_none = place in optional and plain(cell) in PLACEHOLDERS
         if not is_none and (why := why_lost(cell, row)):
             lost.append(Problem(row.line, f"{phrases.shorten(sheet.columns[place])}: {why}"))
         elif may_be_spoilt(cell, row, meaning):
@@ -306,8 +322,8 @@ def _is_header_or_total(row: Row, names: Sequence[str]) -> bool:
 def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:
     """Rows of Canvas that are about no person: instructors also send its gradebook as a list of students."""
     if cells["username"]:
-        name = cells.get("name") or f"{cells.get('family_name')} {cells.get('given_name')}"
-        return search_words(name) == ["student", "test"]
+        parts = f"{cells.get('family_name')} {cells.get('given_name')}"
+        return ["student", "test"] in (search_words(cells["name"]), search_words(parts))
     names = {cells.get(meaning) for meaning in ("name", "family_name", "given_name")}
     return POINTS_POSSIBLE in names or all(cell.endswith("Posting") for cell in row.cells if cell)
 
@@ -371,9 +387,7 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
                 value=phrases.shorten(cells["username"]),
             ),
         )
-    name = cells.get("name") or " ".join(
-        part for part in (cells.get("given_name", ""), cells.get("family_name", "")) if part
-    )
+    name = cells["name"]
     if not name:
         wrong("name", _("the name is missing"))
     elif len(name) > DISPLAY_NAME_CHARACTERS_MAX:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from bot.client import LmsClient, User
-from bot.content.tables.columns import NAME_CHARACTERS_READ
+from bot.content.tables.columns import NAME_CHARACTERS_READ, NAME_PARTS
 from bot.content.tables.spoilt_cells import repaired_id, why_lost
 from bot.core import phrases
 from bot.core.command import BadValue
@@ -56,7 +56,10 @@ class StudentRows:
     def name(self, row: Row) -> str:
         """The full name. Beside only one part of it, the column "Name" has the whole or the other part."""
         given, family, name = (self.cell(row, each) for each in ("given_name", "family_name", "name"))
-        parts = f"{given} {family}".strip()
+        cells = {each: cell for each in NAME_PARTS if (cell := self.cell(row, each))}
+        parts = " ".join(cells.values())
+        if cells.pop("middle_name", "") and not self.called(parts):  # the account may lack it
+            parts = " ".join(cells.values())
         if not name or (given and family):
             return parts
         return f"{parts} {name}" if parts and self.called(f"{parts} {name}") else name

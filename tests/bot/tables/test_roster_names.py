@@ -1,0 +1,70 @@
+"""Rosters that have a name in several columns."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.content.tables.roster_files import read_roster
+from bot.core.command import BadFiles
+from protos.shared.name_order import by_family_name
+
+
+def roster(head: str, row: str) -> bytes:
+    return f"username;{head}\nab;{row}\n".encode()
+
+
+@pytest.mark.parametrize(
+    ("head", "row", "name", "sorted_under"),
+    [
+        ("First;Middle;Last", "Ann;Marie;Lee", "Ann Marie Lee", "lee"),
+        ("Last Name;First Name;Middle Initial", "Null;Ann;-", "Ann Null", "null"),
+        ("Given name(s);Family name", "Ann;Lloyd Webber", "Lloyd Webber, Ann", "lloyd webber"),
+        ("Given name;Family name", "Martin;King Jr.", "King Jr., Martin", "king jr"),
+        ("Voornaam;Tussenvoegsel;Achternaam", "Jan;van der;Berg", "Jan van der Berg", "berg"),
+        ("Roepnaam;Voorvoegsel;Naam", "Jan;in 't;Veld", "Jan in 't Veld", "veld"),
+        ("Voornaam;Tussenvoegsel;Achternaam", "Jan;;Smit", "Jan Smit", "smit"),
+        ("Nombre;Apellidos", "Ana;García Ruiz", "García Ruiz, Ana", "garcia ruiz"),
+        ("Apellido paterno;Apellido materno;Nombres", "Soto;Ruiz;Ana", "Soto Ruiz, Ana", "soto ruiz"),
+        ("Nombre;Primer apellido;Segundo apellido", "Ana;Soto;", "Ana Soto", "soto"),
+        ("Nom;Prénom", "Le Gall;Zoé", "Zoé Le Gall", "le gall"),
+        ("Cognome;Nome", "Rossi;Ada", "Ada Rossi", "rossi"),
+        ("Name;Vorname", "Groß;Uwe", "Uwe Groß", "gross"),
+        ("Name;First name", "Lee;Ann", "Ann Lee", "lee"),
+        ("Name;Surname", "Ann;Lee", "Ann Lee", "lee"),
+        ("Name;First name", "Ann Lee;Ann", "Ann Lee", "lee"),
+        ("Name;Preferred first name", "Robert Lee;Bob", "Robert Lee", "lee"),
+        ("Name;Surname", "Nagy Ede;Nagy", "Nagy, Ede", "nagy"),
+        ("Full name;First name;Last name", "Ana Soto Ruiz;Ana;Soto Ruiz", "Soto Ruiz, Ana", "soto ruiz"),
+        ("Nazwisko;Imię", "Żak;Ewa", "Ewa Żak", "zak"),
+        ("Фамилия;Имя;Отчество", "Петров;Иван;Ильич", "Иван Ильич Петров", "петров"),
+        ("First name;Last name", "伟;王", "王, 伟", "王"),
+        ("First name;Last name", "Sukarno;", "Sukarno", "sukarno"),
+    ],
+)
+def test_the_parts_make_a_name_that_is_sorted_by_the_family_name(
+    head: str, row: str, name: str, sorted_under: str
+) -> None:
+    read = read_roster(roster(head, row))
+    assert (read.rows[0].display_name, by_family_name(name)[0]) == (name, sorted_under)
+    assert not any("Not used" in str(remark) for remark in read.remarks)
+
+
+@pytest.mark.parametrize(
+    ("chosen", "name"),
+    [
+        ({"name": "A + b"}, "Ana Soto"),
+        ({"first name": "A", "last name": "B + C"}, "Soto Ruiz, Ana"),
+        ({"last name": "B"}, "Eva Marie Soto"),
+        ({"name": "First + Last"}, "Eva Lee"),
+    ],
+)
+def test_the_user_can_choose_the_columns(chosen: dict[str, str], name: str) -> None:
+    content = roster("A;B;C;First;Middle;Last", "Ana;Soto;Ruiz;Eva;Marie;Lee")
+    assert read_roster(content, chosen).rows[0].display_name == name
+
+
+def test_unknown_columns_are_refused_with_the_next_step() -> None:
+    with pytest.raises(BadFiles, match='columns="first name: A'):
+        read_roster(roster("X;Y", "Ana;Soto"))
+    with pytest.raises(BadFiles, match="no column Z"):
+        read_roster(roster("X;Y", "Ana;Soto"), {"name": "X + Z"})
