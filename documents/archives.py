@@ -22,6 +22,7 @@ from enum import Enum, auto
 from pathlib import PurePosixPath
 from typing import IO, Any, cast
 
+from documents import code_pages
 from documents.large_files import BLOCK_BYTES, MB, Content, Output, opened
 from protos.limits import FILE_BYTES_MAX
 
@@ -108,6 +109,16 @@ class Archive:
         # Members that overlap would have the same bytes read thousands of times.
         if sum(entry.compress_size for entry in self._entries) > len(content):
             raise ArchiveError(Fault.DAMAGED)
+
+    def readable_paths(self) -> tuple[list[str], str]:
+        """The path of each member as its author saw it, and the guessed code page if there is one. Windows
+        does not say in which it has written them. `Member.path` depends on no guess, so it can be stored."""
+        written = {at: name for at, entry in enumerate(self._entries) if (name := _in_code_page(entry))}
+        guessed = written and code_pages.guess(b"\n".join(written.values()), code_pages.OF_FILE_NAMES)
+        paths = [member.path for member in self.members]
+        for at, name in written.items() if guessed else ():
+            paths[at] = name.decode(str(guessed)).replace("\\", "/")
+        return paths, guessed or ""
 
     def __contains__(self, path: str) -> bool:
         return path in self._by_path
@@ -344,6 +355,14 @@ def _path(entry: zipfile.ZipInfo) -> str:
         with suppress(UnicodeError):  # macOS writes UTF-8 without the flag
             path = path.encode("cp437").decode()
     return path.replace("\\", "/")
+
+
+def _in_code_page(entry: zipfile.ZipInfo) -> bytes:
+    """The bytes of a name that is not in UTF-8. Empty for any other."""
+    if entry.flag_bits & _UTF_8_FLAG or entry.filename != entry.orig_filename:
+        return b""
+    name = entry.filename.encode("cp437")
+    return b"" if name.decode(errors="ignore").encode() == name else name
 
 
 def _declares_entities(xml: bytes) -> bool:

@@ -33,6 +33,7 @@ from documents.student_copy import (
     needs_worker,
     student_file,
 )
+from documents.text_files import readable
 from documents.visible_lines import Line, visible_lines
 from documents.worker.limits import Limits
 
@@ -162,12 +163,12 @@ def _about_solutions(
 def _whole_document(reader: Reader | None, content: bytes) -> Sequence[Block | str]:
     """A text that its reader refuses is taken as it is, because an editor still opens it."""
     if reader is None:
-        return [] if b"\0" in content else [content[:TEXT_BYTES_MAX].decode(errors="replace")]
+        return [] if b"\0" in content else [readable(content)[:TEXT_BYTES_MAX]]
     try:
         return reader.skim(content, sys.maxsize) if reader.skim else reader.read(content)
     except (ExtractionError, ValueError) as error:
         if not reader.signature:
-            return [content.decode(errors="replace")]
+            return [readable(content)]
         if reader.format is Format.PDF and getattr(error, "reason", "") == "BROKEN_FILE":
             return []  # it shows nothing
         raise

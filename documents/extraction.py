@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from documents.addresses import is_picture
 from documents.archives import ArchiveError, emptied
+from documents.code_pages import DOUBLE_BYTE
 from documents.errors import CRASHED, TOO_BIG, ExtractionError
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
 from documents.large_files import PDF_BYTES_MAX, TEXT_FILE_BYTES_MAX, Content, LargeFile, whole
@@ -17,8 +18,9 @@ from documents.office import UNPACKED_BYTES_MAX, extraction_error
 from documents.passages import sections_of
 from documents.student_copy import student_file
 from documents.text import clean
+from documents.text_files import guessed_code_page, readable
 
-EXTRACTION_VERSION = 7
+EXTRACTION_VERSION = 8
 """Increase it when files give a better text than before: nodes then extract stored materials again."""
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
@@ -87,7 +89,7 @@ def read_for_students(format_: str, content: Content) -> Sequence[Block]:
             return reader.read_large(content)
         content = in_memory(reader, content)
         reader.check(content)
-        return reader.read(student_file(format_, content).content if reader.without_hidden else content)
+        return reader.read(_without_hidden(format_, content) if reader.without_hidden else content)
     except MemoryError:
         raise ExtractionError(TOO_BIG) from None
     except RecursionError:
@@ -98,6 +100,18 @@ def read_for_students(format_: str, content: Content) -> Sequence[Block]:
         raise
     except Exception as error:  # parsers fail in many ways on a file that is not as they expect
         raise ExtractionError("BROKEN_FILE", format=format_.upper()) from error
+
+
+def _without_hidden(format_: str, content: bytes) -> bytes:
+    """The students' copy depends on no guess, so its filter takes half a character for a sign such as }. A
+    file in which that matters is refused. Raises ExtractionError."""
+    shown = student_file(format_, content).content
+    if guessed_code_page(content) in DOUBLE_BYTE:
+        meant = student_file(format_, readable(content).encode()).content
+        if readable(shown) != meant.decode():
+            at = next(at for at, byte in enumerate(content) if byte > 0x7F)
+            raise ExtractionError("NOT_UTF8", byte=f"{content[at]:02x}", position=at)
+    return shown
 
 
 def beginning(format_: str, content: Content, pages: int, characters: int) -> str:

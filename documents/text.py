@@ -39,10 +39,10 @@ BLANK_LINES = re.compile(r"\n\s*\n")
 SECTION_LINES = 40
 
 
-def decode(content: bytes, declared: str = "") -> str:
-    """The text with line feeds. `declared`: the encoding that the file names. Raises ExtractionError."""
+def decode(content: bytes) -> str:
+    """The text with line feeds. Raises ExtractionError."""
     try:
-        text = text_files.decode(content, declared).text
+        text = text_files.decode(content).text
     except UnicodeDecodeError as error:
         byte = content[error.start]
         raise ExtractionError("NOT_UTF8", byte=f"{byte:02x}", position=error.start) from None

@@ -7,6 +7,8 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass
 
+from documents import code_pages
+
 _FRONT_MATTER = re.compile(
     r"(?:---[ \t]*\n(?:(?!\s*\n).*\n)*?(?:---|\.\.\.)|\+\+\+\n(?=\w+ *=)(?:.*\n)*?\+\+\+)[ \t]*(?:\n|$)"
 )
@@ -27,41 +29,74 @@ UTF_16_STARTS = (
 )
 """How UTF-16 without a byte order mark begins."""
 _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]")
-_WESTERN = "cp1252"
-_BEYOND_ASCII = re.compile(rb"[\x80-\xff]")
-_LETTER = re.compile(rb"[A-Za-z\x80-\xff]")
-_ACCENTED_MAX = 0.3
-"""The share of accented letters in Western text. More means that the text is in another alphabet."""
+_DECLARED = re.compile(
+    rb"""(?imx) <(?:meta[^<>]*?charset|\?xml[^<>]*?encoding)\s*=\s*["']?\s*([\w.:-]{1,40})
+    | \A(?:.*\n)?[ \t]*\#.*?coding[:=][ \t]*([\w.-]{1,40})
+    | ^[ \t]*\\usepackage\[(\w{1,40})\]\{inputenc\}"""
+)
+"""How HTML, XML, Python and LaTeX name their encoding."""
+_DECLARED_WITHIN = 4096
+_ASCII = b"\\u0041 +A- <!-- {%#} -->"
+_SWITCH_TO_JAPANESE = b"\x1b$"
+"""ISO-2022-JP has only bytes of ASCII."""
 
 
 @dataclass(frozen=True, slots=True)
 class Decoded:
     text: str
     """Without a byte order mark."""
-    guessed: bool
-    """The file is not UTF-8 and does not say what it is."""
+    guessed: str = ""
+    """The code page, if the file is not UTF-8 and does not say what it is. Tell the user."""
 
 
-def decode(content: bytes, declared: str = "") -> Decoded:
-    """Reads UTF-8, UTF-16, UTF-32, the `declared` encoding, or else Windows-1252.
+def decode(content: bytes) -> Decoded:
+    """Reads UTF-8, UTF-16, UTF-32, the encoding that the file declares, or else the likely code page.
 
-    Raises UnicodeDecodeError for other encodings and binary data.
+    Raises UnicodeDecodeError for binary data.
     """
     for mark, encoding in _MARKS:
         if content.startswith(mark):
-            return Decoded(content.decode(encoding).removeprefix("\ufeff"), guessed=False)
+            return Decoded(content.decode(encoding).removeprefix("\ufeff"))
     for encoding, start in UTF_16_STARTS:
         if start.match(content):
-            return Decoded(content.decode(encoding), guessed=False)
-    if declared:
-        with suppress(LookupError, ValueError):  # a wrong declaration is common, even "undefined"
-            return Decoded(content.decode(declared), guessed=False)
+            return Decoded(content.decode(encoding))
     try:
-        return Decoded(content.decode("utf-8"), guessed=False)
+        # An editor that saves a file as UTF-8 leaves its declaration as it is.
+        text = content.decode("utf-8")
     except UnicodeDecodeError:
-        if len(_BEYOND_ASCII.findall(content)) > _ACCENTED_MAX * len(_LETTER.findall(content)):
-            raise
-        return Decoded(content.decode(_WESTERN), guessed=True)
+        if declared := _as_declared(content):
+            return declared
+        if code_page := code_pages.guess(content):
+            return Decoded(content.decode(code_page), code_page)
+        raise
+    return (_SWITCH_TO_JAPANESE in content and _as_declared(content)) or Decoded(text)
+
+
+def _as_declared(content: bytes) -> Decoded | None:
+    """The filters for hidden parts read bytes, so an encoding must not give ASCII another meaning."""
+    if found := _DECLARED.search(content[:_DECLARED_WITHIN]):
+        with suppress(LookupError, ValueError):  # a wrong declaration is common, even "undefined"
+            encoding = codecs.lookup(found[found.lastindex or 1].decode()).name
+            if _ASCII.decode(encoding) == _ASCII.decode():
+                # As in browsers: such files have the quotation marks of Windows.
+                return Decoded(content.decode("cp1252" if encoding == "iso8859-1" else encoding))
+    return None
+
+
+def guessed_code_page(content: bytes) -> str:
+    """Empty if the encoding is certain, or the content is no text."""
+    try:
+        return decode(content).guessed
+    except UnicodeDecodeError:
+        return ""
+
+
+def readable(content: bytes) -> str:
+    """Like `decode`, but what cannot be read is replaced."""
+    try:
+        return decode(content).text
+    except UnicodeDecodeError:
+        return content.decode(errors="replace")
 
 
 def split_front_matter(markdown: str) -> tuple[str, str]:

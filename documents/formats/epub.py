@@ -12,12 +12,13 @@ from urllib.parse import unquote
 from documents.archives import Archive
 from documents.errors import ExtractionError
 from documents.formats import ZIP_SIGNATURE, Format, Reader
-from documents.formats.html import decoded_page, html_blocks
+from documents.formats.html import html_blocks
 from documents.hidden.findings import Findings, Part, Unseen
 from documents.hidden.markup import filter_html
 from documents.model import Section, numbered_sections
 from documents.office import open_archive, parsed_xml
 from documents.passages import sections_of
+from documents.text import decode
 
 _CONTAINER = "META-INF/container.xml"
 _CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
@@ -48,7 +49,7 @@ def _pages(content: bytes, findings: Findings) -> Iterator[str]:
     }
     for chapter in _chapters(archive):
         with suppress(ExtractionError):  # a cover without text
-            page = _SHORT_COMMENT.sub(_unless_empty, decoded_page(archive.read_part(chapter)))
+            page = _SHORT_COMMENT.sub(_unless_empty, decode(archive.read_part(chapter)))
             yield filter_html(page, findings, [css for name, css in sheets.items() if name in page])
 
 

@@ -50,16 +50,6 @@ KINDS = {
 MEDIA = frozenset({"svg", "video", "audio", "object", "iframe"})
 _MATHJAX = re.compile(r"\\\(((?:(?!\\\().){1,2000}?)\\\)|\\\[((?:(?!(?<!\\)\\\[).){1,2000}?)\\\]", re.DOTALL)
 _SPACES = re.compile(r"[ \t\r\n]+")
-_DECLARED = re.compile(
-    rb"<(?:meta[^>]*?charset|\?xml[^>]*?encoding)\s*=\s*[\"']?\s*([\w.:-]{1,40})", re.IGNORECASE
-)
-_DECLARED_WITHIN = 4096
-
-
-def decoded_page(content: bytes) -> str:
-    """Raises ExtractionError."""
-    declared = _DECLARED.search(content[:_DECLARED_WITHIN])
-    return decode(content, declared[1].decode() if declared else "")
 
 
 def html_blocks(text: str, *, without_doubtful: bool = False) -> list[Element]:
@@ -165,7 +155,7 @@ def _figures(text: str) -> list[Element]:
 
 def _skim(content: bytes, _pages: int) -> list[Node]:
     """Remark and reveal.js keep the Markdown of their slides in a text area."""
-    page = decoded_page(content)
+    page = decode(content)
     slides = parsed_page(page).xpath("//textarea[@id = 'source' or @data-template]/text()")
     return [*html_blocks(page), *(f"\n{each}" for each in slides)]
 
@@ -173,7 +163,7 @@ def _skim(content: bytes, _pages: int) -> list[Node]:
 HTML = Reader(
     Format.HTML,
     (".html", ".htm", ".xhtml"),
-    lambda content: html_blocks(decoded_page(content)),
+    lambda content: html_blocks(decode(content)),
     without_hidden=filter_html,
     skim=_skim,
     figures=_figures,

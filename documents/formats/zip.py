@@ -27,7 +27,8 @@ def read_zip(content: bytes) -> list[Block]:
     if no file can be read."""
     found, unread, hidden = [], [], set()
     archive = open_archive(content)
-    members = [(PurePosixPath(member.path), member) for member in archive.members if not member.is_folder]
+    named = zip(archive.readable_paths()[0], archive.members, strict=True)
+    members = [(PurePosixPath(path), member) for path, member in named if not path.endswith("/")]
     for path, member in sorted(members, key=lambda each: str(each[0])):
         if "__MACOSX" in path.parts:  # attributes of the other files, which macOS never shows
             continue

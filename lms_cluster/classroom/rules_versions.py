@@ -199,3 +199,5 @@ within its parts."""
 EXPECTATIONS_VERSION: Final = 15
 """Changes of a student's enrolment are recorded. A meeting expects the students of its day. Ratings, reviews
 and messages about outstanding work follow what is expected of each student."""
+CODE_PAGES_VERSION: Final = 15
+"""The text extraction has version 8, which reads the code pages of Windows."""

@@ -30,6 +30,8 @@ from storage.state.models.materials import Material
 POLL_SECONDS = 5.0
 FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
+FULLY_FILTERED_EXTRACTION = 7
+"""The last version of the extraction that left out more hidden parts than the one before."""
 _NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DATA})
 """Every version of the extraction treats these alike."""
 
@@ -64,6 +66,8 @@ class Reextractor:
     async def _showed_hidden_parts(self, material: Material, sections: list[Section]) -> bool:
         """Whether students could read parts that are removed now. A file that cannot be checked counts as
         one with hidden parts."""
+        if material.extraction >= FULLY_FILTERED_EXTRACTION:
+            return False
         is_shorter = partial(loses_words, material.number, sections)
         if material.extraction >= FILTERED_EXTRACTION and not await self.reader.read(is_shorter):
             return False

@@ -181,7 +181,7 @@ async def test_characters_that_hide_or_control_are_gone(extractor: Extractor) ->
         ("photo.PNG", b"\x89PNG", "is a picture"),
         ("film.mp4", b"ftyp", "not a kind of file"),
         ("noname", b"text", "not a kind of file"),
-        ("russian.txt", "кворум".encode("cp1251"), r"not valid UTF-8 text \(byte 0xea at position 0\)"),
+        ("garbled.txt", b"\xea\x01\xe2\xee", r"not valid UTF-8 text \(byte 0xea at position 0\)"),
         ("binary.txt", b"a\0b", "not a text file"),
         ("really-a-pdf.md", b"%PDF-1.4 ...", "not a text file"),
         ("really-text.pdf", b"hello", "not a PDF"),

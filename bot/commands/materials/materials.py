@@ -39,6 +39,7 @@ from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import (
     doubts_about_material,
     doubts_between_materials,
+    notes_about_captions,
     notes_about_material,
 )
 from bot.content.files.caption_names import is_captions
@@ -441,7 +442,10 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
 
 async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: Sequence[str]) -> Reply:
     new = planned.content
-    notes = [*await notes_about_material(chat, new.title, main_files(values["file"])[0]), *unused]
+    main = main_files(values["file"])[0]
+    others = [each for each in values["file"] if each is not main]
+    notes = await notes_about_material(chat, new.title, main)
+    notes += [*await notes_about_captions(chat, new.captions, others), *unused]
     receipt: Receipt[Any]
     if values["replaces"]:
         if not new.captions and (await chat.lms.material(values["replaces"])).captions:
@@ -498,6 +502,7 @@ async def save_all(
         if source := next((file for file in waiting if file.name == new.file.name), None):
             waiting.remove(source)  # two files can have the same name
             notes += await notes_about_material(chat, new.title, source)
+        notes += await notes_about_captions(chat, new.captions, sent)
         receipt = await planned.save(chat, f"{chat.request_id}-{number}")
         removed = await removed_from_stored(chat, receipt.item.id, new.file)
         rows.append(Row(new.title, [*removed, *notes, *unread_file_lines(receipt)]))

@@ -66,6 +66,7 @@ from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
 from bot.replies.quiz_rules import why_off
+from documents.text_files import readable
 from protos.limits import POST_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
@@ -453,7 +454,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         findings = (await check_code(chat, typed, programs))[:FAULTS_MAX]
         error = last_line_of_traceback(typed) or _error_to_search(findings)
     if prepared == _WITH_CODE:
-        contents = [(await chat.fetch(file)).decode("utf-8-sig", "replace") for file in programs]
+        contents = [readable(await chat.fetch(file)) for file in programs]
         typed, private = _QUESTION(typed + "".join(map(_code_block, contents))), True
     elif prepared and prepared != _AS_TYPED:
         read = spelling.from_prepared(prepared)

@@ -111,7 +111,7 @@ def review_of(plan: Plan, targets: Sequence[Target], scores: Sequence[str]) -> R
         files=files,
         notes=_listed([line for line in plan.lines() if not is_in_tree(line, paths)], ()),
         asked=[line.key for line in questions if line.section is Section.QUESTION],
-        hints=[*plan.contents.exports, *hints, *about_notebooks(plan), *separate],
+        hints=[*plan.contents.exports, *plan.contents.encodings, *hints, *about_notebooks(plan), *separate],
         start=plan.choices.start.isoformat() if plan.choices.start else "",
         draft=draft,
         scores=[*map(plain_titles, scores)],

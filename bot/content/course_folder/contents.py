@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 
@@ -12,11 +12,11 @@ from bot.client import Assignment, File, FileDecision, NewAnnouncement, Origin
 from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.choices import Choices, about_files
 from bot.content.course_folder.chosen_tasks import chosen_tasks
-from bot.content.course_folder.course_file import CourseFile, Problems, Table
+from bot.content.course_folder.course_file import TEXT_BYTES_MAX, CourseFile, Problems, Table
 from bot.content.course_folder.draft import Draft
 from bot.content.course_folder.embedding import Embedder
 from bot.content.course_folder.entries import week_of
-from bot.content.course_folder.folder import Folder
+from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_assignments import AssignmentReader, FolderAssignment
 from bot.content.course_folder.folder_materials import FolderMaterial, read_materials
 from bot.content.course_folder.folder_settings import SETTING_KEYS, FolderPart, read_settings
@@ -26,10 +26,12 @@ from bot.content.course_folder.folder_weights import WEIGHT_KEYS, FolderWeights,
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.upgrade import Upgrade
+from bot.content.files.code_pages import about_several, is_text_format, names_remark
 from bot.core.command import BadFiles, BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from documents.text_files import guessed_code_page
 from protos.limits import FILE_BYTES_MAX, TEXT_CHARACTERS_MAX
 
 _KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement", "week")
@@ -60,6 +62,8 @@ class Contents:
     exports: Sequence[str]
     """Says what is taken from an export of Canvas or Moodle."""
     week_entries: Sequence[FolderWeek]
+    encodings: Sequence[str]
+    """Names the files whose encoding was guessed."""
 
     def awaited_week(self, path: str) -> int | None:
         """The week that has this file among its unpublished items, if any."""
@@ -92,6 +96,7 @@ def read_contents(
     asks: bool = False,
 ) -> Contents:
     """Raises BadFiles, which names all problems with their files and lines."""
+    about_names = names_remark(folder.code_page)
     folder, exports = with_exports_read(folder)
     if not folder.files:
         why = _("It has no pages or files.") if exports else _("The folder has no files.")
@@ -160,7 +165,16 @@ def read_contents(
         "" if exports else draft.text(weeks.start),
         exports,
         week_entries,
+        [*_guessed_encodings([whole.course_file, *folder.files.values()]), *filter(None, [about_names])],
     )
+
+
+def _guessed_encodings(files: Iterable[FolderFile | None]) -> list[str]:
+    texts = (
+        each for each in files if each and (each.path.suffix == ".toml" or is_text_format(each.path.name))
+    )
+    guesses = {each.path: guessed_code_page(each.read()) for each in texts if each.size <= TEXT_BYTES_MAX}
+    return about_several((str(path), code_page) for path, code_page in guesses.items())
 
 
 def _next_monday(calendar: Calendar) -> date:

@@ -36,6 +36,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from documents.addresses import FIGURES, find_by_path, is_picture, path_key
 from documents.formats import Format, format_of
+from documents.text_files import readable
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 
 _NAME = re.compile(r"[\w.+-]+")
@@ -192,7 +193,7 @@ class Embedder:
     def _linked_as_solutions(self) -> Iterator[tuple[PurePosixPath, str]]:
         """The label of a link is another name of its file."""
         for page in (each for each in self._files.values() if format_of(each.path.name) is Format.MARKDOWN):
-            for label, address in _LINK.findall(page.read().decode(errors="replace")):
+            for label, address in _LINK.findall(readable(page.read())):
                 file = find_by_path(address, (), str(page.path), self._files)
                 if file and meant_by(label) is Meant.SOLUTIONS:
                     yield file.path, _("{page} links to it as a solution.", page=str(page.path))
@@ -222,7 +223,7 @@ class Embedder:
             is_text = format_of(page.name) in WITH_PICTURES or page.suffix in _OTHER_TEXTS
             if is_text and file.size <= FILE_BYTES_MAX:
                 content = file.read()
-                paths = named(content.decode(errors="replace"), page)
+                paths = named(readable(content), page)
                 self.named_in |= dict.fromkeys(paths, page)
                 is_used = path_key(page) in self._files or file is whole.course_file
                 if paths and is_used and not is_private(str(page)):

@@ -62,7 +62,10 @@ class Folder:
         files: Iterable[FolderFile],
         omitted: Iterable[tuple[str, str]] = (),
         secret: Iterable[FolderFile] = (),
+        code_page: str = "",
     ) -> None:
+        self.code_page = code_page
+        """That of the names in an archive, if it was guessed."""
         self.secret = list(secret)
         """The tests of assignments. They are not among `files`."""
         self.omitted = list(omitted)
@@ -137,7 +140,7 @@ def _content_at(path: Path) -> Content:
 
 def read_archive(name: str, content: Content) -> Folder:
     """Raises BadFiles."""
-    archive = ReceivedArchive(name, content, tar_with=MOODLE_INDEX)
+    archive = ReceivedArchive(name, content, tar_with=MOODLE_INDEX, guesses_names=True)
     archive.check_inner_archives()
     packed = {
         PurePosixPath(*file.folders, file.name): file
@@ -152,7 +155,8 @@ def read_archive(name: str, content: Content) -> Folder:
         if path.is_relative_to(root)
     ]
     outside = _("It is outside the folder that has course.toml.")
-    return Folder(files, [(str(path), outside) for path in visible if not path.is_relative_to(root)])
+    omitted = [(str(path), outside) for path in visible if not path.is_relative_to(root)]
+    return Folder(files, omitted, code_page=archive.code_page)
 
 
 def folder_name(title: str) -> str:

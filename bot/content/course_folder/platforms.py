@@ -24,6 +24,7 @@ from bot.core.i18n import _
 from documents.addresses import is_picture
 from documents.archives import MEMBERS_MAX
 from documents.office import parsed_xml
+from documents.text_files import readable
 from protos.limits import FILE_BYTES_MAX
 
 Files = Mapping[str, FolderFile]
@@ -84,7 +85,7 @@ def _canvas(files: Files) -> Iterator[FolderFile]:
     resources = _xml(files["imsmanifest.xml"]).iterfind(".//{*}resource")
     hrefs = {each.get("identifier", ""): each.get("href", "") for each in resources}
     pages = {
-        href: file.read().decode(errors="replace")
+        href: readable(file.read())
         for href, file in files.items()
         if href.startswith("wiki_content/") or href == _CANVAS_SYLLABUS
     }

@@ -9,11 +9,12 @@ from functools import partial
 from pathlib import PurePosixPath
 
 from bot.chat import Chat
-from bot.client import Assignment
+from bot.client import Assignment, File
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.names import Meant, any_of, is_solution, meant_by, reason_in_path, words_of
 from bot.content.course_folder.staff_files import has_quiz_answers, paths_in
+from bot.content.files.code_pages import encoding_remarks
 from bot.content.files.doubtful_parts import (
     QUOTE_CHARACTERS_MAX,
     doubt_inside,
@@ -67,7 +68,19 @@ async def notes_about_material(chat: Chat, title: str, file: FileRef) -> list[st
     content, is_task = await _content(chat, file), genre_of(title) is Genre.SHEET
     found = await asyncio.to_thread(_inspected, file.name, content, is_task)
     notes = [each for each in found if not stops_chosen_file(each)]
-    return [explained(notes)] if notes else []
+    return [
+        *([explained(notes)] if notes else []),
+        *await asyncio.to_thread(encoding_remarks, file.name, content),
+    ]
+
+
+async def notes_about_captions(chat: Chat, captions: File | None, sent: Sequence[FileRef]) -> list[str]:
+    """Returns a line if the encoding of a recording's captions was guessed. Raises FileUnavailable."""
+    file = next((each for each in sent if captions and each.name == captions.name), None)
+    if file is None or REHEARSING.get():
+        return []
+    remarks = await asyncio.to_thread(encoding_remarks, file.name, await _content(chat, file))
+    return [f"{file.name}: {each}" for each in remarks]
 
 
 async def _content(chat: Chat, file: FileRef) -> Content:

@@ -28,7 +28,7 @@ _ASKING = (Section.QUESTION, Section.HELD_BACK, Section.CHOICE)
 def summarize(plan: Plan, targets: Sequence[Target], *, as_options: bool = False) -> list[str]:
     """`as_options`: nobody can type an answer, so lines have no numbers, and hints are for a command line."""
     marks, questions = {} if as_options else marks_of(targets), questions_of(plan)
-    asked = list(plan.contents.exports)
+    asked = [*plan.contents.exports, *plan.contents.encodings]
     for section in _ASKING:
         lines = [line for line in questions if line.section is section]
         count = len(plan.lines(section)) or len(lines)

@@ -10,7 +10,7 @@ import unicodedata
 import zipfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
@@ -124,11 +124,18 @@ class ReceivedArchive:
     """
 
     def __init__(
-        self, name: str, content: Content, only: Callable[[str], bool] | None = None, tar_with: str = ""
+        self,
+        name: str,
+        content: Content,
+        only: Callable[[str], bool] | None = None,
+        tar_with: str = "",
+        *,
+        guesses_names: bool = False,
     ) -> None:
         """Raises BadFiles also if the archive is encrypted or too large, or has paths that lead out of it.
         `only` selects files by their path; the others are not checked. A gzipped tar is read too if it has
-        the file `tar_with`."""
+        the file `tar_with`. With `guesses_names`, names in a code page are decoded. Handed-in work does
+        without, because a stored comment finds its file by the path."""
         self._name = name
         self._grown_bytes = GROWTH_MAX * len(content)
         self._bytes_max = max(UNPACKED_BYTES_MAX, self._grown_bytes)
@@ -139,7 +146,12 @@ class ReceivedArchive:
                 content = repacked.finish()
             self._archive = Archive(content, self._bytes_max, only)
         self.files: list[PackedFile] = []
-        for member in self._archive.members:
+        members = self._archive.members
+        paths, self.code_page = self._archive.readable_paths()
+        self.has_garbled_names = not guesses_names and paths != [member.path for member in members]
+        if guesses_names:
+            members = [replace(member, path=path) for member, path in zip(members, paths, strict=True)]
+        for member in members:
             *folders, file = _checked_path(name, member)
             if not (member.is_folder or "__MACOSX" in folders or _OF_A_SYSTEM.fullmatch(file)):
                 self.files.append(PackedFile(tuple(folders), file, member.size, member))

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from collections.abc import Callable
 
 from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
+from bot.content.files.code_pages import encoding_remarks, is_text_format
 from bot.content.files.stored_content import stored_content
 from bot.core.i18n import _, megabytes, ngettext
 from documents.errors import CannotCheck
@@ -43,21 +45,30 @@ async def removed_from_stored(chat: Chat, item_id: str, file: File) -> list[str]
     """Reads the file, and returns a line about its hidden parts if it has any."""
     if not can_hide_parts(format_of(file.name)):
         return []
+    return await _about_stored(chat, item_id, file, lambda name, content: [removed_from_file(name, content)])
+
+
+async def _about_stored(
+    chat: Chat, item_id: str, file: File, lines_about: Callable[[str, Content], list[str]]
+) -> list[str]:
     try:
         content = await stored_content(chat.lms, item_id, file.sha256)
-        line = await asyncio.to_thread(removed_from_file, file.name, content)
+        lines = await asyncio.to_thread(lines_about, file.name, content)
     except LmsError as error:
         # The reply may confirm a write, which has succeeded.
         log.info("%s was not checked for hidden parts: %s", item_id, error.reason)
         return []
-    return [line] if line else []
+    return [line for line in lines if line]
 
 
 async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[str]:
-    """A line for the instructions and for each file, if they have hidden parts."""
+    """A line for the instructions and for each file, if they have hidden parts or a guessed encoding."""
     lines = [await asyncio.to_thread(removed_from_text, assignment.instructions)]
     for file in assignment.rules.files:
         lines += [f"{line} ({file.name})" for line in await removed_from_stored(chat, assignment.id, file)]
+        if is_text_format(file.name):
+            remarks = await _about_stored(chat, assignment.id, file, encoding_remarks)
+            lines += [f"{file.name}: {remark}" for remark in remarks]
     return [line for line in lines if line]
 
 

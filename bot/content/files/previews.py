@@ -12,6 +12,7 @@ from pathlib import PurePosixPath
 from bot.chat import Chat
 from bot.client import Submission
 from bot.content.files.archives import NamesInFolder, PackedFile, ReceivedArchive
+from bot.content.files.code_pages import guess_remark
 from bot.core import phrases
 from bot.core.blocks import rearranged
 from bot.core.command import BadFiles
@@ -21,7 +22,7 @@ from bot.core.richtext import Text, bold, code, lines, quote, without_control_ch
 from bot.replies import attached_files
 from documents.formats.notebook.cells import source_text
 from documents.large_files import Content
-from documents.text_files import decode
+from documents.text_files import decode, guessed_code_page
 
 SHOWN_CHARACTERS = 7_000
 """The limit for all texts together: two messages in Telegram."""
@@ -82,6 +83,7 @@ class Preview:
         text, suffix = text_in(file.content), PurePosixPath(file.name).suffix.lower()
         if text is None or suffix == ".svg":
             return False
+        self.lines += filter(None, [guess_remark(guessed_code_page(file.content))])
         if suffix == ".ipynb":
             with suppress(ValueError):
                 self._write(source_text(text), is_prose=False)
@@ -149,7 +151,10 @@ def own_work_in(name: str, content: Content) -> tuple[ReceivedArchive, list[str]
         return not is_of_tool
 
     archive = ReceivedArchive(name, content, only=is_listed)
-    return archive, [_("Hidden files and those of tools, such as .git, are not listed.")] if omitted else []
+    notes = [_("Hidden files and those of tools, such as .git, are not listed.")] if omitted else []
+    if archive.has_garbled_names:
+        notes.append(_("The names of the files are not UTF-8, so some of their letters may be wrong."))
+    return archive, notes
 
 
 def by_path(archive: ReceivedArchive) -> dict[str, PackedFile]:

@@ -19,6 +19,7 @@ from pathlib import PurePosixPath
 
 from bot.client import QuestionGroup, QuizQuestion
 from bot.content.files.archives import ReceivedArchive
+from bot.content.files.code_pages import guess_remark
 from bot.content.quiz_formats.accounting import Aside, Imported, Ledger, Line, Reading
 from bot.content.quiz_formats.gift import gift_marks, read_gift
 from bot.content.quiz_formats.giveaways import (
@@ -59,6 +60,7 @@ LEFT_OUT_MAX = 100
 ALL = range(1, PLACE_MAX + 1)
 
 _SETTINGS_FILE = "assessment_meta.xml"
+_XML_ENCODING = re.compile(r"""\A(\s*<\?xml[^<>]*?)encoding\s*=\s*["'][\w.:-]*["']""")
 _XML = re.compile(r"\s*<(?:\?|!--|!DOCTYPE|quiz\b|questestinterop\b)")
 
 
@@ -86,20 +88,25 @@ def read_quiz_file(
         rows, remark = csv_files.read_rows(content)
         if is_workbook(content):
             _refuse_unsettled([cell for row in rows for cell in row.cells if re.search("~~[^~]+~~", cell)])
-        quiz = _quiz_of(read_table(rows), places, title)
-        return replace(quiz, remarks=(remark, *quiz.remarks)) if remark and is_workbook(content) else quiz
+        return _with_remark(_quiz_of(read_table(rows), places, title), remark)
     if content.startswith(b"PK\x03\x04"):
         return _read_archive(name, content, places, title, pictures)
     _require_size(name, len(content), XML_BYTES_MAX)
     try:
-        text = text_files.decode(content).text
+        decoded = text_files.decode(content)
     except UnicodeDecodeError:
         raise _unknown_format() from None
+    text, remark = decoded.text, guess_remark(decoded.guessed)
     if "\0" in text or text.startswith(("%PDF-", "{\\rtf")):
         raise _unknown_format()
     if _XML.match(text) and re.search(r"<\?xml|<quiz\b|<questestinterop", text):
-        return _quiz_of(_in_xml(*_parsed(content), Export(pictures)), places, title)
-    return read_questions(text, places, name, title, pictures)
+        in_utf_8 = _XML_ENCODING.sub(r"\1", text, count=1).encode()
+        return _with_remark(_quiz_of(_in_xml(*_parsed(in_utf_8), Export(pictures)), places, title), remark)
+    return _with_remark(read_questions(text, places, name, title, pictures), remark)
+
+
+def _with_remark(quiz: ReadQuiz, remark: str) -> ReadQuiz:
+    return replace(quiz, remarks=(remark, *quiz.remarks)) if remark else quiz
 
 
 def read_questions(
@@ -176,7 +183,7 @@ def _in_xml(root: Element, lines: XmlLines, export: Export, beside: Element | No
 
 
 def _read_archive(name: str, content: bytes, places: range, title: str, pictures: Pictures) -> ReadQuiz:
-    archive = ReceivedArchive(name, content)
+    archive = ReceivedArchive(name, content, guesses_names=True)
     files = {"/".join([*file.folders, file.name]): file for file in archive.files}
     if document := files.get("word/document.xml"):
         _require_size(name, document.size, XML_BYTES_MAX)

@@ -14,6 +14,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import LmsError
+from bot.content.files.code_pages import guess_remark
 from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
@@ -182,11 +183,7 @@ def _decoded(content: bytes) -> tuple[str, str]:
         decoded = text_files.decode(content)
     except UnicodeDecodeError:
         raise BadFiles(_("This is not a CSV file: it contains binary data.")) from None
-    if not decoded.guessed:
-        return decoded.text, ""
-    return decoded.text, _(
-        "The file is not UTF-8. I read it as Windows-1252; please check names with accents."
-    )
+    return decoded.text, guess_remark(decoded.guessed)
 
 
 def _require_text(text: str) -> None:

@@ -192,9 +192,9 @@ class LmsClientContract(GradingContract):
         for refused in (empty, large):
             assert refused.violations == {"file": refused.message}
 
-    async def test_text_that_is_not_utf8_is_only_for_download(self, client: LmsClient) -> None:
+    async def test_text_in_no_known_encoding_is_only_for_download(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
-        file = await upload(client, grace, "windows1251.txt", "кворум".encode("cp1251"))
+        file = await upload(client, grace, "garbled.txt", b"\xea\x01\xe2\xee")
         receipt = await client.as_user(grace).add_material(fresh_id(), NewMaterial(title="Latin", file=file))
         assert receipt.without_text
         assert "UTF-8" in str(receipt.unread)

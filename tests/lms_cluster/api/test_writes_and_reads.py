@@ -125,7 +125,7 @@ async def test_a_material_has_its_text_on_every_node(grace: Person, ada: Person)
     ("name", "content", "why"),
     [
         ("photo.png", b"\x89PNG", "is a picture"),
-        ("russian.md", "кворум".encode("cp1251"), "not valid UTF-8"),
+        ("garbled.md", b"\xea\x01\xe2\xee", "not valid UTF-8"),
         ("broken.pdf", b"%PDF-1.4 rubbish", "broken PDF"),
         ("scan.pdf", course_files.pdf([]), "has no text"),
         ("bomb.docx", course_files.bomb(), "unpacks to more than"),

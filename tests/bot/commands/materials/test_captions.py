@@ -205,3 +205,14 @@ async def test_a_sync_publishes_no_captions_of_a_hidden_recording(
 ) -> None:
     await synced(await chat("grace"), FOLDER | {"course.toml": f"start = 2020-01-06\n{course}"}, *answers)
     assert not await files_of(await chat("ada"))
+
+
+@pytest.mark.parametrize("messages", [*ORDERS, [["talk.mp4", "talk.vtt", "notes.txt"]]])
+async def test_captions_in_a_code_page_are_decoded_with_one_remark(chat: Chats, messages: list) -> None:
+    grace, replies = await chat("grace"), []
+    captions = "WEBVTT\n\n00:01.000 --> 00:02.000\nСерая цапля ловит рыбу на мелководье\n".encode("cp1251")
+    for names in messages:
+        files = tuple(grace.attach(name, captions if name == "talk.vtt" else name.encode()) for name in names)
+        replies.append(str((await grace.run("upload", file=files)).text))
+    assert "".join(replies).count("I read it as Windows-1251") == 1
+    assert await files_of(await chat("ada"), "цапля") == [("talk.mp4", "talk.vtt")]
