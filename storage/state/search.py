@@ -267,19 +267,6 @@ def materials_containing(terms: Sequence[str]) -> ModelSelect[Passage]:
     )
 
 
-def materials_found_by(words: str) -> ModelSelect[Passage]:
-    """Selects the numbers of the materials in which one passage contains all keywords of a search, also in
-    bold letters or within a clause without spaces."""
-    terms = [*question_terms(UNSPACED.sub(" ", words)), *map(unspaced_index.spaced, UNSPACED.findall(words))]
-    # FTS5 has no token for a term like "_", and with AND it would find nothing.
-    terms = [term for term in terms[:SEARCH_TERMS_MAX] if term.strip("_")] or [""]
-    query = " AND ".join(f"({match_any(with_bold_letters(term))})" for term in terms)
-    usual, unspaced = (
-        each.select(each.rowid).where(each.match(query)) for each in (PassageIndex, UnspacedIndex)
-    )
-    return Passage.select(Passage.material).where(Passage.number.in_(usual) | Passage.number.in_(unspaced))
-
-
 def with_bold_letters(term: str) -> list[str]:
     """The term and its spellings in a formula. The index folds neither the style nor the case of those."""
     if len(term) > FORMULA_LETTERS_MAX or not re.fullmatch("[a-z]+", term):

@@ -28,6 +28,7 @@ from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.rules_versions import (
     CAPTIONS_VERSION,
+    CODE_PAGES_VERSION,
     HIDDEN_PARTS_VERSION,
     SCRIPTS_VERSION,
     SECOND_EXTRACTION_VERSION,
@@ -45,17 +46,22 @@ from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import fit
 from storage.state.events import Audience
 from storage.state.models.files import StoredFile
-from storage.state.models.materials import Material, MaterialVersion, Reading
+from storage.state.models.materials import (
+    Material,
+    MaterialVersion,
+    Reading,
+)
 from storage.state.models.schedule import returning_materials
 from storage.state.search import (
     SEARCH_TERMS_MAX,
     PassageRow,
     add_passages,
-    materials_found_by,
     question_terms,
     stored_passages,
 )
 from storage.state.sets import tuples
+from storage.state.signed_words import SignedWords
+from storage.state.word_query import materials_found_by
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 HEADINGS_MAX = 10_000
@@ -66,6 +72,7 @@ _NEW_EXTRACTIONS = (
     STYLES_VERSION,
     STUDY_VERSION,
     SHEETS_VERSION,
+    CODE_PAGES_VERSION,
 )
 """The versions of the rules that came with the next version of the text extraction."""
 
@@ -264,13 +271,14 @@ def _file_of(row: Material | MaterialVersion) -> lms.File:
 
 def _about(words: str) -> Expression:
     """Materials whose title and topic fit the words, or that have all significant words in one passage."""
-    terms = question_terms(words)[:SEARCH_TERMS_MAX]
+    terms, signed = question_terms(words)[:SEARCH_TERMS_MAX], SignedWords.of(words)
     rows = tuples(Material.select(Material.number, Material.title, Material.topic))
     named: Expression = Material.number.in_(
         [
             number
             for number, title, topic in rows
-            if fit(words, title) or fit(" ".join(terms), f"{title} {topic}")
+            if (fit(words, title) or fit(" ".join(terms), f"{title} {topic}"))
+            and signed.are_in(f"{title} {topic}")
         ]
     )
     return named | Material.number.in_(materials_found_by(words))

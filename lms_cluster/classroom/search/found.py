@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from protos import lms_pb2 as lms
 from protos.shared.name_search import Fit, fit, last_words, searched_text
+from storage.state.signed_words import SignedWords
 
 
 class WholeHit(NamedTuple):
@@ -33,12 +34,14 @@ class Found(NamedTuple):
 class TitleSearch:
     """Compares typed words with many titles."""
 
-    def __init__(self, typed: str) -> None:
+    def __init__(self, typed: str, search: str = "") -> None:
+        """`search`: the whole search, if `typed` has only its keywords."""
         self._typed, self._last_words = typed, last_words(typed)
+        self._signed = SignedWords.of(search or typed)
 
     def fit(self, title: str) -> Fit:
         searched = searched_text(title)
         for word in self._last_words:
             if word in searched:
-                return fit(self._typed, title)
+                return fit(self._typed, title) if self._signed.are_in(title) else Fit.NONE
         return Fit.NONE

@@ -19,7 +19,7 @@ from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared.name_search import Fit
 from protos.shared.words import number
-from storage.state.word_query import WordQuery, matching_texts
+from storage.state.word_query import WordQuery
 
 
 @collection(lms.KIND_SEARCH_HIT, noun="search hit", see_all=READERS, filters=["words"], windows=True)
@@ -31,7 +31,7 @@ def find_hits(search: Search) -> list[lms.Item]:
     query, documents = _documents(replace(search, after=None, window=None))
     search.totals.append(sum(len(found.keys) for found in documents))
     page = [found.read(key) for found, key in islice(_hits(documents), skip, skip + search.limit)]
-    marks = matching_texts([whole.text for whole in page], query.any_word)
+    marks = query.marks([whole.text for whole in page])
     return [
         lms.Item(id=str(skip + position + 1), search_hit=with_excerpt(whole, marks.get(position, [])))
         for position, whole in enumerate(page)

@@ -14,7 +14,7 @@ from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment, AssignmentFile
 from storage.state.models.sheets import IS_SHEET_OF_FILE, AttachedSheet, SheetIndex, SheetPassage
 from storage.state.sets import among, records, tuples
-from storage.state.word_query import WordQuery, matching_texts
+from storage.state.word_query import WordQuery
 
 
 class Assignments:
@@ -39,7 +39,7 @@ class Assignments:
 
     def find(self, query: WordQuery) -> list[Found]:
         texts = [f"{row.title}\n{self._instructions.get(number, '')}" for number, row in self._rows.items()]
-        matching, found = matching_texts(texts, query.all_words), []
+        matching, found = set(query.matching(texts)), []
         for position, row in enumerate(self._rows.values()):
             title_fit = self._titles.fit(row.title)
             if title_fit or position in matching:
@@ -47,7 +47,7 @@ class Assignments:
         return found
 
     def find_in_sheets(self, query: WordQuery) -> list[Found]:
-        matches, found = PassageMatches([SheetIndex], query), []
+        matches, found = PassageMatches([SheetIndex], SheetPassage, query), []
         for assignment, place, name, first, count in self._sheets:
             passages = range(first, first + count)
             _, keys = matches.within(passages)

@@ -30,7 +30,7 @@ class Materials:
 
     def _fits(self, typed: str) -> dict[int, Fit]:
         by_title = TitleSearch(typed)
-        by_keywords = TitleSearch(" ".join(question_terms(typed)[:SEARCH_TERMS_MAX]) or typed)
+        by_keywords = TitleSearch(" ".join(question_terms(typed)[:SEARCH_TERMS_MAX]) or typed, typed)
         fits = {}
         for number, title, topic, _, _, _ in self._rows:
             if title_fit := by_title.fit(title):
@@ -40,7 +40,7 @@ class Materials:
         return fits
 
     def find(self, query: WordQuery) -> list[Found]:
-        matches, ranked = PassageMatches((PassageIndex, UnspacedIndex), query), []
+        matches, ranked = PassageMatches((PassageIndex, UnspacedIndex), Passage, query), []
         for number, title, _, withdrawn, first, count in self._rows:
             passages = range(first, first + count)
             rank, keys = matches.within(passages)

@@ -23,7 +23,7 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from storage.state.models.course import Announcement
 from storage.state.sets import tuples
-from storage.state.word_query import WordQuery, matching_texts
+from storage.state.word_query import WordQuery
 
 UNINDEXED_MAX: Final = 1_000
 """A search reads so many of a term's announcements, and as many of a student's grades."""
@@ -58,7 +58,7 @@ def own_feedback(search: Search) -> list[WholeHit]:
 
 
 def find_among(texts: Sequence[WholeHit], query: WordQuery) -> list[Found]:
-    matching = matching_texts([whole.text for whole in texts], query.all_words)
+    matching = query.matching([whole.text for whole in texts])
     return [Found(texts.__getitem__, [position]) for position in matching]
 
 
@@ -74,7 +74,7 @@ def _best_post(search: Search, query: WordQuery, number: int) -> WholeHit:
     """The first post with all the words, or else with any, of the thread as the reader gets it."""
     (item,) = find_threads(replace(search, keys=(number,)))
     texts = [post.text for post in item.thread.posts]
-    matching = matching_texts(texts, query.all_words) or matching_texts(texts, query.any_word)
+    matching = query.matching(texts) or query.marks(texts)
     post = item.thread.posts[min(matching, default=0)]
     hit = lms.SearchHit(item_id=item.id, title=item.thread.title, post=post.number)
     if post.HasField("posted_at"):

@@ -18,24 +18,26 @@ from lms_cluster.classroom.search.found import WholeHit
 from protos import lms_pb2 as lms
 from storage.state.models.materials import Passage
 from storage.state.models.sheets import SheetPassage
-from storage.state.word_query import WordQuery, matching_rows
+from storage.state.word_query import WordQuery, confirmed_rows, matching_rows
 
 Rank = tuple[int, int, int]
 """How many passages have the words in their heading, as a phrase, and at all. Higher is better."""
 
 
 class PassageMatches:
-    def __init__(self, indexes: Sequence[type[FTS5Model]], query: WordQuery) -> None:
-        self._all = matching_rows(indexes, query.all_words)
+    def __init__(
+        self, indexes: Sequence[type[FTS5Model]], table: type[Passage | SheetPassage], query: WordQuery
+    ) -> None:
+        self._all = confirmed_rows(indexes, table, query)
         self._headed: list[int] = []
         self._with_phrase: list[int] = []
         self._repeated: set[int] = set()
         """They only continue a section whose heading matches."""
-        in_heading = f"heading : ({query.all_words})"
+        in_heading, confirmed = f"heading : ({query.unbroken})", set(self._all)
         if self._all:
-            self._headed = matching_rows(indexes, in_heading)
+            self._headed = [each for each in matching_rows(indexes, in_heading) if each in confirmed]
         if self._all and query.phrase:
-            self._with_phrase = matching_rows(indexes, query.phrase)
+            self._with_phrase = [each for each in matching_rows(indexes, query.phrase) if each in confirmed]
         if self._headed:
             only_headed = matching_rows(indexes, f"({in_heading}) NOT (text : ({query.any_word}))")
             self._repeated = {number + 1 for number in self._headed}.intersection(only_headed)

@@ -40,6 +40,7 @@ from storage.state.models.forum import ListedThread, PostReport, ThreadIndex, Th
 from storage.state.models.threads import IS_FOR_CLASS, IS_QUESTION, Post, Thread, of_question
 from storage.state.search import match_all
 from storage.state.sets import among, tuples, values
+from storage.state.signed_words import SignedWords
 
 COUNT_MAX: Final = 100
 RECENT: Final = 300
@@ -208,6 +209,7 @@ def _matches(search: Search) -> list[int]:
 
 def threads_with_words(search: Search, wildcard: str) -> list[int]:
     """The numbers, the newest first. With the `wildcard` "*", the last word can be a beginning."""
+    signed = SignedWords.of(search.filter.words)
 
     def found(index: Any, table: Any, key: Any, readable: Expression) -> list[int]:
         words = match_all(search.filter.words, spaced=index is ThreadIndex) + wildcard
@@ -216,7 +218,11 @@ def threads_with_words(search: Search, wildcard: str) -> list[int]:
         rows = rows.where(readable, *_selected(search))
         if search.after is not None:
             rows = rows.where(index.rowid < search.after)
-        return values(rows.order_by(index.rowid.desc()).limit(search.limit))
+        rows = rows.order_by(index.rowid.desc())
+        if not signed:
+            return values(rows.limit(search.limit))
+        texts = tuples(rows.select(*index._meta.sorted_fields))
+        return [number for number, *parts in texts if signed.are_in("\n".join(parts))][: search.limit]
 
     numbers = found(ThreadIndex, ListedThread, ListedThread.number, _reads_whole(search))
     if _has_excerpts(search):

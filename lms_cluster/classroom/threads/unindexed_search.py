@@ -15,6 +15,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.threads import Post, Thread
 from storage.state.sets import among, records, tuples
+from storage.state.signed_words import SignedWords
 
 
 def unindexed_matches(threads: ModelSelect[Any], words: str, *, in_words: bool) -> list[int]:
@@ -29,12 +30,12 @@ def unindexed_matches(threads: ModelSelect[Any], words: str, *, in_words: bool) 
     names = shown_names(askers.values())
     requests = TimeRequest.select(TimeRequest.thread, Assignment.title).join(Assignment)
     titles = dict(tuples(requests.where(among(TimeRequest.thread, named))))
-    found = []
+    found, signed = [], SignedWords.of(words)
     for post in questions:
         number = post.thread_id
         # The question of an erased asker has no text, and shows no name.
         if text := f"{post.text} {titles.get(number, '')}".strip():
             shown = fixed_unicode.lower(f"{pseudonyms[number] or names[askers[number]]} {text}")
-            if all(pattern.search(shown) for pattern in patterns):
+            if all(pattern.search(shown) for pattern in patterns) and signed.are_in(shown):
                 found.append(number)
     return found

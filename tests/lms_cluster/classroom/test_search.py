@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from documents.extraction import extracted
 from lms_cluster.classroom.meaning import Meaning, indexed_key
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import get
@@ -11,6 +12,7 @@ from lms_cluster.classroom.search.excerpts import CHARACTERS_MAX
 from lms_cluster.classroom.search.sheets import sheets_to_index
 from protos import lms_pb2 as lms
 from storage.state.connection import bound_database
+from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.classroom.privacy.conftest import erase, preview
 from tests.lms_cluster.course import HASH, Course, at, token
 
@@ -66,6 +68,9 @@ def everywhere(course: Course, text: str) -> None:
         ("Die Prüfung ist leicht.", "PRUFUNG", ["Prüfung"]),
         ("节点通过选举产生领导者。", "选举", ["选举"]),
         ("नेता का चुनाव होता है।", "चुनाव", ["चुनाव"]),
+        ("C++17 is neither C nor C#.", "c++", ["C++"]),
+        ("C++17 is neither C nor C#.", "What is C#?", ["C#"]),
+        ("Both C/C++ and C♯ have pointers.", "C pointers", ["C", "pointers"]),
     ],
 )
 def test_every_source_gives_its_passage_and_place(course: Course, text: str, words: str, marks: list) -> None:
@@ -75,6 +80,42 @@ def test_every_source_gives_its_passage_and_place(course: Course, text: str, wor
     _, _, sheet, _, thread, feedback = all_hits = hits(course, words)
     assert [(hit.passage, marked(hit)) for hit in all_hits] == [(text, marks)] * 6
     assert (sheet.file_number, sheet.file_name, thread.post, feedback.counts_for) == (1, "sheet.txt", 1, "A1")
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("Classes in C and C#.", "C++"),
+        ("Classes in C and C++.", "classes C#"),
+        ("Loops in C++ and C#.", "C"),
+        ("See c#12 for more.", "C#"),
+        ("Ask the rapist.", "therapist"),
+        ("Keep them apart.", "a part"),
+    ],
+)
+def test_no_source_finds_another_word_with_the_same_letters(course: Course, text: str, words: str) -> None:
+    everywhere(course, text)
+    course.release("A1")
+    assert found(course, words) == []
+
+
+def test_titles_tell_languages_apart_by_their_signs(course: Course) -> None:
+    for title in ("C basics", "C++ basics", "C# basics"):
+        course.material(title, "Welcome.")
+    assert [found(course, words) for words in ("C", "c++", "basics of C#")] == [
+        [f"M{number} page 1"] for number in (1, 2, 3)
+    ]
+
+
+@pytest.mark.parametrize("words", ["consensus", "CONSENSUS problem", "well-known", "well known", "election"])
+def test_a_word_is_found_that_a_pdf_breaks_at_its_hyphen(course: Course, words: str) -> None:
+    broken = ("A well-", "known problem is consen- ", "sus, which needs an ELEC-", "TION of a leader.")
+    (section,) = extracted("pdf", drawn_pdf.document(drawn_pdf.lines(72, 100, *broken))).sections
+    course.material("Raft", section.text)
+    with_sheet(course, section.text)
+    assert found(course, words) == ["M1 page 1", "A1 page 4"]
+    assert all(hit.marks for hit in hits(course, words))
+    assert [item.id for item in course.get("ann", lms.KIND_MATERIAL, filter={"words": words}).items] == ["M1"]
 
 
 def test_only_its_student_finds_feedback_and_only_after_the_release(course: Course) -> None:

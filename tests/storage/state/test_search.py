@@ -16,12 +16,12 @@ from storage.state.search import (
     PASSAGE_WORDS,
     add_passages,
     materials_containing,
-    materials_found_by,
     question_terms,
     replace_passages,
     search_passages,
     split_passages,
 )
+from storage.state.word_query import materials_found_by
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("database")]
 
