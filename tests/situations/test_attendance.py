@@ -100,6 +100,13 @@ async def test_the_week_of_a_move_counts_once(room, in_a, in_b, expected, is_ent
     assert await record(room, "ada") == (expected[0], expected[1] + 1)
 
 
+async def test_a_new_name_in_mid_week_is_no_move(room):
+    await room.staff("/takeattendance ben section=A")
+    await room.wait_until("Thu 5 12:00")
+    await room.staff("/move ada,ben C\n/takeattendance ada,ben section=C")
+    assert (await record(room, "ada"), await record(room, "ben")) == ((1, 1), (2, 0))
+
+
 async def test_sections_that_meet_twice_a_week_expect_two_visits_in_the_week_of_a_move(room):
     await room.staff("/takeattendance rest=present section=A")
     await room.wait_until("Mon 2 18:00")
@@ -134,6 +141,8 @@ async def test_an_excuse_for_a_coming_day_holds_in_any_section_and_can_be_remove
         ("Ada will be away on Thursday, excuse that absence", "Thu 12"),
         ("mark Ada excused for this Thursday", "Thu 12"),
         ("mark Ada excused for Thursday", "Thu 12"),
+        ("mark Ada excused in 3 days", "Thu 12"),
+        ("Ada will be away on the 19th, mark her excused", "Thu 19"),
         ("mark Ada as excused tomorrow", "Tue 10"),
         ("excuse Ada's absence on 19 November", "Thu 19"),
         ("Ada ist nächsten Donnerstag entschuldigt", "Thu 12"),
@@ -149,7 +158,15 @@ async def test_a_sentence_about_a_coming_meeting_leaves_the_last_one_alone(room,
 
 
 @pytest.mark.parametrize(
-    "sentence", ["mark Ada excused for Thursday", "Ada will bring a note, mark her excused for last Thursday"]
+    "sentence",
+    [
+        "mark Ada excused for Thursday",
+        "Ada will bring a note, mark her excused for last Thursday",
+        "Ada was ill on Thursday, mark her excused, she'll bring a note",
+        "mark Ada excused for 5 November, she will bring a note",
+        "I will mark Ada excused for Thursday",
+        "mark Ada excused for 4 days ago",
+    ],
 )
 async def test_a_sentence_about_a_missed_meeting_excuses_that(room, sentence):
     await room.wait_until("Thu 5 12:00")

@@ -50,6 +50,44 @@ async def test_an_extension_makes_earlier_work_expected_of_a_late_joiner(room):
     assert await selected(room, states=missing) == "cem lars"
 
 
+async def test_a_late_joiner_stays_one_when_others_drop_the_course(room):
+    await room.wait_until("Fri 6 09:00")
+    room.join("dora emil finn")
+    await room.do("root", "/disable ben")
+    assert await selected(room, states=(CellState.MISSING,)) == "ada cem"
+
+
+async def test_nobody_fails_a_number_of_passes_for_work_that_was_not_expected(room):
+    await room.wait_until("Fri 6 09:00")
+    room.join("lars")
+    await room.staff("""
+        /weights All 100: "Sheet" "Exam" "Retake" rules="passed All: 2"
+        /letters A 80, F 0
+        /excuse Sheet ada
+        /excuse Exam ada
+    """)
+    await room.grade("Retake", 10, "ada ben lars")
+    await room.grade("Sheet", 0, "ben")
+    await room.grade("Exam", 0, "ben")
+    await room.wait_until("Sat 21 09:00")
+    assert await selected(room, passed=False, pass_mark="A") == "ben"
+    assert await selected(room, passed=True, pass_mark="A") == ""
+
+
+async def test_an_excuse_does_not_make_an_unfinished_rating_count(room):
+    room.join("dora")
+    await room.staff('/changeassignment Sheet ratings="2026-11-13 18:00"\n/setteams Sheet ada ben cem dora')
+    await room.rate("ada cem dora")
+    await room.rate("ben", ada=0, dora=None)
+    await room.staff("/excuse Sheet dora\n/release Sheet")
+    (team,) = (await room.client().team_ratings(await room.id_of("Sheet"))).teams
+    assert {each.username: each.factor_percent for each in team.members} == {
+        "ada": 100,
+        "ben": 100,
+        "cem": 100,
+    }
+
+
 async def test_work_is_expected_of_a_class_that_joins_after_its_date(room):
     await room.wait_until("Fri 6 09:00")
     room.join("dora emil finn gus")
@@ -94,12 +132,12 @@ async def test_a_minimum_is_not_met_while_a_resit_for_an_excuse_can_lower_it(roo
 
 @pytest.mark.parametrize("letters", ["passmark=C A 80, C 50, D 30, E 0", "A 80, C 50, F 0"])
 async def test_the_course_result_follows_minimums_excuses_and_final_grades(room, letters):
-    room.join("dora emil")
+    room.join("dora emil finn")
     await room.wait_until("Fri 6 09:00")
     await room.staff(
         f'/weights Exams 50: "Exam"; Sheets 50: "Sheet" rules="minimum Exam: 50%"\n/letters {letters}'
     )
-    await room.grade("Sheet", 10, "ada ben cem dora")
+    await room.grade("Sheet", 10, "ada ben cem dora emil")
     await room.grade("Exam", 4, "ada dora")
     await room.grade("Exam", 5, "ben")
     await room.staff("/excuse Exam cem\n/finalgrade dora C Passed the oral exam.")

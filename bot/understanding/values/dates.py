@@ -25,10 +25,8 @@ from bot.understanding.values.slot import Slot
 _DAY = timedelta(days=1)
 _ALMOST_A_YEAR = 330 * _DAY
 _NIGHT = "22:00-07:00"
-_LOOKS_AHEAD = re.compile(
-    r"\b(?:will|won['’]?t|going to|wird|werden|in \w+ (?:days|weeks))\b|['’]ll\b", re.IGNORECASE
-)
-_LOOKS_BACK = re.compile(r"\b(?:last|yesterday|ago|letzte\w?|gestern|vor)\b")
+_FUTURE_TENSE = re.compile(r"(?<!\bI )(?<!\bwe )\b(?:will|won['’]?t|is going to)\b", re.IGNORECASE)
+"""Not that of the writer, as in "I will mark her present for Thursday"."""
 _FOR = re.compile(r"\b(?:for|up to|für|bis zu) $", re.IGNORECASE)
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
@@ -121,13 +119,20 @@ async def read_date(slot: Slot) -> list[str]:
 
 
 async def _is_coming_meeting(slot: Slot) -> bool:
-    """A day without "next" or "last" is the last one, unless the sentence is in the future tense, or excuses
-    students who were there on that day."""
-    said = LooseDate.of(" ".join(slot.typed(span) for span in slot.spans if not span.fixed))
-    today, calendar = _today(slot), slot.chat.calendar
-    if not said.day or _LOOKS_BACK.search(said.day):
+    """ "Thursday" and "the 14th" are the last ones, unless their clause is in the future tense, or the
+    student to be excused was there. The argument's parser decides for other days, such as "next Thursday"."""
+    if not (spans := [span for span in slot.spans if not span.fixed]):
         return False
-    if _LOOKS_AHEAD.search(slot.job.source.text):
+    text, calendar = slot.job.source.text, slot.chat.calendar
+    said, before = (
+        LooseDate.of(" ".join(map(slot.typed, spans))),
+        _NEXT_CLAUSE.split(text[: spans[0].start])[-1],
+    )
+    if read_period(said.day) is not None:
+        return "in" in f"{before} {slot.typed(spans[0])}".lower().split()[-3:]
+    today = _today(slot)
+    is_open = said.is_weekday or said.plain_day(today, back=True) != said.plain_day(today, back=False)
+    if is_open and _FUTURE_TENSE.search(before + _NEXT_CLAUSE.split(text[spans[0].start :])[0]):
         return True
     excused = slot.row.get("excused", "").replace(",", " ").split()
     if not (said.is_weekday and len(excused) == 1):

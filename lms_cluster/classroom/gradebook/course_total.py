@@ -275,7 +275,8 @@ class Calculation:
         )
         needed = rule.count or len(marks)
         awaited = sum(self.results.keys().isdisjoint(own) for own in self.stand_ins(rule.work).values())
-        open_count = len(self.ungraded(rule.work)) + awaited
+        # Work that is not expected stays open, so that staff decide, and nobody fails because of an excuse.
+        open_count = len(self.ungraded(rule.work)) + awaited + (existing - len(marks) if rule.count else 0)
         is_possible = not is_final and (existing < needed or passed + open_count >= needed)
         return lms.AppliedRule(rule=rule, after=passed, unmet=passed < needed and not is_possible)
 

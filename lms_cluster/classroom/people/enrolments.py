@@ -13,7 +13,7 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom.context import without_index
-from lms_cluster.classroom.people.accounts import class_list, is_person
+from lms_cluster.classroom.people.accounts import is_enrolled, is_person
 from lms_cluster.classroom.section_members import sections_by_user
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -97,6 +97,10 @@ class Enrolments:
                     return found
         return [*found, frozenset(self._sections[student])]
 
+    def sections_at(self, at_ms: int) -> set[str]:
+        """The sections that had any of these students."""
+        return {name for each in self._history for name in self.sections_between(each, at_ms, at_ms)[0]}
+
     def moves(self) -> list[tuple[str, int]]:
         """The username and the time of each change that may have taken a student out of a section."""
         return [(name, each.until_ms) for name, own in self._history.items() for each in own if each.sections]
@@ -111,7 +115,9 @@ class Enrolments:
 
     @cached_property
     def _half_joined_ms(self) -> int:
-        everybody = Enrolments(values(class_list(self._past_term)), self._past_term)
+        """Disabled students count, so that it does not move when somebody drops the course."""
+        enrolled = User.select(User.username).where(is_enrolled(self._past_term))
+        everybody = Enrolments(values(enrolled), self._past_term)
         times = sorted(everybody._joined_ms.values())
         return times[(len(times) - 1) // 2] if times else 0
 

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection
+from functools import cache
 
 from peewee import Expression
 
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.enrolments import Enrolments
 from lms_cluster.classroom.polls.lectures import PRESENCE
 from lms_cluster.classroom.times import DAY_MS
@@ -37,7 +39,8 @@ def surplus_seats(counting: Collection[int], past_term: int = 0) -> set[tuple[in
     students = values(changed.where(FormerEnrolment.past_term == past_term, FormerEnrolment.sections != ""))
     if not students:
         return set()
-    enrolments = Enrolments(students, past_term)
+    enrolments = Enrolments(values(class_list(past_term)), past_term)
+    sections_at = cache(enrolments.sections_at)
     moves = {(student, _week_of(time_ms)) for student, time_ms in enrolments.moves()}
     meetings = Lecture.select(Lecture.number, Lecture.register, Lecture.section, Lecture.started_ms)
     meetings = meetings.where(among(Lecture.number, counting), Lecture.section != "")
@@ -59,7 +62,11 @@ def surplus_seats(counting: Collection[int], past_term: int = 0) -> set[tuple[in
         if (student, week) in moves:
             had = enrolments.sections_between(student, week, week + _WEEK_MS - 1)
             needed = max(sum(held[register, week, section] for section in sections) for sections in had)
-            if len(set(had)) > 1:
+            left, entered = had[0] - had[-1], had[-1] - had[0]
+            is_renamed = (
+                left and entered and not (left & sections_at(week + _WEEK_MS) or entered & sections_at(week))
+            )
+            if len(set(had)) > 1 and not is_renamed:
                 surplus.update((number, student) for _, number in sorted(own)[needed:])
     return surplus
 

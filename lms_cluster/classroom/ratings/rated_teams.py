@@ -29,8 +29,10 @@ class RatedTeam:
     everybody: Sequence[str]
     """Includes those who have left or are excused. Their ratings still count, so that no factor changes."""
     members: Sequence[str]
-    """Those who are in the class, and have no released excuse for the work."""
+    """Those in the class of whom the work is expected."""
     criteria: int
+    exempt: Sequence[str] = ()
+    """Those in the class of whom the work is not expected."""
     scores: dict[tuple[str, str], dict[int, int]] = field(default_factory=lambda: defaultdict(dict))
     """By rater and teammate, and then by criterion."""
     finished: set[tuple[str, str]] = field(default_factory=set)
@@ -43,7 +45,9 @@ class RatedTeam:
     def factors(self) -> dict[str, Factor]:
         totals = {}
         for rater in self.everybody:
-            current = self.members if self.has_rated(rater) else ()
+            # An excuse finishes no rating, because the change of a factor would reveal that one.
+            is_current = self.has_rated(rater) and all(self.scores[rater, each] for each in self.exempt)
+            current = self.members if is_current else ()
             rated = [each for each in self.everybody if each in current or (rater, each) in self.finished]
             # Somebody who comes from another team has only rated themselves, which compares nothing.
             if len(rated) > 1:
@@ -69,11 +73,20 @@ def rated_teams(assignment: Assignment, student: str = "", version: int = RULES_
     groups = [group for group in _groups(assignment) if not student or student in group]
     people = [each for group in groups for each in group]
     in_class = set(values(class_list(assignment.past_term).where(among(User.username, people))))
+    exempt: set[str] = set()
     if version >= EXPECTATIONS_VERSION:
         # Teammates see who is left out, so a draft must not count.
-        in_class -= {each for _, each in Expectations([assignment], in_class, with_drafts=False).excused}
+        exempt = {each for _, each in Expectations([assignment], in_class, with_drafts=False).exempt}
     criteria = len(criteria_in(assignment.rating_criteria))
-    teams = [RatedTeam(group, [each for each in group if each in in_class], criteria) for group in groups]
+    teams = [
+        RatedTeam(
+            everybody=group,
+            members=[each for each in group if each in in_class and each not in exempt],
+            criteria=criteria,
+            exempt=[each for each in group if each in exempt],
+        )
+        for group in groups
+    ]
     team_of = {each: team for team in teams for each in team.everybody}
     rows = TeammateScore.select().where(
         TeammateScore.assignment == assignment.number,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import cached_property
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import extended_dates
 from lms_cluster.classroom.gradebook.cell_states import BEYOND_GRID, Cells
@@ -15,7 +16,9 @@ from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.polls.attendance_counts import Counts, attendance_counts
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.selection.activity import Activity, activity_of
+from lms_cluster.classroom.standing.stored_rules import assignments_in
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 
 
@@ -130,8 +133,14 @@ class Records:
         if names.index(letter) > names.index(lowest):
             return False
         minimums = self.totals.minimums(student, self.cells.results(student))
-        lacks_grade = any(each.without_work for each in minimums) and not total.HasField("final_grade")
-        return None if lacks_grade else True
+        return True if total.HasField("final_grade") or not any(map(self._is_undecided, minimums)) else None
+
+    def _is_undecided(self, minimum: lms.Minimum) -> bool:
+        """Whether it is still open although all its work is over, as for an excused or missed exam."""
+        work = assignments_in(minimum.rule.work, self.totals.groups)
+        rows = [row for row in self.assignments if ids.ASSIGNMENT.id(row.number) in work]
+        is_over = bool(rows) and all(has_passed_ms(row.due_ms, self.search.now_ms) for row in rows)
+        return is_over and minimum.state == lms.MINIMUM_STATE_OPEN
 
     def minimum_state(self, student: str) -> int:
         return max((each.state for each in self.minimums(student)), default=lms.MINIMUM_STATE_MET)

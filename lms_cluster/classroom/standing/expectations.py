@@ -85,6 +85,10 @@ class Expectations:
         newest = {(number, student): is_excuse for number, student, is_excuse in rows}
         return {key for key, is_excuse in newest.items() if is_excuse}
 
+    @property
+    def exempt(self) -> Pairs:
+        return self.excused | self.not_expected
+
     @cached_property
     def not_expected(self) -> Pairs:
         """The work that a student need not do, although nobody has excused them."""
@@ -150,7 +154,7 @@ def exempt_from(assignment: Assignment) -> set[str]:
     """Like `not_expected_to_do`, with those who are excused, also by a draft. They owe none of its reviews
     and ratings, and are excused from the columns for these."""
     expectations = Expectations([assignment], values(class_list(assignment.past_term)), with_drafts=True)
-    return {name for _, name in expectations.excused | expectations.not_expected}
+    return {name for _, name in expectations.exempt}
 
 
 def lacking_zeros(assignments: Sequence[Assignment], search: Search) -> list[int]:

@@ -97,8 +97,8 @@ class Term:
     """When each task was made, by its title."""
     joined: dict[str, int] = field(default_factory=dict)
     """When each student came into the term's class. An erasure removes that."""
-    class_list: tuple[str, ...] = ()
-    """Its students now, or when it ended."""
+    dropped: frozenset[str] = frozenset()
+    """Its students who are disabled now, or were when it ended."""
     works: list[Work] = field(default_factory=list)
     late_days: int = 0
     late_days_per_task: int = 0
@@ -140,7 +140,7 @@ class Facts:
             self.term.published.setdefault(title, self.now)
         for student in self.term.sections:
             self.term.joined.setdefault(student, self.now)
-        self.term.class_list = tuple(self.students(self.term))
+        self.term.dropped = frozenset(self.disabled)
         for term in self.terms:
             term.joined = {each: time for each, time in term.joined.items() if each in self.usernames}
 

@@ -194,7 +194,7 @@ class Standing:
     def _has_joined_after(self, title: str) -> bool:
         term = self.term
         over = max(self.due[title], term.published[title])
-        times = [term.joined[each] for each in term.class_list if each in term.joined]
+        times = [time for each, time in term.joined.items() if not (term.number and each in term.dropped)]
         had_accounts = 2 * sum(time <= max(term.tasks[title].due, term.published[title]) for time in times)
         return term.joined.get(self.student, 0) > over and had_accounts >= len(times)
 
