@@ -179,6 +179,26 @@ async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_t
             assert [row.material_id for row in HiddenPartsNotice.select()] == [1]
 
 
+async def test_a_stored_text_gets_the_letters_of_its_code_page_without_an_alarm(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    text = "Czapla siwa łowi ryby w płytkiej wodzie."
+    material = stored(course, f"{text} {{% if false %}}Tak.{{% endif %}}".encode("cp1250"), "task.md")
+    material.sections[0].text = text.encode("cp1250").decode("cp1252")
+    course.accepted("grace", version=14, publish_material=material)
+    course.classroom.checkpoint()
+    monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
+    async with SoloClassroom(state=whole_state(course.path)) as classroom:
+
+        async def is_done() -> bool:
+            with classroom.reading():
+                return current_text(1) == text
+
+        await eventually(is_done)
+        with classroom.reading():
+            assert not HiddenPartsNotice.select().exists()
+
+
 async def test_a_stored_pdf_gets_its_formulas(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
     content = (Path(__file__).parents[1] / "documents" / "formulas" / "unnamed.pdf").read_bytes()
     course.accepted("grace", version=9, publish_material=stored(course, content, "roots.pdf"))
