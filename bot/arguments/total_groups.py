@@ -11,9 +11,11 @@ from bot.core import phrases
 from bot.core.errors import BadArgument
 from bot.core.i18n import _
 from protos.shared.names_nouns import KINDS
-from protos.shared.words import split, words_of
+from protos.shared.words import split
 
-_SECOND_TRIES = words_of("resit retake retry makeup nachklausur nachpruefung wiederholung")
+_SECOND_TRIES = frozenset(
+    {"resit", "retake", "retry", "makeup", "nachklausur", "nachpruefung", "wiederholung"}
+)
 """Such work counts through a rule. In a group, it would count besides the first try."""
 
 

@@ -65,19 +65,22 @@ def task_texts(story: Story, content: Content, author: Person | None) -> dict[st
 
 
 @move(5)
-def create_assignment(story: Story) -> None:
+def create_assignment(story: Story, group: str = "") -> None:
     author, content = story.author_for("create_assignment"), Content(is_quiz=story.chance(0.4))
     times = random_times(story)
-    item = story.send("create_assignment", author, **task_texts(story, content, author), **dates(*times)).item
+    new = task_texts(story, content, author) | dates(*times)
+    item = story.send("create_assignment", author, group=group, **new).item
     story.tasks.append(Task(item.id, story.term, content, *times))
 
 
 @move(3)
-def change_assignment(story: Story) -> None:
+def change_assignment(story: Story, group: str | None = None) -> None:
     task, author = story.pick(running(story)), story.author_for("change_assignment")
     content, times = Content(task.content.is_quiz), random_times(story)
     new = task_texts(story, content, author) | dates(*times)
-    story.send("change_assignment", author, assignment_id=task.id, version=task.version, assignment=new)
+    story.send(
+        "change_assignment", author, assignment_id=task.id, version=task.version, assignment=new, group=group
+    )
     task.content, task.version = content, task.version + 1
     task.opens_ms, task.closes_ms = times
 
@@ -315,18 +318,21 @@ def _course_rule(story: Story) -> str:
 
 @move()
 def set_grade_weights(story: Story) -> None:
-    _send_weights(story, kind=lms.RULE_KIND_EQUAL)
+    group = _send_weights(story, kind=lms.RULE_KIND_EQUAL)
+    change_assignment(story, group)
+    create_assignment(story, group)
 
 
-def _send_weights(story: Story, **rule: Any) -> None:
+def _send_weights(story: Story, **rule: Any) -> str:
     group = {"name": _course_rule(story), "weight": 100, "assignment_ids": [story.pick(running(story)).id]}
     rule["work"] = {"group_names": [group["name"]]}
     story.send("set_grade_weights", groups=[group], rules={"rules": [rule]})
+    return str(group["name"])
 
 
 @move()
 def set_final_grade(story: Story) -> None:
-    set_grade_weights(story)
+    _send_weights(story, kind=lms.RULE_KIND_EQUAL)
     student = story.pick(story.students)
     grade = {"letter": _regrade_message(story, student), "reason": _regrade_message(story, student)}
     story.send("set_final_grade", student=student.username, grade=grade)

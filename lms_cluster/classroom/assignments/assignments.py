@@ -477,7 +477,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
     if student and whose:
         _mark_begun_quizzes(found, whose)
         _mark_resits(found, rows, whose)
-    return _with_groups(_with_autograders(found, shown))
+    return _with_groups(_with_autograders(found, shown), search)
 
 
 def _describe_duty(
@@ -540,7 +540,10 @@ def _whose_state(search: Search) -> str:
     return search.principal.username if search.principal.role == lms.ROLE_STUDENT else ""
 
 
-def _with_groups(items: list[lms.Item]) -> list[lms.Item]:
+def _with_groups(items: list[lms.Item], search: Search) -> list[lms.Item]:
+    """A linked group chat may not read the course total."""
+    if search.principal.role == lms.ROLE_GROUP:
+        return items
     names = {term: group_names(term) for term in {item.assignment.past_term for item in items}}
     for item in items:
         if not item.assignment.withdrawn:
