@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
-from tests.understanding.course import Course, Person
+from tests.understanding.course import Course, Person, password_of
 
 pytestmark = pytest.mark.slow
 
@@ -64,3 +66,19 @@ async def test_an_unknown_group_is_asked_for(course: Course) -> None:
     reply = await staff.say("create Essay 2 in the group Posters, 20 points, due Friday")
     assert "There is no group “Posters”. The course total has these: Homework, Labs." in reply
     assert "Counts in: Labs" in await staff.press("Labs")
+
+
+async def test_an_assistant_needs_only_the_permission_for_assignments(course: Course) -> None:
+    await _with_groups(course)
+    classroom = course.classroom
+    classroom.seat("tom", "Tom", "assistant", password_of("tom"))
+    lms = classroom.client.as_user(classroom.open_session("okonkwo"))
+    await lms.change_staff("request-staff", "tom", ["assignments"], ["extensions"])
+    await lms.set_sections("request-sections", ["mei"], ["Tuesday"])
+    due = (await lms.assignment("A1")).due
+    await lms.set_section_due("request-section-due", "A1", "Tuesday", due + timedelta(days=1))
+    tom = await course.sign_in("tom")
+    assert "The due dates of sections are not copied" in await tom.say("/copyassignment A1 Again +7d")
+    assert "Counts in: Homework" in await tom.press("Confirm")
+    assert "the course totals are recalculated" in await tom.say("put Clocks on paper into Labs")
+    assert "Homework → Labs" in await tom.press("Confirm")

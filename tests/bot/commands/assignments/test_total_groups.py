@@ -15,10 +15,9 @@ from bot.core.command import PREPARED, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Incoming, Reply
 from tests.bot.commands.assignments.test_change_assignment import Chats
-from tests.bot.commands.chatting import Chat, chat_of, labels
+from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import check_export, request_id, synced
-from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
 
@@ -280,20 +279,3 @@ async def test_a_course_file_can_name_the_groups_of_the_course(chat: Chats) -> N
     await synced(grace, folder("Exams", ""))
     assert await groups_of(grace) == {"Task 1": "Labs", "Task 2": "Labs"}
     await check_export(grace)
-
-
-async def test_an_assistant_needs_only_the_permission_for_assignments(
-    chat: Chats, classroom: SoloClassroom
-) -> None:
-    grace = await weighted(chat)
-    await grace.lms.set_sections(request_id(), ["ada"], ["Tuesday"])
-    await create(grace, "Lab 1")
-    await score(grace, "A1", 5)
-    await grace.lms.set_section_due(request_id(), "A1", "Tuesday", DUE + DAY)
-    classroom.seat("tom", "Tom", "assistant")
-    await grace.lms.change_staff(request_id(), "tom", ["assignments"], ["extensions"])
-    tom = await chat_of(classroom.client, grace.registry, "tom")
-    card, _saved = await confirmed(tom, "copyassignment", assignment="A1", title="Lab 2", due=DUE)
-    assert "The due dates of sections are not copied" in card
-    assert "recalculated" in (await confirmed(tom, "changeassignment", assignment="A1", group="Exams"))[0]
-    assert await groups_of(grace) == {"Lab 1": "Exams", "Lab 2": "Labs"}

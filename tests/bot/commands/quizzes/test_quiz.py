@@ -204,12 +204,12 @@ async def test_a_letter_that_is_the_text_of_another_choice_is_not_guessed(chat: 
     assert "Raft, 1 / 1" in await answer(ada, 1, third.data.rpartition(":")[2])
 
 
-async def test_a_copy_does_not_open_before_its_original(chat: Chats) -> None:
+async def test_a_copy_opens_as_long_before_its_close_as_the_original(chat: Chats) -> None:
     await publish(chat, opens=CLOSES - timedelta(hours=1))
     grace, ada = await chat("grace"), await chat("ada")
     await grace.run("copyassignment", assignment="A1", title="Resit", due=CLOSES + timedelta(days=7))
     shown = (await ada.run("quiz", assignment="A2")).text.plain
-    assert "“Resit” opens on Tue 3 Nov 2026 14:00 CET." in shown
+    assert "“Resit” opens on Tue 10 Nov 2026 14:00 CET." in shown
     assert "leader" not in shown
 
 
