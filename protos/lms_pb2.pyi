@@ -2953,7 +2953,7 @@ class Assignment(_message.Message):
     Unspecified from nodes up to 0.3.0.
     """
     resit_needed: _builtins.bool
-    """For a student, if it is a resit with TotalRule.cap or TotalRule.below. False if their released grades are too good to be replaced."""
+    """For a student, if it is a resit with TotalRule.cap, TotalRule.below or REPLACED_EXCUSED. False if their released grades are too good to be replaced."""
     joined_later: _builtins.bool
     """For a student: it was due before they joined the class, and is not expected of them."""
     autograded: _builtins.bool

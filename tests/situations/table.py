@@ -94,7 +94,7 @@ FEATURES = {
         rita  -        -     -          yes    -       -      -        -       -         -          yes   -
         """,
     ),
-    # A student who moves is expected at one lab of that week at most. A had met before max and meg came.
+    # A student who moves is expected at one lab of that week at most. A had met before meg came.
     "attendance": Feature(
         ("polls",),
         """
@@ -106,7 +106,7 @@ FEATURES = {
         lars  1/1       10              1/1   10          -           yes
         mia   2/2       10              2/2   10          -           yes
         moe   2/2       10              1/2   5           -           *
-        max   2/2       10              1/1   10          -           *
+        max   2/2       10              2/2   10          -           *
         meg   2/2       10              1/1   10          -           *
         dan   -         -               -     -           -           -
         dee   -         -               -     -           -           -

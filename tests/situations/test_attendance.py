@@ -100,6 +100,16 @@ async def test_the_week_of_a_move_counts_once(room, in_a, in_b, expected, is_ent
     assert await record(room, "ada") == (expected[0], expected[1] + 1)
 
 
+async def test_visits_in_the_week_of_a_move_make_up_for_no_other_week(room):
+    await room.staff("/takeattendance dora section=B")
+    await room.wait_until("Tue 10 12:00")
+    await room.staff("/takeattendance ada,cem section=A")
+    await room.wait_until("Thu 12 12:00")
+    await room.staff("/move cem A\n/takeattendance cem,dora section=B\n/gradeattendance 10 0")
+    assert await record(room, "cem") == (1, 1)
+    assert [grade.earned for grade in await room.client().grades(student="cem")] == [500]
+
+
 async def test_a_new_name_in_mid_week_is_no_move(room):
     await room.staff("/takeattendance ben section=A")
     await room.wait_until("Thu 5 12:00")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import CellState, MinimumState, Selection
+from bot.client import BehindLimits, CellState, MinimumState, Selection
 from protos import lms_pb2 as lms
 from storage.state.models.log import Event
 from tests.situations import room as rooms
@@ -48,6 +48,19 @@ async def test_an_extension_makes_earlier_work_expected_of_a_late_joiner(room):
     await room.staff('/extend Sheet lars "2026-11-09 18:00"')
     await room.wait_until("Tue 10 09:00")
     assert await selected(room, states=missing) == "cem lars"
+
+
+async def test_only_expected_work_counts_in_the_share_that_is_missing(room):
+    for number in range(5):
+        await room.staff(f'/newassignment Drill{number} 1 "2026-11-04 18:00" Solve.')
+        await room.hand_in(f"Drill{number}", "ada ben cem")
+    await room.wait_until("Fri 6 09:00")
+    room.join("lars")
+    await room.hand_in("Retake", "ada ben cem")
+    await room.hand_in("Sheet", "ada ben cem")
+    await room.wait_until("Sat 21 09:00")
+    assert await selected(room, behind=BehindLimits(quiet_days=300)) == "lars"
+    assert (await room.client().progress("lars"))[0].assignments == 1
 
 
 async def test_a_late_joiner_stays_one_when_others_drop_the_course(room):
@@ -166,6 +179,15 @@ async def test_nobody_misses_a_resit_and_only_those_who_need_it_are_chased(room)
     assert [len(await room.client(each).announcements()) for each in room.students] == [0, 1, 1]
     await room.wait_until("Sat 21 09:00")
     assert await selected(room, assignment_id=retake, states=(CellState.MISSING,)) == ""
+
+
+async def test_an_alternate_exam_is_expected_only_of_the_excused(room):
+    await room.wait_until("Fri 6 09:00")
+    await room.staff('/weights Exams 100: "Exam" rules="replace excused Exam: Retake"')
+    await room.grade("Exam", 2, "ada ben")
+    await room.staff("/excuse Exam cem\n/release Exam")
+    retake = await room.id_of("Retake")
+    assert await selected(room, assignment_id=retake, states=(CellState.OUTSTANDING,)) == "cem"
 
 
 async def test_the_column_of_ratings_follows_an_excuse_in_both_directions(room):

@@ -20,6 +20,7 @@ from lms_cluster.classroom.rules_versions import (
     STANDING_VERSION,
 )
 from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
+from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -188,5 +189,6 @@ def _students_to_remind(assignment: Assignment, student: str, version: int) -> S
     expectations = Expectations([assignment], names, with_drafts=True)
     if version >= EXPECTATIONS_VERSION:
         return [name for name in names if expectations.is_outstanding(assignment.number, name)]
-    left_out = expectations.needless_resits if version >= RESIT_REMINDERS_VERSION else set()
-    return sorted(set(names).difference(name for _, name in expectations.settled | left_out))
+    if version >= RESIT_REMINDERS_VERSION:
+        names = sorted(resit_takers([assignment], names, version).get(assignment.number, names))
+    return [name for name in names if (assignment.number, name) not in expectations.settled]

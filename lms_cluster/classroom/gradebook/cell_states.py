@@ -130,6 +130,11 @@ class Cells:
             and (not row.on_paper or number in self._written_exams)
         }
 
+    def past_work_of(self, student: str) -> set[int]:
+        """The numbers of the past work that was expected of the student."""
+        excused = {number for number, result in self.results(student).items() if result.excused}
+        return {number for number in self.past_work if (number, student) not in self._joined_later} - excused
+
     def missing(self, student: str) -> list[Assignment]:
         """Returns the missing work and the missed exams."""
         return self._missing_by_student.get(student, [])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from peewee import fn
@@ -133,7 +134,10 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
     if left_term:
         readable &= material_existed_in(left_term)
     materials = Material.select().where(readable).count()
-    assignments = Assignment.select().where(is_counted & IS_PUBLISHED & ~Assignment.on_paper).count()
+    assignments = list(Assignment.select().where(is_counted & IS_PUBLISHED & ~Assignment.on_paper))
+    earlier = Counter(
+        name for _, name in Expectations(assignments, usernames, with_drafts=False).joined_later
+    )
     readings = Reading.select(Reading.user, fn.COUNT(Reading.material)).join(Material).where(readable)
     read = dict(tuples(readings.where(Reading.user.in_(usernames)).group_by(Reading.user)))
     work = Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct())).join(Assignment)
@@ -154,7 +158,7 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
             student_name=shown_name(student),
             materials=materials,
             materials_read=read.get(student.username, 0),
-            assignments=assignments,
+            assignments=len(assignments) - earlier[student.username],
             assignments_submitted=submitted.get(student.username, 0),
             assignments_graded=len(results),
             points=sum(each.earned for each in results) // 100,

@@ -31,7 +31,7 @@ from lms_cluster.classroom.polls.registers import (
     register_item,
     require_fitting_section,
 )
-from lms_cluster.classroom.polls.section_moves import surplus_seats
+from lms_cluster.classroom.polls.section_moves import SectionMoves
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
@@ -89,10 +89,10 @@ def find_registers(search: Search) -> list[lms.Item]:
     return items
 
 
-def _made_up(student: str, counting: list[int]) -> set[int]:
+def _made_up(student: str, moves: SectionMoves) -> set[int]:
     """Returns the missed lectures that visits to other sections make up for: a register's earliest ones."""
-    seats = Attendance.select(Lecture.number, Lecture.register, PRESENCE, Attendance.is_guest).join(Lecture)
-    seats = seats.where(Attendance.student == student, among(Attendance.lecture, counting))
+    seats = Attendance.select(Lecture.number, Lecture.register, PRESENCE, moves.is_guest).join(Lecture)
+    seats = seats.where(Attendance.student == student, moves.counts)
     visits, missed = Counter[int](), []
     for number, register, presence, is_guest in tuples(seats.order_by(Lecture.started_ms, Lecture.number)):
         if is_guest:
@@ -120,7 +120,7 @@ def find_lectures(search: Search) -> list[lms.Item]:
         return []
     term = rows[0].past_term
     counting, registers = counting_lectures(term), all_registers()
-    surplus = surplus_seats(counting, term)
+    moves = SectionMoves(counting, term)
     used = {row.register for row in rows}
     columns = {} if search.own or term else {number: column_message(number) for number in used}
     has_several = sum(number in used or not row.is_removed for number, row in registers.items()) > 1
@@ -141,7 +141,7 @@ def find_lectures(search: Search) -> list[lms.Item]:
         sums = seats.select_extend(fn.SUM(PRESENCE == lms.PRESENCE_PRESENT), fn.COUNT(Attendance.student))
         for number, present, expected in tuples(sums.group_by(Attendance.lecture)):
             lectures[number].present, lectures[number].expected = present, expected
-        if surplus:
+        if surplus := moves.surplus:
             elsewhere = seats.select_extend(Attendance.student).where(
                 among(Attendance.student, {name for _, name in surplus}), PRESENCE != lms.PRESENCE_PRESENT
             )
@@ -149,12 +149,11 @@ def find_lectures(search: Search) -> list[lms.Item]:
                 lectures[number].expected -= 1
     if student or search.in_full:
         seats = seats.select_extend(
-            Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED, Attendance.is_guest
+            Attendance.student, PRESENCE, Attendance.correction, POLLS, ANSWERED, moves.is_guest
         )
         found = tuples(seats.order_by(Attendance.student))
         names = shown_names(row[1] for row in found)
-        own = [number for number in counting if (number, student) not in surplus]
-        made_up = _made_up(student, own) if student else ()
+        made_up = _made_up(student, moves) if student else ()
         for number, username, presence, correction, polls, answered, is_guest in found:
             lectures[number].attendees.add(
                 student=username,
@@ -165,6 +164,6 @@ def find_lectures(search: Search) -> list[lms.Item]:
                 answered=answered,
                 guest=bool(is_guest),
                 made_up=number in made_up,
-                counts_elsewhere=(number, username) in surplus,
+                counts_elsewhere=(number, username) in moves.surplus,
             )
     return [lms.Item(id=LECTURE.id(number), lecture=data) for number, data in lectures.items()]

@@ -9,7 +9,7 @@ from math import lcm
 from peewee import fn
 
 from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE
-from lms_cluster.classroom.polls.section_moves import counting_seats
+from lms_cluster.classroom.polls.section_moves import SectionMoves
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer, is_right
 from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from protos import lms_pb2 as lms
@@ -44,12 +44,13 @@ def records_at(lectures: list[int], polls_percent: int, right_percent: int) -> d
     has_credit = PRESENCE == lms.PRESENCE_PRESENT
     if polls_percent:
         has_credit &= (Attendance.correction > 0) | (polls_percent * POLLS <= 100 * ANSWERED)
-    is_expected = ~Attendance.is_guest & (Attendance.correction != lms.PRESENCE_EXCUSED)
+    moves = SectionMoves(lectures)
+    is_expected = ~moves.is_guest & (Attendance.correction != lms.PRESENCE_EXCUSED)
     seats = Attendance.select(
         Attendance.student, Attendance.lecture, Attendance.is_guest, is_expected, has_credit
     )
     records = defaultdict[str, Record](lambda: Record(100 * one_percent))
-    seats = seats.join(Lecture).where(counting_seats(lectures))
+    seats = seats.join(Lecture).where(moves.counts)
     for student, lecture, is_guest, was_expected, was_present in tuples(seats):
         record = records[student]
         record.expected += was_expected

@@ -46,8 +46,8 @@ class Concerns:
         missing, total = self._missing(student), self._records.total_percent(student)
         if self._has_low_total(student) or any(row.on_paper for row in missing):
             return True
-        past_count = len(self._cells.past_work) - len(self.left_out)
-        if missing and 100 * len(missing) >= MUCH_MISSING_PERCENT * past_count:
+        expected = self._cells.past_work_of(student).difference(self.left_out) if missing else ()
+        if missing and 100 * len(missing) >= MUCH_MISSING_PERCENT * len(expected):
             return True
         # A student who has a good total and owes nothing has no need to show up.
         return (bool(missing) or total is None) and self._is_inactive(student)

@@ -1,10 +1,11 @@
-"""Who can still gain from a resit that has a cap, or that replaces only a failed score."""
+"""Who can still gain from a resit that has a cap, or that replaces only a failed or excused score."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.standing.stored_grades import counting_grades, newest_grades
 from lms_cluster.classroom.standing.stored_rules import assignments_in, limited_resits, stored_weights
 from protos import lms_pb2 as lms
@@ -13,13 +14,15 @@ from storage.state.models.submissions import Submission
 from storage.state.sets import among
 
 
-def resit_takers(assignments: Sequence[Assignment], students: Collection[str]) -> dict[int, set[str]]:
+def resit_takers(
+    assignments: Sequence[Assignment], students: Collection[str], version: int = RULES_VERSION
+) -> dict[int, set[str]]:
     """Maps the number of each such resit among the assignments to the students who may need it. That is
     everybody except those whose released grades for the first try are too good to be replaced."""
     takers: dict[int, set[str]] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         stored = stored_weights(past_term)
-        for number in sorted(limited_resits(stored).intersection(row.number for row in assignments)):
+        for number in sorted(limited_resits(stored, version).intersection(row.number for row in assignments)):
             takers[number] = set()
             for rule in stored.rules.rules:
                 if ids.ASSIGNMENT.id(number) in rule.source.assignment_ids:

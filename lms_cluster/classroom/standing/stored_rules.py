@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -70,9 +71,11 @@ def voluntary_assignments(past_term: int) -> set[int]:
     return {*extra_credit_in(stored.groups, rules), *_resits(resits, stored.groups)}
 
 
-def limited_resits(stored: lms.NewGradeWeights) -> set[int]:
-    """The numbers of the resits without a group that have a cap or a limit."""
-    return _resits([rule for rule in stored.rules.rules if rule.cap or rule.below], stored.groups)
+def limited_resits(stored: lms.NewGradeWeights, version: int) -> set[int]:
+    """The numbers of the resits that have a cap or a limit, or replace only an excuse."""
+    only_excuses = (lms.REPLACED_EXCUSED,) if version >= EXPECTATIONS_VERSION else ()
+    rules = [rule for rule in stored.rules.rules if rule.cap or rule.below or rule.replaces in only_excuses]
+    return _resits(rules, stored.groups)
 
 
 def _resits(rules: Sequence[lms.TotalRule], groups: Sequence[lms.GradeGroup]) -> set[int]:
