@@ -54,12 +54,12 @@ class Tasks:
     # --- dates ---
 
     async def _publish(self, task: Task) -> None:
-        """The first one with all its rules; the others are copies."""
+        """The first two with all their rules. The others are copies of the one that opens as they do."""
         author = self._course.instructors[0]
         due, cutoff = self._course.typed(task.due), self._course.typed(task.due + CUTOFF)
         opens = f'opens="{self._course.typed(task.opens)}"' if task.opens_later else ""
-        if self._ids:
-            line = f'/copyassignment {self._ids[1]} "{task.title}" "{due}" {opens}'
+        if original := self._ids.get(1 if task.opens_later else 2):
+            line = f'/copyassignment {original} "{task.title}" "{due}" {opens}'
         else:
             line = (
                 f'/newassignment "{task.title}" {POINTS} "{due}" cutoff="{cutoff}" '

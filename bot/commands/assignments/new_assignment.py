@@ -166,6 +166,11 @@ async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
     return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")
 
 
+def _opening_of_copy(calendar: Calendar) -> Arg:
+    hint = N_("Empty: it moves with the due date. A past date opens it at once.")
+    return ASSIGNMENT_SETTINGS["opens"].arg(parse=calendar.parse_any, hint=hint)(calendar)
+
+
 async def _groups_for_copy(chat: Chat, values: CopyAssignmentArgs) -> list[Choice]:
     """A resit has only the last choice, which is no group."""
     found = await total_group.choices_with_none(chat)
@@ -205,7 +210,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     ),
     ASSIGNMENT_SETTINGS["title"].arg(prompt=N_("What is the title of the new assignment?"), is_name=True),
     ASSIGNMENT_SETTINGS["due"].arg(),
-    ASSIGNMENT_SETTINGS["opens"].arg(hint=N_("Empty: as long before the due date as the original.")),
+    _opening_of_copy,
     total_group.arg(_group_of_original, _groups_for_copy),
     RESIT,
     confirm=preview_copy,

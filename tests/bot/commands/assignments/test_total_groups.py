@@ -242,6 +242,9 @@ async def test_a_copy_does_not_open_before_its_original(chat: Chats) -> None:
     await create(grace, "Exam", opens=DUE, due=DUE + 9 * DAY)
     await confirmed(grace, "copyassignment", assignment="A1", title="Early", due=DUE + DAY)
     assert (await grace.lms.assignment("A2")).rules.opens == DUE
+    past = grace.command("copyassignment").arg("opens").parse("2026-01-01")
+    await confirmed(grace, "copyassignment", assignment="A1", title="Now", due=DUE, opens=past)
+    assert (await grace.lms.assignment("A3")).has_opened
 
 
 @pytest.mark.parametrize(
