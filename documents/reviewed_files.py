@@ -12,18 +12,22 @@ from documents.formats import Format, format_of
 from protos.limits import FILE_BYTES_MAX
 
 _TEXTS = frozenset({Format.TEXT, Format.MARKDOWN, Format.LATEX, Format.RST, Format.CSV})
+_TEXT_ENDINGS = frozenset({".json", ".yaml", ".yml", ".toml", ".bib"})
 _CLEANED_ENDINGS = frozenset(
     {
         *(".pdf", ".docx", ".pptx", ".xlsx", ".odt", ".odp", ".ods", ".odg", ".ipynb"),
-        *(".jpg", ".jpeg", ".png", ".heic", ".heif", ".json", ".yaml", ".yml", ".toml", ".bib"),
+        *(".jpg", ".jpeg", ".png", ".heic", ".heif"),
     }
 )
 
 
+def is_named_as_text(name: str) -> bool:
+    return format_of(name) in _TEXTS or PurePath(name.lower()).suffix in _TEXT_ENDINGS
+
+
 def may_keep_metadata(name: str, size: int) -> bool:
-    format_ = format_of(name)
-    if format_ is Format.CODE:  # it has none
+    if format_of(name) is Format.CODE:  # it has none
         return False
     return size > FILE_BYTES_MAX or not (
-        format_ in _TEXTS or PurePath(name.lower()).suffix in _CLEANED_ENDINGS
+        is_named_as_text(name) or PurePath(name.lower()).suffix in _CLEANED_ENDINGS
     )

@@ -26,6 +26,14 @@ _OF_EDITORS = re.compile(
     re.IGNORECASE,
 )
 """Other HTML and XML is code, which its author has read."""
+_PDF_START = re.compile(rb"(?:\xef\xbb\xbf)?\s*(?=%PDF-)|[^\0]{1,1024}?(?=%PDF-(?s:.*)%%EOF\s*\Z)")
+"""Readers skip what a program has written before a PDF."""
+_OF_NOTEBOOKS = re.compile(r'"nbformat"\s*:\s*\d'), re.compile(r'"(?:cells|worksheets)"\s*:\s*\[')
+_NO_TEXT = re.compile(
+    rb"(?s)PK\x03\x04|\xd0\xcf\x11\xe0|\xff\xd8\xff|\x89PNG|GIF8[79]a|II\*\0|MM\0\*|\0...ftyp|OggS\0"
+    rb"|ID3[\2-\4]|RIFF....(?:WAVE|WEBP|AVI )|\s*(?:%!PS|\{\\rtf)"
+)
+"""How the formats with properties begin, whatever the name of the file is."""
 
 
 def write_without_metadata(content: Content, output: Output, *, for_review: bool = False) -> str:
@@ -33,6 +41,15 @@ def write_without_metadata(content: Content, output: Output, *, for_review: bool
     picture_type, bare = without_metadata(content, for_review=for_review)
     output.write(bare)
     return picture_type
+
+
+def write_text_for_review(content: Content, output: Output) -> None:
+    """For a file that has the name of plain text. That can have any bytes, as a program's output does, so it
+    stays as it is unless it is of another format."""
+    data = whole(content)
+    _type, bare = without_metadata(data, for_review=True)
+    is_other = _PDF_START.match(data) or _NO_TEXT.match(data) or _is_notebook(_text_of(data) or "")
+    output.write(bare if bare or is_other else data)
 
 
 def without_metadata(content: Content, *, for_review: bool = False) -> tuple[str, bytes]:
@@ -43,15 +60,15 @@ def without_metadata(content: Content, *, for_review: bool = False) -> tuple[str
     file loses the parts that cannot be cleaned, and any markup counts as text."""
     data = whole(content)
     with suppress(*_FAILURES):
-        if data.lstrip().startswith(b"%PDF"):
+        if before := _PDF_START.match(data):
             from documents.without_metadata.pdf import bare_pdf  # noqa: PLC0415 -- only workers load pypdf
 
-            return "", bare_pdf(data)
+            return "", bare_pdf(data[before.end() :])
         if data.startswith(_ZIP_START):
             return "", _bare_document(data, for_review=for_review)
         if (text := _text_of(data)) is None:
             return encoded_again(data) or ("", bare_recording(data))
-        if text.startswith("{") and '"nbformat"' in text:
+        if _is_notebook(text):
             return "", bare_notebook(text)
         is_of_editor = not for_review and text.startswith("<") and _OF_EDITORS.search(text)
         if not (is_of_editor or text.startswith(("%!PS", "{\\rtf"))):
@@ -75,6 +92,10 @@ def _part_for_review(part: bytes, *, is_embedded: bool) -> bytes:
             return _bare_document(part, for_review=True, is_embedded=True)
         return picture[1] if (picture := encoded_again(part)) else bare_drawing(part)
     return b""
+
+
+def _is_notebook(text: str) -> bool:
+    return text.startswith("{") and all(each.search(text) for each in _OF_NOTEBOOKS)
 
 
 def _text_of(data: bytes) -> str | None:

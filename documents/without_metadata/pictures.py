@@ -15,17 +15,17 @@ _JPEG_START, _JPEG_SCAN, _JPEG_END = b"\xff\xd8", b"\xff\xda", b"\xff\xd9"
 _JPEG_NOTES = frozenset({*range(0xE1, 0xEE), 0xEF, 0xFE})
 """Comments, and the segments of applications except the two that say how the colours are encoded."""
 _PNG_START = b"\x89PNG\r\n\x1a\n"
-_PNG_PIXELS = (b"IHDR", b"PLTE", b"tRNS", b"pHYs", b"IDAT", b"IEND")
+_PNG_PIXELS = (b"IHDR", b"PLTE", b"tRNS", b"pHYs", b"IDAT", b"acTL", b"fcTL", b"fdAT", b"IEND")
 
 
 def encoded_again(data: bytes) -> tuple[str, bytes] | None:
-    """Returns the media type and the content, or None unless it is a still picture."""
+    """Returns the media type and the content, or None unless it is a still picture or a PNG."""
     Image.MAX_IMAGE_PIXELS = PIXELS_MAX  # only for this job, whose memory is limited
     if (picture := opened_picture(data)) is None:
         return None
     is_photo = picture.format in _OF_CAMERAS
     if not is_photo and getattr(picture, "is_animated", False):
-        return None
+        return ("image/png", bare_embedded(data)) if picture.format == "PNG" else None
     shown = upright(picture, readable_side(picture, SIDE_MAX))
     pixels = Image.frombytes(shown.mode, shown.size, shown.tobytes())
     pixels.save(encoded := BytesIO(), "JPEG" if is_photo else "PNG", quality=_JPEG_QUALITY)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import weakref
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Callable
 from contextlib import suppress
 from functools import partial
 from hashlib import sha256
@@ -23,6 +23,7 @@ from documents import worker
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import format_of
 from documents.large_files import MB, Content, Output
+from documents.reviewed_files import is_named_as_text
 from documents.student_copy import LARGE_LIMITS, can_hide_parts, needs_worker, write_filtered
 from documents.worker.limits import USUAL_LIMITS
 from lms_cluster.api.extractor import PROCESSES_MAX
@@ -39,8 +40,8 @@ DISK_BYTES_MAX, DISK_FILES_MAX = 4 * 1024 * MB, 100
 WAITING_MAX = 1_000
 RETRY_SECONDS = 2.0
 
-_ANONYMOUS = "without metadata"
-"""Takes the place of a format in a key."""
+_ANONYMOUS, _ANONYMOUS_TEXT = "without metadata", "text without metadata"
+"""Each takes the place of a format in a key."""
 _Key = tuple[str, str]
 
 
@@ -116,7 +117,7 @@ class StudentCopies:
         """None if the content or the size of the file does not allow it. Raises LmsError."""
         if file.size > FILE_BYTES_MAX:
             return None
-        key = _ANONYMOUS, file.sha256
+        key = _ANONYMOUS_TEXT if is_named_as_text(file.name) else _ANONYMOUS, file.sha256
         try:
             result = self._kept(key)
         except KeyError:
@@ -173,20 +174,24 @@ class StudentCopies:
             raise lms_error("NO_ROOM_FOR_COPY", file=name)
 
         job = partial(write_filtered, format_, original, Output(write))
+        is_for_review = format_ in {_ANONYMOUS, _ANONYMOUS_TEXT}
         try:
-            if format_ == _ANONYMOUS:
+            if is_for_review:
                 # Imported late, because it loads parsers that a node without peer review never needs.
-                from documents.without_metadata import write_without_metadata  # noqa: PLC0415
+                from documents import without_metadata  # noqa: PLC0415
 
-                await worker.run_async(
-                    partial(write_without_metadata, original, Output(write), for_review=True)
+                clean: Callable[[Content, Output], object] = (
+                    without_metadata.write_text_for_review
+                    if format_ == _ANONYMOUS_TEXT
+                    else partial(without_metadata.write_without_metadata, for_review=True)
                 )
+                await worker.run_async(partial(clean, original, Output(write)))
             elif needs_worker(format_, original):
                 await worker.run_async(job, LARGE_LIMITS if is_large else USUAL_LIMITS)
             else:
                 await asyncio.to_thread(job)
         except ExtractionError as error:
-            if format_ == _ANONYMOUS and error.may_be_temporary:
+            if is_for_review and error.may_be_temporary:
                 raise lms_error("FILE_NOT_PREPARED", file=name) from None
             return CannotCheck
         return copy if copy.size else None

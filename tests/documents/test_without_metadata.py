@@ -20,7 +20,8 @@ from pypdf.generic import NameObject, TextStringObject
 from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
-from documents.without_metadata import without_metadata
+from documents.large_files import Output
+from documents.without_metadata import without_metadata, write_text_for_review
 
 NAME = b"Lovelace"
 
@@ -56,7 +57,7 @@ def test_a_picture_keeps_only_its_pixels(format_: str) -> None:
         b" <svg><metadata/></svg>",
         b'<meta name="author">',
         b"\0\0\0\x0cftypavif",
-        b'{"nbformat": 4}',
+        b'{"nbformat": 3, "worksheets": []}',
         b"OggS\0",
         b"\x89PNG\r\n\x1a\n\0",
     ],
@@ -106,6 +107,49 @@ def test_a_pdf_keeps_its_pages_and_comments() -> None:
     assert [each["/Contents"] for each in page.annotations] == ["Is this step right?"]
     assert page.images[0].image.getcolors() == [(4800, (255, 255, 255))]
     assert not any(NAME in each.get_data() for each in page["/Resources"]["/XObject"].values())
+
+
+@pytest.mark.parametrize("before", [b"\xef\xbb\xbf", b"Content-Type: application/pdf\r\n\r\n"])
+def test_a_pdf_is_cleaned_after_a_prefix(before: bytes) -> None:
+    assert bare(before + signed_pdf()) == bare(signed_pdf())
+
+
+def test_an_animated_png_keeps_its_frames() -> None:
+    first, second = (Image.new("RGB", (8, 8), each) for each in ("white", "red"))
+    first.save(saved := BytesIO(), "PNG", save_all=True, append_images=[second], exif=NAME)
+    assert NAME in saved.getvalue()
+    picture = Image.open(BytesIO(bare(saved.getvalue())))
+    picture.seek(1)
+    assert picture.getcolors() == [(64, (255, 0, 0))]
+
+
+def reviewed_text(content: bytes) -> bytes:
+    write_text_for_review(content, Output((written := BytesIO()).write))
+    return written.getvalue()
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        b"abc\0\x01\xfe\n",
+        b'{"packages": {"nbformat": "5.9"}}',
+        b'{"nbformat": 4}',
+        b"%PDF version\n\\documentclass{article}",
+        b"A PDF begins with %PDF-1.7.",
+        "abc\0".encode("utf-16"),
+        "abc".encode("utf-16") + b"\n",
+        "Семь цапель\n".encode("utf-16-le"),
+    ],
+)
+def test_a_reviewer_gets_any_text_as_it_is(content: bytes) -> None:
+    assert reviewed_text(content) == content
+
+
+def test_the_name_of_a_text_does_not_pass_another_format() -> None:
+    for signed in (signed_pdf(), signed_notebook(), signed_picture("JPEG")):
+        assert reviewed_text(signed) == bare(signed)
+    for start in (b"%PDF-1.4", b"{\\rtf1", b"\xd0\xcf\x11\xe0\0", b"PK\3\4", b'{"nbformat": 4, "cells": ['):
+        assert reviewed_text(start + NAME) == b""
 
 
 def signed_notebook() -> bytes:

@@ -29,7 +29,7 @@ def contents() -> dict[str, bytes]:
         "essay.odt": signed_odt(part=b"a macro of Lovelace"),
         "essay.pdf": signed_pdf(),
         "broken.pdf": b"%PDF-1.4 /Author (Lovelace)",
-        "notes.txt": b"Notes",
+        "notes.txt": b"Output of a program\0\n",
     }
 
 
