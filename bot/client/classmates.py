@@ -1,7 +1,7 @@
 """Notes when the bot reads the names or words of a student's classmates.
 
-The nodes do not say whom they have erased. So a history remembers which messages were made from such items,
-and loses these after any erasure.
+The nodes do not say whom they have erased. So a history remembers whose items each message was made from.
+The authors of posts and reviews are hidden from the bot too, so these can be anybody's.
 """
 
 from __future__ import annotations
@@ -12,25 +12,37 @@ from contextvars import ContextVar
 from bot.client.derived import Citation, Query, Team, Thread
 from bot.client.values import FaqEntry, PeerReview, SearchHit, Submission, TeamRatings
 
-ON_CLASSMATES: ContextVar[Callable[[], None] | None] = ContextVar("on_classmates", default=None)
+ANYBODY = "*"
+"""It takes the place of a user name that the bot cannot know."""
+ON_CLASSMATES: ContextVar[Callable[[Iterable[str]], None] | None] = ContextVar("on_classmates", default=None)
 
 
-def shows_classmates(item: object) -> bool:
+def classmates_in(item: object) -> frozenset[str]:
+    """The user names of those whose names or words the item may have."""
+    match item:
+        case Submission():
+            return frozenset(each.username for each in item.team)
+        case Team():
+            return frozenset(each.username for each in item.members)
+        case TeamRatings():
+            return frozenset(each.username for team in item.teams for each in team.members)
+    return frozenset([ANYBODY] if _has_unknown_authors(item) else [])
+
+
+def note_classmates(usernames: Iterable[str]) -> None:
+    if note := ON_CLASSMATES.get():
+        note(usernames)
+
+
+def _has_unknown_authors(item: object) -> bool:
     match item:
         case Thread():
-            return item.started_for_class or item.excerpt or shows_classmates(item.query)
+            return item.started_for_class or item.excerpt or _has_unknown_authors(item.query)
         case Query():
             return not item.own or any(_quotes_thread(each.citations) for each in item.answers)
         case SearchHit():
             return item.item_id.startswith("Q")
-        case Submission():
-            return bool(item.team)
-    return isinstance(item, FaqEntry | PeerReview | Team | TeamRatings)
-
-
-def note_classmates() -> None:
-    if note := ON_CLASSMATES.get():
-        note()
+    return isinstance(item, FaqEntry | PeerReview)
 
 
 def _quotes_thread(citations: Iterable[Citation]) -> bool:

@@ -25,7 +25,7 @@ import grpc
 from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
-from bot.client.classmates import note_classmates, shows_classmates
+from bot.client.classmates import classmates_in, note_classmates
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
@@ -745,6 +745,5 @@ def item_of(kind: type[T], item: lms_pb2.Item) -> T:
     if message.DESCRIPTOR.name != kind.__name__:
         raise unexpected_answer()
     value = from_message(kind, message, id=item.id)
-    if shows_classmates(value):
-        note_classmates()
+    note_classmates(classmates_in(value))
     return value

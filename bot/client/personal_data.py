@@ -7,7 +7,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from bot.client.classmates import note_classmates
+from bot.client.classmates import ANYBODY, note_classmates
 from bot.client.connection import READ_SECONDS, post_request, receipt
 from bot.client.coursework import CourseworkCalls
 from bot.client.types import Receipt, from_message
@@ -27,7 +27,7 @@ class PersonalDataCalls(CourseworkCalls):
     async def own_data(self) -> OwnData:
         _file, content = await self._download(lms_pb2.DownloadRequest(own_data=True))
         data: OwnData = json.loads(content)
-        note_classmates()  # such as their reviews
+        note_classmates([ANYBODY])  # such as their reviews
         return data
 
     async def preview_erasure(self, *, username: str = "", past_term: int = 0) -> Erasure | None:

@@ -499,8 +499,8 @@ class Reply:
     document: Document | None = None
     place: PlaceLink | None = field(default=None, compare=False)
     """The place that has the same facts. The page opens it, and shows only a link in the chat."""
-    shows_classmates: bool = field(default=False, compare=False)
-    """Of a notification: it may have their names or words. See bot.client.classmates."""
+    classmates: frozenset[str] = field(default=frozenset(), compare=False)
+    """Of a notification: whose names or words it may have. See bot.client.classmates."""
     hands_in: str = field(default="", compare=False)
     """Of a draft's card: the id of its assignment."""
     result: object = None

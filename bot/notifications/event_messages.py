@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.client import Assignment, Event, Extension, TestRun, Trial
-from bot.client.classmates import shows_classmates
+from bot.client.classmates import classmates_in
 from bot.commands.routing import Notice, notifications
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
@@ -29,7 +29,7 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
     notice = declared.write(event, event.item, calendar)
     if notice is None:
         return None
-    return replace(as_message(notice), shows_classmates=shows_classmates(event.item))
+    return replace(as_message(notice), classmates=classmates_in(event.item))
 
 
 def as_message(notice: Notice) -> Reply:
@@ -92,7 +92,7 @@ def digest(messages: Sequence[Reply]) -> Reply:
     on_replies = {each.on_reply for each in messages if each.on_reply}
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
     reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
-    reply = replace(reply, shows_classmates=any(each.shows_classmates for each in messages))
+    reply = replace(reply, classmates=frozenset(name for each in messages for name in each.classmates))
     # None of several notifications is the next step.
     return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
 

@@ -120,7 +120,7 @@ class ErasedPeople:
         students = {user.username for user in existing if user.role == Role.STUDENT.value}
         if staff is not None:
             last_uses = _last_uses(chats)
-            found = await staff.users_among(known, all_terms=True)
+            found = await staff.users_among(known | self._store.history.classmates(), all_terms=True)
             existing += [user for user in found if not _is_new_owner(user, last_uses)]
         gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
         owners = {
@@ -142,8 +142,13 @@ class ErasedPeople:
         self._store.history.keep_only(students, until)
         in_use = {handle for store, chat in chats for handle in store.files_in_use([chat])}
         self._store.files.keep_only(students, in_use)
+        since = {
+            name: user.created_at.timestamp() if user.created_at else 0.0
+            for user in existing
+            for name in (user.username, *user.former_usernames)
+        }
         with self._store.transaction():
-            for key in self._store.history.forget_classmates(until) - in_use:
+            for key in self._store.history.forget_classmates(since, until) - in_use:
                 self._store.files.remove(key)
         if self._history.exists():
             self._history.write_bytes(b"")

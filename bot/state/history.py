@@ -7,12 +7,16 @@ from __future__ import annotations
 
 import json
 import sqlite3
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from math import inf
 from typing import Any
 
+from bot.client.classmates import ANYBODY
+from bot.core.richtext import Style
 from bot.state.group_commit import without_sync
+from bot.state.kept_receipts import receipt_in
 
 MESSAGES_MAX = 2_000
 """For each chat. A further message replaces the oldest."""
@@ -26,8 +30,7 @@ Json = dict[str, Any]
 _VISIBLE = "adapter = ? AND chat = ? AND username IN ('', ?)"
 _AMONG = "(SELECT value FROM json_each(?))"
 _SHOWING_CLASSMATES = (
-    "SELECT id FROM message WHERE id < ? AND NOT json_extract(document, '$.own')"
-    " AND json_extract(document, '$.shows_classmates') IS NOT 0"
+    "NOT json_extract(document, '$.own') AND json_array_length(document, '$.classmates') IS NOT 0"
 )
 
 
@@ -55,8 +58,8 @@ class Message:
     place: Json | None = None
     task: Json | None = None
     """Set if its request began in a place of the page, and not in the conversation."""
-    shows_classmates: bool = True
-    """A reply may have their names or words. So may all those that earlier releases have stored."""
+    classmates: list[str] = field(default_factory=lambda: [ANYBODY])
+    """Those whose names or words a reply may have. Earlier releases have not noted them."""
 
     @property
     def text(self) -> str:
@@ -153,20 +156,38 @@ class History:
         statement = f"DELETE FROM message WHERE id < ? AND username NOT IN {_AMONG}"  # noqa: S608
         self._database.execute(statement, (int(before_seconds * IDS_PER_SECOND), json.dumps(list(usernames))))
 
-    def forget_classmates(self, before_seconds: float) -> set[str]:
-        """Deletes the replies from before this time that may show a classmate, and their quotes in other
-        messages, of all adapters. Returns the keys of their kept files."""
-        before, rows = (int(before_seconds * IDS_PER_SECOND),), _SHOWING_CLASSMATES
-        files = "SELECT json_extract(value, '$.key') FROM message, json_each(document, '$.files')"
-        keys = {
-            key for (key,) in self._database.execute(f"{files} WHERE message.id IN ({rows})", before) if key
-        }
+    def classmates(self) -> set[str]:
+        """The user names that messages have noted, of all adapters."""
+        query = "SELECT DISTINCT value FROM message, json_each(document, '$.classmates')"
+        return {name for (name,) in self._database.execute(query)} - {ANYBODY}
+
+    def forget_classmates(self, remaining: Mapping[str, float], before_seconds: float) -> set[str]:
+        """Deletes the replies from before this time that may show somebody who does not remain, and their
+        quotes in other messages, of all adapters. Only the receipt of a hand-in is left. `remaining` says
+        since when each user name has had its owner. Returns the keys of the deleted kept files."""
+        query = f"SELECT id, username, document FROM message WHERE id < ? AND {_SHOWING_CLASSMATES}"  # noqa: S608
+        keys: set[str] = set()
+        receipts: dict[int, Json | None] = {}
+        for number, username, document in self._database.execute(query, (before_seconds * IDS_PER_SECOND,)):
+            message = Message(number, username, **json.loads(document))
+            if any(remaining.get(name, inf) * IDS_PER_SECOND > number for name in message.classmates):
+                keys.update(file["key"] for file in message.files if file.get("key"))
+                text = receipt_in(message.text, is_saved=message.kind == "saved")
+                spans = [{"text": text, "style": Style.PLAIN.value, "detail": ""}]
+                left = {"own": False, "spans": spans, "kind": message.kind, "classmates": []}
+                receipts[number] = left if text else None
         self._database.execute(
             "UPDATE message SET document = json_set(document, '$.reply_to', NULL)"  # noqa: S608
-            f" WHERE json_extract(document, '$.reply_to.id') IN ({rows})",
-            before,
+            f" WHERE json_extract(document, '$.reply_to.id') IN {_AMONG}",
+            (json.dumps(list(receipts)),),
         )
-        self._database.execute(f"DELETE FROM message WHERE id IN ({rows})", before)  # noqa: S608
+        for number, receipt in receipts.items():
+            if receipt:
+                self._database.execute(
+                    "UPDATE message SET document = ? WHERE id = ?", (json.dumps(receipt), number)
+                )
+            else:
+                self._database.execute("DELETE FROM message WHERE id = ?", (number,))
         return keys
 
     def _select(self, condition: str, *values: object) -> list[Message]:

@@ -202,7 +202,7 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     " served_at REAL NOT NULL, PRIMARY KEY (adapter, chat))",
     # Only the documents change: a message has `task`.
     "SELECT 1",
-    # Only the documents change: a message has `shows_classmates`.
+    # Only the documents change: a message has `classmates`.
     "SELECT 1",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""

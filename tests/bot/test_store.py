@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sqlite3
 import stat
 from pathlib import Path
@@ -11,7 +12,9 @@ import pytest
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, Shown
 from bot.core.messages import FileRef, Role
 from bot.state import store as store_module
+from bot.state.history import IDS_PER_SECOND, Message
 from bot.state.store import FILES_KEPT_MAX, REPLIES_KEPT_MAX, BotStore, Notified, StoreUnreadable
+from protos.receipts import short_receipt
 
 DIALOG = Dialog(
     command="submit",
@@ -170,8 +173,39 @@ def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_word
             database.execute("INSERT INTO message VALUES (?, 'web', '1', 'ada', ?)", row)
     history = BotStore(path, "web").history
     assert [each.id for each in history.before("1", "ada", 9, 9)] == [1, 2]
-    history.forget_classmates(1.0)
+    history.forget_classmates({}, 1.0)
     assert [(each.id, each.reply_to) for each in history.before("1", "ada", 9, 9)] == [(2, None)]
+
+
+@pytest.mark.parametrize(
+    ("kind", "text", "kept"),
+    [
+        (
+            "saved",
+            "Handed in A1\nFor: Linus\nTime: 9:00\nReceipt: {}",
+            "Handed in A1\nTime: 9:00\nReceipt: {}",
+        ),
+        ("saved", "A1 ist abgegeben\nFür: Linus\nQuittung: {}", "A1 ist abgegeben\nQuittung: {}"),
+        ("notification", "Linus handed in A1\nReceipt: {}", "Receipt: {}"),
+    ],
+)
+def test_a_receipt_of_release_0_8_outlasts_an_erasure(
+    tmp_path: Path, kind: str, text: str, kept: str
+) -> None:
+    store, receipt = BotStore(tmp_path / "bot.db", "web"), short_receipt("S1", "a" * 64, 7, 1)
+    document = {"own": False, "kind": kind, "spans": [{"text": text.format(receipt)}]}
+    store.database.execute("INSERT INTO message VALUES (1, 'web', '1', 'ada', ?)", (json.dumps(document),))
+    for _erasure in range(2):
+        store.history.forget_classmates({}, 1.0)
+        assert [each.text for each in store.history.before("1", "ada", 9, 9)] == [kept.format(receipt)]
+
+
+def test_the_next_owner_of_a_user_name_keeps_no_reply_about_the_erased_one(tmp_path: Path) -> None:
+    history = BotStore(tmp_path / "bot.db", "web").history
+    for seconds in (1, 3):
+        history.put("1", Message(seconds * IDS_PER_SECOND, "ada", classmates=["linus"]))
+    history.forget_classmates({"linus": 2.0}, 9.0)
+    assert [each.id for each in history.before("1", "ada", 9 * IDS_PER_SECOND, 9)] == [3 * IDS_PER_SECOND]
 
 
 def test_only_chats_with_a_session_are_listed(tmp_path: Path) -> None:

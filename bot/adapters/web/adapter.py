@@ -102,10 +102,8 @@ class _Turn:
     """The message whose form was sent. The reply takes its place."""
     step: tasks.Step | None = None
     """Set while a request of a task is handled."""
-    has_read_classmates: bool = False
-
-    def note_classmates(self) -> None:
-        self.has_read_classmates = True
+    classmates: set[str] = field(default_factory=set)
+    """Those whose items were read."""
 
 
 _turn: ContextVar[_Turn | None] = ContextVar("turn", default=None)
@@ -323,7 +321,7 @@ class WebAdapter:
     async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
-        ON_CLASSMATES.set(turn.note_classmates)
+        ON_CLASSMATES.set(turn.classmates.update)
         PROGRESS_LINE.set(partial(self._show_progress, chat))
         try:
             with self.idle_time.busy():
@@ -438,10 +436,8 @@ class WebAdapter:
             return sent
         new = replace(await self._message(chat, reply), id=old.id, opened_by=old.opened_by)
         if reply.finishes:
-            shows = old.shows_classmates or new.shows_classmates
-            new = replace(
-                old, spans=new.spans, blocks=new.blocks, buttons=new.buttons, shows_classmates=shows
-            )
+            classmates = sorted({*old.classmates, *new.classmates})
+            new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons, classmates=classmates)
         if turn := _turn.get():
             turn.edited.add(message)
         else:
@@ -537,7 +533,7 @@ class WebAdapter:
             place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
-            shows_classmates=reply.shows_classmates or bool(turn and turn.has_read_classmates),
+            classmates=sorted(reply.classmates.union(turn.classmates if turn else ())),
             task=turn.step.stamp(reply) if turn and turn.step and not is_notification(reply) else None,
         )
 

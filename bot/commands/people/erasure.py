@@ -53,8 +53,9 @@ async def preview_erasure(chat: Chat, values: EraseArgs) -> Card:
         _("Full names and user names in the texts of others are replaced by [erased]."),
         *_in_materials(erasure),
         _(
-            "In the web chat, only other students who are signed in keep their history, without the "
-            "messages that show classmates. A name that somebody has typed there stays."
+            "In the web chat, only other students who are signed in keep their history. They lose the "
+            "replies that may show this person: all with posts or peer reviews, and all from before Homeroom "
+            "0.9. Their receipts stay, and so does a name that somebody has typed."
         ),
         _(
             "Backups, downloaded files, sent e-mails, calendar apps and messages in Telegram do not change. "

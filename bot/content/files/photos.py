@@ -104,17 +104,29 @@ async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
 
 async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
     """A camera's photo is encoded again, so that classmates do not get its location, and every browser can
-    show it. One that cannot be converted stays as it is."""
+    show it. A damaged one stays as it is. Raises FileUnavailable if the server is too busy."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
     for file in files:
         ready = await ready_file(chat, file)
         is_of_camera = _is_heic(file) or file.name.lower().endswith((".jpg", ".jpeg"))
-        if is_of_camera and (jpeg := await _converted(ready.content)):
+        if is_of_camera and (jpeg := await _without_location(file, ready.content)):
             ready = ReadyFile(await described(f"{PurePath(file.name).stem}.jpg", JPEG, jpeg), jpeg, file)
         uploads.append(ready)
     return await upload_ready(chat, uploads)
+
+
+async def _without_location(file: FileRef, content: Content) -> Content:
+    try:
+        return await _as_jpeg(content)
+    except ExtractionError as error:
+        if error.may_be_temporary:
+            why = _(
+                "I could not remove the location from {name} just now. Please send it again.", name=file.name
+            )
+            raise FileUnavailable(why, file) from error
+        return b""
 
 
 async def upload_anonymously(
@@ -279,10 +291,14 @@ def _kept_page(_sha256: str) -> list[Page]:
 
 async def _converted(content: Content, turns: int = 0) -> Content:
     try:
-        jpeg = await asyncio.wrap_future(_converting.submit(worker.run, partial(as_page, content, turns)))
+        return await _as_jpeg(content, turns)
     except ExtractionError:
         return b""
-    return await spooled(jpeg)
+
+
+async def _as_jpeg(content: Content, turns: int = 0) -> Content:
+    job = partial(as_page, content, turns)
+    return await spooled(await asyncio.wrap_future(_converting.submit(worker.run, job)))
 
 
 def _spooled_pdf(pages: Sequence[tuple[Page, int]]) -> Content:

@@ -65,6 +65,7 @@ async def form_team(her: Page, ada: Page, grace: Page) -> None:
     await set_assignment(grace, "Bridge")
     await confirm(grace, f"/setteams A2 ada {HER}")
     await confirm(grace, '/changeassignment A2 ratings="2037-11-13 18:00"')
+    await confirm(ada, "/submit A2 A rope.", "Hand in")
     await confirm(her, "/submit A2 A beam.", "Hand in")
     for page, comment in ((her, "It was zqxrating."), (ada, "It was fine.")):
         for line in ("/rateteam A2", "3", "4", comment):
@@ -104,8 +105,31 @@ async def test_an_erasure_leaves_nothing_of_a_student_in_a_classmates_chat(room:
     assert (room.stored_markers(), markers_in(repr(rows).encode())) == (set(), set())
     await ada.load()
     kept = " ".join(ada.texts)
-    assert all(each in kept for each in ("The room has changed.", "Thank you!", "Handed in Essay"))
+    assert all(
+        each in kept
+        for each in ("The room has changed.", "Thank you!", "Handed in Essay", "Handed in Bridge")
+    )
     for page in (ada, grace):
         for line in READS:
             await page.say(line)
     assert room.stored_markers() == set()
+
+
+async def test_an_erasure_leaves_the_replies_about_other_teams(room: Room) -> None:
+    room.classroom.seat(HER, "Zqxfirst Zqxlast", "student", "correct horse")
+    root, grace, ada = [await room.open(name) for name in ("root", "grace", "ada")]
+    await set_assignment(grace, "Bridge")
+    await confirm(grace, "/setteams A1 ada linus")
+    await confirm(grace, '/changeassignment A1 ratings="2037-11-13 18:00" reviews=1')
+    await confirm(ada, "/submit A1 Ours.", "Hand in")
+    for line in ("/teams", "/assignments", "/assignments A1", "/submissions", "/grades", "/start"):
+        await ada.say(line)
+    await ada.load()
+    before = ada.texts
+
+    await confirm(root, f"/erase {HER}", "Erase")
+    await ErasedPeople(
+        room.classroom.client, room.served.adapter.store, room.folder / "history"
+    ).check_briefly()
+    await ada.load()
+    assert [each for each in before if each not in ada.texts] == []
