@@ -11987,7 +11987,7 @@ class Selection(_message.Message):
     """Only the students with StudentRow.was_active."""
     passed: _builtins.bool
     """By the letter of the total, which a minimum or a final grade can decide, and by CourseTotal.failed.
-    A student without a letter of the scale has neither passed nor failed. One has not passed while a minimum is open whose work is over.
+    A student without a letter of the scale has neither passed nor failed. Nor has one passed who lacks a grade or passes for a minimum whose work is over.
     """
     pass_mark: _builtins.str
     """The lowest letter that passes, for a scale without a pass mark."""

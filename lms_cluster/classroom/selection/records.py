@@ -136,7 +136,9 @@ class Records:
         return True if total.HasField("final_grade") or not any(map(self._is_undecided, minimums)) else None
 
     def _is_undecided(self, minimum: lms.Minimum) -> bool:
-        """Whether it is still open although all its work is over, as for an excused or missed exam."""
+        """Whether all its work is over without a grade or enough passes, as for an excused or missed exam."""
+        if minimum.HasField("so_far") and minimum.rule.kind != lms.RULE_KIND_PASSED:
+            return False
         work = assignments_in(minimum.rule.work, self.totals.groups)
         rows = [row for row in self.assignments if ids.ASSIGNMENT.id(row.number) in work]
         is_over = bool(rows) and all(has_passed_ms(row.due_ms, self.search.now_ms) for row in rows)
