@@ -12219,6 +12219,7 @@ class StudentRow(_message.Message):
     CONCERNS_FIELD_NUMBER: _builtins.int
     FAILED_FIELD_NUMBER: _builtins.int
     MINIMUMS_FIELD_NUMBER: _builtins.int
+    LACKS_TOTAL_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     name: _builtins.str
     total: _builtins.int
@@ -12242,6 +12243,8 @@ class StudentRow(_message.Message):
     """Has a personal extension for the named assignment, or without one for any. Extra time and a section's date are none."""
     failed: _builtins.bool
     """As in CourseTotal."""
+    lacks_total: _builtins.bool
+    """The student has a grade, but no `total`."""
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -12276,10 +12279,11 @@ class StudentRow(_message.Message):
         concerns: _abc.Iterable[Global___Concern] | None = ...,
         failed: _builtins.bool = ...,
         minimums: _abc.Iterable[Global___Minimum] | None = ...,
+        lacks_total: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "attendance", b"attendance", "total", b"total", "work", b"work"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "absences", b"absences", "attendance", b"attendance", "concerns", b"concerns", "extension", b"extension", "failed", b"failed", "inactive_days", b"inactive_days", "letter", b"letter", "minimums", b"minimums", "missing", b"missing", "missing_ids", b"missing_ids", "name", b"name", "present", b"present", "sections", b"sections", "total", b"total", "username", b"username", "was_active", b"was_active", "work", b"work"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "absences", b"absences", "attendance", b"attendance", "concerns", b"concerns", "extension", b"extension", "failed", b"failed", "inactive_days", b"inactive_days", "lacks_total", b"lacks_total", "letter", b"letter", "minimums", b"minimums", "missing", b"missing", "missing_ids", b"missing_ids", "name", b"name", "present", b"present", "sections", b"sections", "total", b"total", "username", b"username", "was_active", b"was_active", "work", b"work"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attendance: _TypeAlias = _typing.Literal["attendance"]  # noqa: Y015
     _WhichOneofArgType__attendance: _TypeAlias = _typing.Literal["_attendance", b"_attendance"]  # noqa: Y015

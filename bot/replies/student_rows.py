@@ -23,7 +23,7 @@ def linked_row(student: StudentRow, details: Sequence[str] = (), badge: Badge | 
 
 def total(student: StudentRow) -> str:
     if student.total is None:
-        has_grades = any(each.so_far is not None for each in student.minimums)
+        has_grades = student.lacks_total or any(each.so_far is not None for each in student.minimums)
         return _("no total yet") if has_grades else _("no grades yet")
     return _("total {percent}", percent=exact_percent(student.total))
 

@@ -64,6 +64,8 @@ async def choose(chat: Chat, named: str | None, proposal: str) -> Chosen:
     with current_term():
         weights = await chat.lms.grade_weights()
     name = find_group(proposal if named is None else named, weights)
+    if name and named is None:
+        return Chosen(name, [_("The group is a proposal. Name another one, or none, to change it.")])
     return Chosen(name, [in_no_group()] if weights and not name else [])
 
 

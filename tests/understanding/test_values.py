@@ -211,7 +211,7 @@ NUMBERS = [
     Case("grade", "[submission: S4] [points: 7 and a half out of 20]", "submission=S4 points=7.5/20"),
     Case("grade", "[submission: S4] [points: 7] or [points: 8]", "submission=S4", unused="7 8"),
     Case("progress", "[score: 80 percent] [goal: b plus] [on: viva]", "score=80% goal=B+ on=which"),
-    Case("students", "[absences.over: once] [below.word=pass: failing]", "absences=2 below=70%"),
+    Case("students", "[absences.over: once] [below.word=pass: failing]", "absences=2 passed=no"),
     Case("students", "[below.same: 60]", "above=60%", earlier="above=50%"),
 ]
 TARGETS = [

@@ -419,6 +419,7 @@ class StudentRow:
     concerns: tuple[Concern, ...] = ()
     failed: bool = False
     minimums: tuple[Minimum, ...] = ()
+    lacks_total: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -276,9 +276,11 @@ class Calculation:
         needed = rule.count or len(marks)
         awaited = sum(self.results.keys().isdisjoint(own) for own in self.stand_ins(rule.work).values())
         # Work that is not expected stays open, so that staff decide, and nobody fails because of an excuse.
-        open_count = len(self.ungraded(rule.work)) + awaited + (existing - len(marks) if rule.count else 0)
-        is_possible = not is_final and (existing < needed or passed + open_count >= needed)
-        return lms.AppliedRule(rule=rule, after=passed, unmet=passed < needed and not is_possible)
+        reachable = passed + (existing - len(marks) if rule.count else 0)
+        if not is_final:
+            reachable += len(self.ungraded(rule.work)) + awaited
+        is_possible = reachable >= needed or (not is_final and existing < needed)
+        return lms.AppliedRule(rule=rule, after=passed, unmet=not is_possible)
 
     def _candidates(self, lowest_first: Sequence[int], scores: _Scores) -> list[int]:
         """Of a group's assignments with the same maximum, replacing the lowest is best, unless another rule

@@ -60,6 +60,7 @@ def _student_list(search: Search) -> lms.StudentList:
             total=records.total_percent(student),
             letter=records.total(student).letter,
             failed=records.total(student).failed,
+            lacks_total=bool(records.total(student).why_missing),
             minimums=records.minimums(student),
             missing=len(missing),
             missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:named_max]],

@@ -72,6 +72,7 @@ def test_a_scale_that_cannot_be_calculated_is_refused(course: Course) -> None:
         ("passed Tests: 1 at 60%", "6", MET, 0),
         ("passed Tests: 6", "0 30", OPEN, 5),
         ("passed Tests: 2 for Final", "10 - 90", UNMET, 1),
+        ("passed Tests: 2 for Final", "10 x 90", OPEN, 1),
         ("passed A1: all; resit A1: A4", "0", OPEN, 1),
         ("missed Tests: 1", "0", OPEN, 1),
         ("missed Tests: 1", "1", MET, 0),
