@@ -250,7 +250,7 @@ NOT_SHOWN = {
     *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
     "the my for der die das mein meine fuer",
     "a an the it is are",
-    "upper center",
+    *("upper center", "first name", "last name"),
     "remove|delete|drop|discard|leave out|take out|entferne|entfernen|lösche?|löschen",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
