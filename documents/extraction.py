@@ -8,8 +8,7 @@ from dataclasses import dataclass
 
 from documents.addresses import is_picture
 from documents.archives import ArchiveError, emptied
-from documents.code_pages import DOUBLE_BYTE
-from documents.errors import CRASHED, TOO_BIG, ExtractionError
+from documents.errors import CRASHED, TOO_BIG, CannotCheck, ExtractionError
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
 from documents.large_files import PDF_BYTES_MAX, TEXT_FILE_BYTES_MAX, Content, LargeFile, whole
 from documents.layout import arrange
@@ -18,7 +17,6 @@ from documents.office import UNPACKED_BYTES_MAX, extraction_error
 from documents.passages import sections_of
 from documents.student_copy import student_file
 from documents.text import clean
-from documents.text_files import guessed_code_page, readable
 
 EXTRACTION_VERSION = 8
 """Increase it when files give a better text than before: nodes then extract stored materials again."""
@@ -103,15 +101,13 @@ def read_for_students(format_: str, content: Content) -> Sequence[Block]:
 
 
 def _without_hidden(format_: str, content: bytes) -> bytes:
-    """The students' copy depends on no guess, so its filter takes half a character for a sign such as }. A
-    file in which that matters is refused. Raises ExtractionError."""
-    shown = student_file(format_, content).content
-    if guessed_code_page(content) in DOUBLE_BYTE:
-        meant = student_file(format_, readable(content).encode()).content
-        if readable(shown) != meant.decode():
-            at = next(at for at, byte in enumerate(content) if byte > 0x7F)
-            raise ExtractionError("NOT_UTF8", byte=f"{content[at]:02x}", position=at)
-    return shown
+    """Raises CannotCheck, or ExtractionError if saving the file as UTF-8 would help."""
+    try:
+        return student_file(format_, content).content
+    except CannotCheck as error:
+        if isinstance(cause := error.__cause__, ExtractionError) and cause.reason == "NOT_UTF8":
+            raise cause from None
+        raise
 
 
 def beginning(format_: str, content: Content, pages: int, characters: int) -> str:

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from documents import text_files, worker
+from documents import code_pages, text_files, worker
 from documents.archives import Archive, ArchiveError, Fault, write_copy
 from documents.errors import CRASHED, CannotCheck, ExtractionError
 from documents.formats import Format, format_of, reader_of
@@ -121,6 +121,26 @@ def _filtered_text(format_: str, text: str, findings: Findings) -> str:
     return shown if own.removed else text
 
 
+def _filtered_bytes(format_: str, content: bytes, findings: Findings) -> bytes:
+    """The copy depends on no guess: all markers are ASCII, and other bytes of an unknown encoding stay as
+    they are. But half of an Asian character can look like a backslash or a brace. Raises ExtractionError for
+    a file in which that may matter."""
+    stated = text_files.stated_encoding(content)
+    if stated.startswith(("utf-16", "utf-32")):
+        text, encoding = content.decode(stated, "replace"), "utf-8"
+    else:
+        encoding = stated or "utf-8"
+        text = content.decode(encoding, "surrogateescape")
+    shown = _filtered_text(format_, text, findings)
+    copy = content if shown == text else shown.encode(encoding, "surrogateescape")
+    for other, meant in code_pages.asian_readings(content, stated):
+        if _filtered_text(format_, meant, Findings()) != copy.decode(other, "replace"):
+            at = next(at for at, byte in enumerate(content) if byte > 0x7F or byte == 0x1B)
+            raise ExtractionError("NOT_UTF8", byte=f"{content[at]:02x}", position=at)
+    # Chat services refuse an empty file.
+    return copy or (content and b"\n")
+
+
 class _FileFilter:
     """Filters one file, or an archive with all its files."""
 
@@ -134,10 +154,7 @@ class _FileFilter:
             return self._open(content).copy_with(changed) if changed else content
         if format_ is None or not can_hide_parts(format_):
             return content
-        text = _decoded(content)
-        shown = _filtered_text(format_, text, self.findings)
-        # Chat services refuse an empty file.
-        return content if shown == text else (shown or "\n").encode(errors="surrogateescape")
+        return _filtered_bytes(format_, content, self.findings)
 
     def changed_members(self, content: Content, depth: int = 0) -> dict[str, bytes]:
         """Filters the files of an archive. Files that cannot have hidden parts are unpacked only if a copy is
@@ -166,13 +183,3 @@ class _FileFilter:
 def member_format(path: str) -> str | None:
     """An editor's backup has the same hidden parts as its file."""
     return format_of(_BACKUP_ENDING.sub("", path))
-
-
-def _decoded(content: bytes) -> str:
-    """All markers are ASCII, so other bytes can stay in their encoding. Only UTF-16 and UTF-32 change."""
-    try:
-        if b"\0" in content:
-            return text_files.decode(content).text
-    except UnicodeDecodeError:
-        pass  # binary data
-    return content.decode(errors="surrogateescape")

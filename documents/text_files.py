@@ -37,8 +37,6 @@ _DECLARED = re.compile(
 """How HTML, XML, Python and LaTeX name their encoding."""
 _DECLARED_WITHIN = 4096
 _ASCII = b"\\u0041 +A- <!-- {%#} -->"
-_SWITCH_TO_JAPANESE = b"\x1b$"
-"""ISO-2022-JP has only bytes of ASCII."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,33 +52,39 @@ def decode(content: bytes) -> Decoded:
 
     Raises UnicodeDecodeError for binary data.
     """
+    if encoding := stated_encoding(content):
+        return Decoded(content.decode(encoding).removeprefix("\ufeff"))
+    code_page = code_pages.guess(content) or "utf-8"  # which fails, and names the first wrong byte
+    return Decoded(content.decode(code_page), code_page)
+
+
+def stated_encoding(content: bytes) -> str:
+    """The encoding that the file shows or declares. Empty if it would have to be guessed."""
     for mark, encoding in _MARKS:
         if content.startswith(mark):
-            return Decoded(content.decode(encoding).removeprefix("\ufeff"))
+            return encoding
     for encoding, start in UTF_16_STARTS:
         if start.match(content):
-            return Decoded(content.decode(encoding))
+            return encoding
     try:
         # An editor that saves a file as UTF-8 leaves its declaration as it is.
-        text = content.decode("utf-8")
+        content.decode("utf-8")
     except UnicodeDecodeError:
-        if declared := _as_declared(content):
-            return declared
-        if code_page := code_pages.guess(content):
-            return Decoded(content.decode(code_page), code_page)
-        raise
-    return (_SWITCH_TO_JAPANESE in content and _as_declared(content)) or Decoded(text)
+        return _declared(content)
+    return (code_pages.SWITCH_TO_JAPANESE in content and _declared(content)) or "utf-8"
 
 
-def _as_declared(content: bytes) -> Decoded | None:
-    """The filters for hidden parts read bytes, so an encoding must not give ASCII another meaning."""
+def _declared(content: bytes) -> str:
+    """The declaration was read as ASCII, so its encoding must not give ASCII another meaning."""
     if found := _DECLARED.search(content[:_DECLARED_WITHIN]):
         with suppress(LookupError, ValueError):  # a wrong declaration is common, even "undefined"
-            encoding = codecs.lookup(found[found.lastindex or 1].decode()).name
+            name = codecs.lookup(found[found.lastindex or 1].decode()).name
+            # As in browsers: such files have the quotation marks of Windows.
+            encoding = "cp1252" if name == "iso8859-1" else name
             if _ASCII.decode(encoding) == _ASCII.decode():
-                # As in browsers: such files have the quotation marks of Windows.
-                return Decoded(content.decode("cp1252" if encoding == "iso8859-1" else encoding))
-    return None
+                content.decode(encoding)
+                return encoding
+    return ""
 
 
 def guessed_code_page(content: bytes) -> str:

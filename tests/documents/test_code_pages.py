@@ -15,7 +15,7 @@ from bot.content.quiz_formats.quiz_files import read_quiz_file
 from bot.content.tables.roster_files import read_roster
 from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
-from documents.errors import ExtractionError
+from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import extracted, format_named
 from documents.student_copy import student_file
 from documents.text_files import Decoded, decode
@@ -171,3 +171,61 @@ def test_half_a_character_that_looks_like_a_brace_shows_no_solution() -> None:
 def test_the_students_copy_keeps_its_code_page() -> None:
     copy = student_file(format_named("a.md"), f"{POLISH}<!-- żaba -->".encode("cp1250"))
     assert copy.content.strip() == POLISH.encode("cp1250")
+
+
+@pytest.mark.parametrize(
+    ("encoding", "hidden"),
+    [
+        ("cp932", "表% SECRET\n"),
+        ("cp932", "\\answer{答えはマグロです SECRET}\n"),
+        ("big5", "成功% SECRET\n"),
+        ("gbk", "運算衆% SECRET\n"),
+        ("iso-2022-jp", "\\answer{答えは胤 SECRET}\n"),
+    ],
+)
+def test_no_encoding_shows_students_a_hidden_part(encoding: str, hidden: str) -> None:
+    content = f"Task\n{hidden}".encode(encoding)
+    for name, file in (("a.tex", content), ("a.zip", zipped({b"a.tex": content}))):
+        with pytest.raises(CannotCheck):
+            student_file(format_named(name), file)
+
+
+def test_a_declared_encoding_is_filtered_as_text() -> None:
+    shown = "\\usepackage[sjis]{inputenc}\n課題の表"
+    content = f"{shown}% SECRET\n\\answer{{マグロ SECRET}}\n".encode("cp932")
+    copy = student_file(format_named("a.tex"), content).content.decode("cp932")
+    assert copy.startswith(shown)
+    assert "SECRET" not in copy + text_of("a.tex", content)
+
+
+def test_a_damaged_file_in_utf_16_is_filtered() -> None:
+    content = "Task\n% SECRET\n".encode("utf-16") + b"x"
+    assert "SECRET" not in decode(student_file(format_named("a.tex"), content).content).text
+
+
+def test_an_accent_before_a_brace_is_no_asian_character() -> None:
+    content = "Müller \\answer{café} asks".encode("cp1252")
+    assert student_file(format_named("a.tex"), content).content.split() == [b"M\xfcller", b"asks"]
+
+
+@pytest.mark.parametrize(
+    ("code_page", "text"),
+    [
+        ("cp1252", "Müller, Ødegård, Lefèvre, Novotný, Muñoz"),
+        ("cp1252", "Søren Møller, Hélène Lefèvre, Sigurður Jónsson, Iñaki Peña"),
+        ("cp1252", "O(n²log n) and O(n³log n), says Müller"),
+        ("cp1252", "José Muñoz, Chloé Benoît"),
+        ("cp1252", "Þórður Guðmundsson"),
+        ("cp1250", "Jiří Dvořák, Petr Novotný, Tomáš Kučera, Eva Němcová"),
+        ("cp1250", "Volavka popelavá loví ryby v mělké vodě a večer se vrací do hnízda"),
+        ("cp1250", "Paweł Kamiński, Anna Wiśniewska, Jan Dąbrowski"),
+        ("cp1250", "A szürke gém a sekély vízben halászik, és először a fűben pihen"),
+        ("cp1254", "Ayşe Yılmaz, Mehmet Doğan, Çağla Şahin"),
+        ("cp932", "山田 太郎"),
+        ("cp1251", "Иван Петров, Анна Ли"),
+        ("cp1253", "Νίκος Παπαδόπουλος, Μαρία Γεωργίου"),
+    ],
+)
+def test_western_spelling_stays_and_other_spelling_is_decoded(code_page: str, text: str) -> None:
+    content = "username,name\n" + "".join(f"ab,{each}\n" for each in text.split(", "))
+    assert decode(content.encode(code_page)) == Decoded(content, code_page)
