@@ -13,6 +13,7 @@ from typing import Any, Final
 from lms_cluster.classroom.mail.notifications import Happening
 from lms_cluster.mail.message import Letter, one_line
 from protos.lms_pb2 import EventKind
+from protos.shared.name_order import as_spoken
 
 ENGLISH: Final = "en"
 LINES_MAX: Final = 20
@@ -96,5 +97,9 @@ class Letters:
         return "\n\n".join((self._text("greeting"), *paragraphs)) + "\n"
 
     def _text(self, key: str, **values: object) -> str:
-        names = {"course": one_line(self.course), "name": one_line(self.name), "username": self.username}
+        names = {
+            "course": one_line(self.course),
+            "name": as_spoken(one_line(self.name)),
+            "username": self.username,
+        }
         return str(texts()[self.language][key]).format(**names, **values)

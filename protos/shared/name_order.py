@@ -99,6 +99,14 @@ def _is_addition(word: _Word) -> bool:
     return word.plain in _SUFFIXES or _NUMBER.fullmatch(word.plain) is not None
 
 
+def as_spoken(name: str) -> str:
+    """For a greeting: "García Márquez, Gabriel" is Gabriel García Márquez."""
+    family, *others = (part.strip() for part in re.split("[,，]", name))
+    if len(others) != 1 or not family or all(word.plain in _SUFFIXES for word in _words(others[0])):
+        return name
+    return f"{family}{others[0]}" if fixed_unicode.is_wide(family[0]) else f"{others[0]} {family}"
+
+
 def name_list(names: Iterable[str]) -> str:
     """Joins the names with commas, or with semicolons if one has a comma: "Lark, Ivo; Wren, Ada"."""
     listed = list(names)

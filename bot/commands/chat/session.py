@@ -44,6 +44,7 @@ from bot.replies.drafts import offer_to_delete
 from bot.replies.links import also_in_browser
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
+from protos.shared.name_order import as_spoken
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
 _CALENDAR_REVOKED = N_(
@@ -325,7 +326,7 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
         cursor = await _continue_last_chat(chat, session)
     chat.sign_in(chat_state.Session.of(user, session.token, cursor))
     return card(
-        _("Welcome, {name}", name=user.display_name),
+        _("Welcome, {name}", name=as_spoken(user.display_name)),
         _signed_in_as(user),
         *describe_place(user),
         *([_LEFT_CLASS] if user.left else []),

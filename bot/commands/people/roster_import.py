@@ -100,7 +100,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
     users = await chat.lms.users_among(people, all_terms=True)
     renames = find_renames(roster, users)
     names = [(each.user.username, each.row.username) for each in renames]
-    roster = await _with_roles(chat, roster, names)
+    roster = await _with_stored_names(chat, await _with_roles(chat, roster, names), names)
     counts = (await _import(chat, roster, names)).item
     if not counts.added and not counts.changed:
         nothing = ngettext(
@@ -170,6 +170,7 @@ def _parse_columns(words: str) -> Mapping[str, str]:
 async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
     renames = json.loads(values.get(PREPARED) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
+    roster = await _with_stored_names(chat, roster, renames)
     receipt = await _import(chat, roster, renames)
     ways_in = [menu_button("invite").primary, *newcomer_buttons(chat)]
     return saved_card(
@@ -200,6 +201,20 @@ async def _with_roles(chat: Chat, roster: Roster, renames: Renames) -> Roster:
     roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
     roles |= {new: roles[old] for old, new in renames if old in roles}
     rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
+    return replace(roster, rows=rows)
+
+
+async def _with_stored_names(chat: Chat, roster: Roster, renames: Renames) -> Roster:
+    """Nobody is renamed only to get a middle name or a comma."""
+    if not roster.simple_names:
+        return roster
+    users = await chat.lms.users_among(
+        [*roster.simple_names, *(old for old, _new in renames)], all_terms=True
+    )
+    stored = {user.username: user.display_name for user in users}
+    stored |= {new: stored[old] for old, new in renames if old in stored}
+    kept = {username: name for username, name in roster.simple_names.items() if stored.get(username) == name}
+    rows = tuple(replace(row, display_name=kept.get(row.username, row.display_name)) for row in roster.rows)
     return replace(roster, rows=rows)
 
 

@@ -14,6 +14,14 @@ from documents.tables import Row
 NAME_CHARACTERS_READ = 300
 """The name of a column is cut to this length. More could keep the patterns busy for long."""
 
+NAME_OR_PART = ("nom", "nombre", "nome", "naam")
+"""Beside a column for one part of the name, these usually have the other part."""
+LOCAL_NAMES = (
+    *("nomcomplet", "nombrecompleto", "nomecompleto", "volledigenaam", *NAME_OR_PART),
+    *("imięinazwisko", "adısoyadı", "adsoyad", "фио", "姓名", "氏名"),
+)
+"""A roster that also has the given and the family name takes those."""
+
 PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
     "username": (
         *("username", "user", "login", "loginid", "sisloginid", "benutzername", "anmeldename", "kennung"),
@@ -33,12 +41,11 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
     "name": (
         *("name", "fullname", "displayname", "student", "studentname", "vollständigername", "studierende"),
         *("lastname,firstname", "name,firstname", "name,vorname", "nachname,vorname"),
-        *("nomcomplet", "nom", "nombrecompleto", "nombre", "nomecompleto", "nome", "volledigenaam", "naam"),
-        *("imięinazwisko", "adısoyadı", "adsoyad", "фио", "姓名", "氏名"),
+        *LOCAL_NAMES,
     ),
     "given_name": (
-        *("givenname", "firstname", "givennames", "firstnames", "forename", "forenames"),
-        *("fname", "legalfirstname", "studentfirstname", "vorname", "vornamen", "rufname", "prénom"),
+        *("givenname", "firstname", "vorname", "givennames", "firstnames", "forename", "forenames"),
+        *("fname", "legalfirstname", "studentfirstname", "vornamen", "rufname", "prénom"),
         *("prenom", "prénoms", "nombres", "primernombre", "primeironome", "nomepróprio", "voornaam"),
         *("roepnaam", "voornamen", "förnamn", "fornavn", "etunimi", "imię", "jméno", "keresztnév"),
         *("adı", "имя", "όνομα"),
@@ -52,8 +59,8 @@ PERSON_COLUMNS: Mapping[str, Sequence[str]] = {
         *("lastnameprefix", "familynameprefix", "vorsatzwort", "particule"),
     ),
     "family_name": (
-        *("familyname", "lastname", "surname", "lname", "legallastname", "studentlastname"),
-        *("firstsurname", "surname1", "lastname1", "nachname", "familienname", "nomdefamille", "apellidos"),
+        *("familyname", "lastname", "surname", "nachname", "familienname", "lname", "legallastname"),
+        *("studentlastname", "firstsurname", "surname1", "lastname1", "nomdefamille", "apellidos"),
         *("apellido", "primerapellido", "apellido1", "apellidopaterno", "sobrenome", "apelido", "cognome"),
         *("achternaam", "efternamn", "etternavn", "efternavn", "sukunimi", "nazwisko", "příjmení"),
         *("vezetéknév", "soyad", "soyadı", "фамилия", "επώνυμο"),

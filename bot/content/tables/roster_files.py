@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence, Set
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import chain, product
 from types import MappingProxyType
 
@@ -25,7 +25,14 @@ from bot.content.tables.columns import (
 )
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet
 from bot.content.tables.grade_export import POINTS_POSSIBLE
-from bot.content.tables.roster_names import CHOICES, NICKNAMES, NameColumns, name_columns
+from bot.content.tables.roster_names import (
+    CHOICES,
+    NICKNAMES,
+    SHORT_FAMILY,
+    SHORT_GIVEN,
+    NameColumns,
+    name_columns,
+)
 from bot.content.tables.roster_sections import count_members, read_sections, section_columns
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
 from bot.core import phrases
@@ -39,10 +46,17 @@ from protos.texts import search_words
 _COLUMNS: Mapping[str, Sequence[str]] = {
     **PERSON_COLUMNS,
     # In a table of grades, the short ones can be titles of assignments.
-    "given_name": (*PERSON_COLUMNS["given_name"], "first", "given", "ad", *NICKNAMES),
+    "given_name": (
+        "givenname",
+        "firstname",
+        "vorname",
+        *NICKNAMES,
+        *PERSON_COLUMNS["given_name"],
+        *SHORT_GIVEN,
+    ),
     "middle_name": (*PERSON_COLUMNS["middle_name"], "middle"),
     "family_prefix": (*PERSON_COLUMNS["family_prefix"], "infix"),
-    "family_name": (*PERSON_COLUMNS["family_name"], "last", "family"),
+    "family_name": (*PERSON_COLUMNS["family_name"], *SHORT_FAMILY),
     "role": ("role", "role1", "rolle"),
     "enabled": ("enableduser", "enabled", "availability", "aktiv"),
     "disabled": ("suspended", "deleted", "gesperrt", "gelöscht", "droppedon"),
@@ -99,6 +113,8 @@ class Roster:
     """The name of the column with the student numbers."""
     with_addresses: bool = False
     """Whether the file has a column for the e-mail address."""
+    simple_names: Mapping[str, str] = field(default_factory=dict)
+    """By username, the name without a middle name and a comma, where that differs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,6 +207,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     rows = _rows(people, id_column, sections, problems)
     if problems:
         raise BadSheet(sorted(problems, key=lambda problem: problem.line))
+    simple = {row.line: names.simple_name(row) for row in sheet.rows}
     return Roster(
         tuple(rows.values()),
         tuple(rows),
@@ -199,6 +216,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         (*doubtful, *remarks),
         id_column,
         "email" in columns,
+        {row.username: simple[line] for line, row in rows.items() if simple[line] != row.display_name},
     )
 
 
@@ -373,8 +391,8 @@ def _rows(
 def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Problem]) -> RosterRow:
     """Errors are added to `problems`."""
 
-    def wrong(field: str, sentence: AnyText) -> None:
-        problems.append(Problem(line, f"{field}: {sentence}"))
+    def wrong(column: str, sentence: AnyText) -> None:
+        problems.append(Problem(line, f"{column}: {sentence}"))
 
     username = cells["username"].lower().partition("@")[0]
     if not username:

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.content.tables.columns import plain, unknown_column
+from bot.content.tables.columns import LOCAL_NAMES, NAME_OR_PART, plain, unknown_column
 from bot.content.tables.csv_files import Sheet
 from bot.core.command import BadFiles
 from documents.tables import Row
+from protos.shared.fixed_unicode import is_wide
 from protos.shared.name_order import by_family_name
 from protos.shared.name_search import plain_words
 
@@ -20,6 +21,8 @@ CHOICES = {
 """What the user can choose columns for, and the meanings of the usual columns that a choice replaces."""
 NICKNAMES = ("preferredfirstname", "preferred/firstname")
 """These columns need not have a part of the full name."""
+SHORT_GIVEN, SHORT_FAMILY = ("first", "given", "ad"), ("last", "family")
+"""These have other meanings too, so they count only beside a column for the other part."""
 _NO_PART = frozenset({"", "-", "–", ".", "n/a", "#n/a", "NULL", "N/A", "#N/A", "NMN"})
 """Unlike other placeholders, these are nobody's name: Null and None are."""
 
@@ -30,21 +33,20 @@ class NameColumns:
 
     whole: Sequence[int] = ()
     given: Sequence[int] = ()
+    middle: Sequence[int] = ()
     prefix: Sequence[int] = ()
     family: Sequence[int] = ()
 
     @property
     def places(self) -> list[int]:
-        return [*self.whole, *self.given, *self.prefix, *self.family]
+        return [*self.whole, *self.given, *self.middle, *self.prefix, *self.family]
 
     def name(self, row: Row) -> str:
         """Lists infer the family name from the name. Where they would be wrong, it comes first, before a
         comma: "García Márquez, Gabriel"."""
-        whole, given, prefix, family = (
-            _joined(row, each) for each in (self.whole, self.given, self.prefix, self.family)
-        )
-        with_prefix = family if family.startswith(f"{prefix} ") else f"{prefix} {family}".strip()
-        name = whole or f"{given} {with_prefix}".strip()
+        family, with_prefix = _joined(row, self.family), self._with_prefix(row)
+        given = _joined(row, [*self.given, *self.middle])
+        name = _joined(row, self.whole) or f"{given} {with_prefix}".strip()
         others = name.removeprefix(f"{with_prefix} ").removesuffix(f" {with_prefix}")
         if not family or "," in name or others == name:
             return name
@@ -52,6 +54,14 @@ class NameColumns:
             by_family_name(f"{each}, x")[0] for each in (family, with_prefix)
         }
         return name if is_inferred else f"{with_prefix}, {others}"
+
+    def simple_name(self, row: Row) -> str:
+        """Without a middle name, and in the order of the file. An account that has this name keeps it."""
+        return _joined(row, self.whole) or f"{_joined(row, self.given)} {self._with_prefix(row)}".strip()
+
+    def _with_prefix(self, row: Row) -> str:
+        prefix, family = _joined(row, self.prefix), _joined(row, self.family)
+        return family if family.startswith(f"{prefix} ") else f"{prefix} {family}".strip()
 
 
 def name_columns(sheet: Sheet, found: Mapping[str, int], chosen: Mapping[str, str]) -> NameColumns:
@@ -68,17 +78,20 @@ def name_columns(sheet: Sheet, found: Mapping[str, int], chosen: Mapping[str, st
     whole, prefix = picked.get("name", usual("name")), usual("family_prefix")
     given = picked.get("first name", usual("given_name"))
     family = picked.get("last name", usual("family_name", "second_family_name"))
-    # "Nom" beside "Prénom", and "Nombre" beside "Apellidos", have only the other part.
-    if (other := found.get("name")) is not None and other not in taken and "name" not in picked:
-        part = given or family
-        is_nickname = not picked and given and plain(sheet.columns[given[0]]) in NICKNAMES
-        if part and not (given and family) and not is_nickname:
-            if _contains(sheet.rows, other, part[0]):
-                whole = [other]
-            else:
+    titles = [plain(each) for each in sheet.columns]
+    if given and family:
+        if not picked and whole and titles[whole[0]] in LOCAL_NAMES:
+            whole = []
+    elif part := given or family:
+        title, other = titles[part[0]], found.get("name")
+        if not picked and title in (*SHORT_GIVEN, *SHORT_FAMILY):
+            given, family = [], []
+        elif other is not None and other not in taken and "name" not in picked:
+            if (picked or title not in NICKNAMES) and _is_other_part(sheet, other, part[0]):
                 whole, given, family = [], given or [other], family or [other]
-    middle = [each for each in usual("middle_name") if given]
-    return NameColumns(whole, [*given, *middle], prefix if family else [], family)
+            else:
+                whole = [other]
+    return NameColumns(whole, given, usual("middle_name") if given else [], prefix if family else [], family)
 
 
 def _places(typed: str, names: Sequence[str]) -> list[int]:
@@ -92,10 +105,18 @@ def _places(typed: str, names: Sequence[str]) -> list[int]:
     return [places[plain(each)] for each in parts]
 
 
-def _contains(rows: Sequence[Row], whole: int, part: int) -> bool:
-    """Whether one column has the words of the other in most rows."""
-    pairs = [(plain_words(row.cells[whole]), plain_words(row.cells[part])) for row in rows]
-    return 2 * sum(not set(one).isdisjoint(other) for one, other in pairs) >= sum(all(each) for each in pairs)
+def _is_other_part(sheet: Sheet, name: int, part: int) -> bool:
+    """Whether a column has only the rest of the name in most rows, as "Nom" has beside "Prénom"."""
+    may_be_long = plain(sheet.columns[name]) in NAME_OR_PART
+
+    def is_rest(words: Sequence[str], others: Sequence[str], cell: str) -> bool:
+        # Chinese, Japanese and Korean names have no spaces.
+        is_short = len(cell.split()) == 1 and not is_wide(cell.strip()[0])
+        return (may_be_long or is_short) and set(words).isdisjoint(others)
+
+    cells = [(row.cells[name], plain_words(row.cells[part])) for row in sheet.rows]
+    votes = [is_rest(plain_words(cell), others, cell) for cell, others in cells if cell.strip() and others]
+    return 2 * sum(votes) > len(votes)
 
 
 def _joined(row: Row, places: Sequence[int]) -> str:

@@ -24,6 +24,7 @@ from bot.understanding.values.quotations import with_whole_quotations
 from bot.understanding.values.slot import Source
 from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
+from protos.shared.name_order import as_spoken
 from protos.shared.names_nouns import KINDS
 from protos.shared.person_names import people_called
 from protos.shared.words import NEGATIONS, folded
@@ -217,7 +218,7 @@ def _divided(probe: Probe, span: Span, spans: Sequence[Span]) -> list[Span]:
     if sort is Sort.PEOPLE and len(pieces) == 1:
         pieces = _pieces(probe, span, re.compile(r"\s+"))
         names = {user.username: user.display_name for user in probe.source.course.users}
-        first_names = {folded(name.partition(" ")[0]) for name in names.values()}
+        first_names = {folded(as_spoken(name).partition(" ")[0]) for name in names.values()}
         if not all(folded(probe.source.typed(piece)) in first_names for piece in pieces):
             return [span]
     if not 1 < len(pieces) <= SPANS_MAX:

@@ -138,3 +138,12 @@ async def test_the_card_shows_who_leaves_a_section(root: Chat) -> None:
     shown = (await root.card("importusers", file=(second,))).text.plain
     assert "ada: Lab A → Lab B" in shown
     assert "linus:" not in shown
+
+
+async def test_nobody_is_renamed_only_for_a_middle_name_or_a_comma(root: Chat) -> None:
+    await import_(root, "gg,Gabriel García Márquez", "ada,Ada Lovelace")
+    rows = "username,givenName,middleName,familyName\ngg,Gabriel,,García Márquez\nada,Ada,King,Lovelace\n"
+    with pytest.raises(BadValue, match="all 2 users are up to date"):
+        await root.card("importusers", file=(root.attach("a.csv", rows.encode()),))
+    more = root.attach("b.csv", f"{rows}jg,José,,García López".encode())
+    assert "2 users are unchanged" in (await root.run("importusers", file=(more,))).text.plain

@@ -6,7 +6,7 @@ import pytest
 
 from bot.content.tables.roster_files import read_roster
 from bot.core.command import BadFiles
-from protos.shared.name_order import by_family_name
+from protos.shared.name_order import as_spoken, by_family_name
 
 
 def roster(head: str, row: str) -> bytes:
@@ -68,3 +68,28 @@ def test_unknown_columns_are_refused_with_the_next_step() -> None:
         read_roster(roster("X;Y", "Ana;Soto"))
     with pytest.raises(BadFiles, match="no column Z"):
         read_roster(roster("X;Y", "Ana;Soto"), {"name": "X + Z"})
+
+
+@pytest.mark.parametrize(
+    ("head", "row", "name"),
+    [
+        ("name;first name", "Robert Smith;Bob", "Robert Smith"),
+        ("name;Roepnaam", "Johannes Smit;Hans", "Johannes Smit"),
+        ("name;AD", "Ada Lovelace;CORP", "Ada Lovelace"),
+        ("name;last", "Sukarno;never", "Sukarno"),
+        ("name;last name", "李伟;李", "李伟"),
+        ("name;first name", "李伟;Wei", "李伟"),
+        ("first name;last name;姓名", "Wei;Li;李伟", "Wei Li"),
+        ("Legal first name;Preferred first name;Last name", "Robert;Bob;Lee", "Bob Lee"),
+    ],
+)
+def test_a_further_column_does_not_spoil_a_complete_name(head: str, row: str, name: str) -> None:
+    assert read_roster(roster(head, row)).rows[0].display_name == name
+
+
+@pytest.mark.parametrize(
+    ("name", "spoken"),
+    [("García López, José", "José García López"), ("王, 伟", "王伟"), ("Al King, Jr.", "Al King, Jr.")],
+)
+def test_a_greeting_has_the_name_as_it_is_spoken(name: str, spoken: str) -> None:
+    assert as_spoken(name) == spoken
