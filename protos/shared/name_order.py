@@ -100,7 +100,9 @@ def _is_addition(word: _Word) -> bool:
 
 
 def as_spoken(name: str) -> str:
-    """For a greeting: "García Márquez, Gabriel" is Gabriel García Márquez."""
+    """For a greeting: "García Márquez, Gabriel" is Gabriel García Márquez. A name with an aside stays."""
+    if _ASIDE.search(name):
+        return name
     family, *others = (part.strip() for part in re.split("[,，]", name))
     if len(others) != 1 or not family or all(word.plain in _SUFFIXES for word in _words(others[0])):
         return name
