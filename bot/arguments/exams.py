@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from bot.chat import Chat
-from bot.client import GradeWeights, TotalRule
+from bot.client import GradeWeights, RuleWork, TotalRule
+
+
+def assignments_in(work: RuleWork, weights: GradeWeights) -> list[str]:
+    groups = (group for group in weights.groups if group.name in work.group_names)
+    return [*work.assignment_ids, *(id_ for group in groups for id_ in group.assignment_ids)]
 
 
 def exams_of(rule: TotalRule, weights: GradeWeights) -> list[str]:
-    if not (exam := rule.admits_to):
-        return []
-    groups = (group for group in weights.groups if group.name in exam.group_names)
-    return [*exam.assignment_ids, *(id_ for group in groups for id_ in group.assignment_ids)]
+    return assignments_in(rule.admits_to, weights) if rule.admits_to else []
 
 
 async def exams_with_admission(chat: Chat) -> list[str]:

@@ -66,7 +66,7 @@ def _row(minimum: Minimum) -> Row:
 
 def _figures(minimum: Minimum, title: Callable[[str], str]) -> list[str]:
     if minimum.without_work:
-        return [_("no grade, because the work is excused or was due before joining")]
+        return [_("the work is excused or was due before joining, so an instructor decides")]
     figures = [] if minimum.so_far is None else [reached(minimum.rule, minimum.so_far)]
     if minimum.needed:
         figures.append(_needed(minimum, title))

@@ -23,7 +23,10 @@ def with_time_for_reviews(
     return replace(after, rules=replace(after.rules, reviews_until=until))
 
 
-def review_lines(calendar: Calendar, before: AssignmentContent, after: AssignmentContent) -> list[str]:
+def review_lines(
+    calendar: Calendar, before: AssignmentContent, after: AssignmentContent, *, was_due: bool = False
+) -> list[str]:
+    """`was_due`: the nodes say that the former date has passed."""
     if before.due == after.due or not after.rules.reviews:
         return []
     until = after.rules.reviews_until
@@ -35,6 +38,6 @@ def review_lines(calendar: Calendar, before: AssignmentContent, after: Assignmen
         lines = [_("Peer reviews then begin on {start}, and still end on {end}.", **dates)]
     else:
         lines = [_("Peer reviews then begin on {start}, and end on {end}.", **dates)]
-    if before.rules.reviews and calendar.is_past(before.due) and not calendar.is_past(after.due):
+    if before.rules.reviews and was_due and after.due > before.due:
         lines.append(_("Students who have begun to review cannot hand in again, nor can their teammates."))
     return lines

@@ -49,9 +49,14 @@ def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Cal
     return GROUP.arg(choices=choices, needs_choice=True, known=propose, hint=hint)
 
 
+def may_propose(chat: Chat) -> bool:
+    """A sentence gets a proposal wherever it is typed, because the bot guesses its meaning anyway."""
+    return chat.began_plainly or not chat.incoming.may_be_program
+
+
 async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:
     """The likely group for work with this title."""
-    if not title or chat.incoming.may_be_program:
+    if not (title and may_propose(chat)):
         return ""
     with current_term():
         if (weights := await chat.lms.grade_weights()) is None:

@@ -47,9 +47,12 @@ class Room:
             self._clock.time += timedelta(hours=4)
         self._clock.time = end
 
+    async def card(self, message: str, username: str = "grace") -> Reply:
+        return (await self._course.play(f"{username}: {message}"))[-1]
+
     async def ask(self, message: str, username: str = "grace") -> Reply:
         """Confirms a card, if one comes. Returns the last reply."""
-        reply = (await self._course.play(f"{username}: {message}"))[-1]
+        reply = await self.card(message, username)
         cards = [each for row in reply.buttons for each in row if each.data.startswith("confirm:")]
         return (await self._course.press(username, cards[0]))[-1] if cards else reply
 

@@ -167,6 +167,16 @@ async def test_a_sentence_about_a_coming_meeting_leaves_the_last_one_alone(room,
     assert await record(room, "ada") == (1, 0)
 
 
+async def test_a_sentence_takes_a_coming_excuse_back(room):
+    await room.wait_until("Mon 9 12:00")
+    await room.staff("excuse Ada from thursdays class")
+    assert await coming(room) == [("ada", "Thu 12")]
+    reply = await room.ask("remove Ada's excuse for thursday")
+    assert "Remove the excuse" in [each.label for row in reply.buttons for each in row]
+    await room.staff("mark Ada present on thursday")
+    assert (await coming(room), await room.client().lectures()) == ([], [])
+
+
 @pytest.mark.parametrize(
     "sentence",
     [

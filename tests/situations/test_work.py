@@ -155,6 +155,9 @@ async def test_the_course_result_follows_minimums_excuses_and_final_grades(room,
     await room.grade("Exam", 5, "ben")
     await room.staff("/excuse Exam cem\n/finalgrade dora C Passed the oral exam.")
     assert (await minimum(room, "cem")).without_work
+    card = (await room.card("/excuse Exam emil")).text.plain
+    assert "does not meet its minimum" in card
+    await room.ask("/cancel")
     for sentence, expected in [
         ("/students passed=no", "Ada"),
         ("who is failing the course?", "Ada"),

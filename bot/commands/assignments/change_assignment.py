@@ -412,7 +412,11 @@ def _described(chat: Chat, changed: ChangedAssignment, before: Assignment | None
     return [
         *describe_change(change, chat.calendar),
         *([_("The due date is in the past.")] if is_past else []),
-        *(review_lines(chat.calendar, before.content, changed.assignment.content) if before else []),
+        *(
+            review_lines(chat.calendar, before.content, changed.assignment.content, was_due=before.past_due)
+            if before
+            else []
+        ),
         *describe_effects(changed.effects),
         _("The students are notified.")
         if changed.effects.notified

@@ -160,7 +160,7 @@ class CopyAssignmentArgs(Prepared):
 
 async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
     """That of a past term may be gone."""
-    if not values["assignment"] or values["resit"] is not None or chat.incoming.may_be_program:
+    if not values["assignment"] or values["resit"] is not None or not total_group.may_propose(chat):
         return ""
     name = (await chat.lms.assignment(values["assignment"])).rules.group
     return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")

@@ -6,8 +6,10 @@ import json
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.arguments.exams import assignments_in
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
+from bot.client import RuleKind
 from bot.client.values import GridCell, ScoreEdit
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
 from bot.commands.grading import router
@@ -38,6 +40,14 @@ async def _cells(chat: Chat, assignment_id: str, students: Sequence[str]) -> dic
     return cells
 
 
+async def _minimum_note(chat: Chat, assignment_id: str) -> list[str]:
+    weights = await chat.lms.grade_weights()
+    rules = [rule for rule in weights.rules if rule.kind is RuleKind.MINIMUM] if weights else []
+    if weights and any(assignments_in(rule.work, weights) == [assignment_id] for rule in rules):
+        return [_("An excuse does not meet its minimum. Give them a resit, or set their final grade.")]
+    return []
+
+
 async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
     """The write names the cells as the card has read them, so it replaces no newer grade."""
     assignment = await find_changeable(chat, values["assignment"])
@@ -59,6 +69,7 @@ async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
         _("Excuse {students} from {assignment}?", students=name_or_count(names), assignment=assignment.label),
         *name_lines(names),
         _("It will not count in their total."),
+        *await _minimum_note(chat, assignment.id),
         *([bold(_("This replaces the points of {students}.", students=all_names(graded)))] if graded else []),
         *(
             [bold(_("Handed in, and not graded yet: {students}", students=all_names(waiting)))]

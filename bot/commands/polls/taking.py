@@ -227,8 +227,11 @@ async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
 
 
 async def _excuse_ahead(chat: Chat, values: TakeArgs, day: datetime, statuses: dict[str, Presence]) -> Reply:
-    """A student who will be present after all loses the excuse."""
-    if not statuses or values["rest"] is not None or Presence.ABSENT in statuses.values():
+    """Any other status takes an excuse back."""
+    register = await find_register(chat, values["register"] or FIRST_ID)
+    excused = {each.student for each in register.advance_excuses if each.day == day}
+    is_refused = any(each is Presence.ABSENT and name not in excused for name, each in statuses.items())
+    if not statuses or values["rest"] is not None or is_refused:
         raise BadValue(
             _(
                 "{day} has not begun, so you can only excuse students from it. For example: Ada is excused "
@@ -237,7 +240,7 @@ async def _excuse_ahead(chat: Chat, values: TakeArgs, day: datetime, statuses: d
             )
         )
     wanted = {student: each if each is Presence.EXCUSED else None for student, each in statuses.items()}
-    return await save_excuses(chat, await find_register(chat, values["register"] or FIRST_ID), day, wanted)
+    return await save_excuses(chat, register, day, wanted)
 
 
 def _named_statuses(values: TakeArgs) -> dict[str, Presence]:

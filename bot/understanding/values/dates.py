@@ -27,6 +27,7 @@ _ALMOST_A_YEAR = 330 * _DAY
 _NIGHT = "22:00-07:00"
 _FUTURE_TENSE = re.compile(r"(?<!\bI )(?<!\bwe )\b(?:will|won['’]?t|is going to)\b", re.IGNORECASE)
 """Not that of the writer, as in "I will mark her present for Thursday"."""
+_PAST_TENSE = re.compile(r"\b(?:was|were|had|did|missed|came|war|waren|hatte?)(?:n['’]?t)?\b", re.IGNORECASE)
 _FOR = re.compile(r"\b(?:for|up to|für|bis zu) $", re.IGNORECASE)
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
@@ -119,8 +120,8 @@ async def read_date(slot: Slot) -> list[str]:
 
 
 async def _is_coming_meeting(slot: Slot) -> bool:
-    """ "Thursday" and "the 14th" are the last ones, unless their clause is in the future tense, or the
-    student to be excused was there. The argument's parser decides for other days, such as "next Thursday"."""
+    """ "Thursday" and "the 14th" are the last ones, unless their clause is in the future tense, or an excuse
+    fits only the coming day. The argument's parser decides for other days, such as "next Thursday"."""
     if not (spans := [span for span in slot.spans if not span.fixed]):
         return False
     text, calendar = slot.job.source.text, slot.chat.calendar
@@ -134,13 +135,16 @@ async def _is_coming_meeting(slot: Slot) -> bool:
     is_open = said.is_weekday or said.plain_day(today, back=True) != said.plain_day(today, back=False)
     if is_open and _FUTURE_TENSE.search(before + _NEXT_CLAUSE.split(text[spans[0].start :])[0]):
         return True
-    excused = slot.row.get("excused", "").replace(",", " ").split()
-    if not (said.is_weekday and len(excused) == 1):
+    named = " ".join(slot.row.get(status.value, "") for status in Presence).replace(",", " ").split()
+    last = day_of(calendar.parse_nearby(said.day), calendar) if said.is_weekday else today
+    if last >= today or len(named) != 1 or _PAST_TENSE.search(text):
         return False
-    last = day_of(calendar.parse_nearby(said.day), calendar)
-    return last < today and any(
-        day_of(each.started_at, calendar) == last and each.attendees[0].presence is Presence.PRESENT
-        for each in await slot.chat.lms.lectures(excused[0])
+    planned = (each for register in await slot.chat.lms.registers() for each in register.advance_excuses)
+    if any((each.student, day_of(each.day, calendar)) == (named[0], last + 7 * _DAY) for each in planned):
+        return True
+    return "excused" in slot.row and not any(
+        day_of(each.started_at, calendar) == last and each.attendees[0].presence is not Presence.PRESENT
+        for each in await slot.chat.lms.lectures(named[0])
     )
 
 

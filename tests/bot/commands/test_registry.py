@@ -155,7 +155,7 @@ async def test_help_and_reference_say_when_a_command_asks_for_confirmation(regis
     described = generate.commands_page(registry)
     for name, when in {
         "announce": "Asks for confirmation.",
-        "answer": "Asks for confirmation before it sends files or the tutor's answer, or adds",
+        "answer": "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled",
         "correct": "Adds your answer to the FAQ, unless the question is private.",
     }.items():
         assert f"\n{when}" in (await instructor.run("help", command=name)).text.plain
