@@ -39,11 +39,12 @@ async def drafts(course):
 
 async def test_two_cards_end_the_term(course):
     card = await said(course, f"{AFTER_DUE}\ngrace: /gradebook csv | [Missing work of all]")
-    assert card.startswith("Give 30 zeros")
+    assert card.startswith("Give 29 zeros")
+    assert "before they joined: Dora Dahl" in card
     assert "Proofs · Barbara, Dora Dahl\n" in card
     card = await said(course, "grace: [Give 0 points] | [Release all]")
     assert "Proofs · 4 grades · 1 submission is not graded yet." in card
-    assert await said(course, "grace: [Release]") == "Released 34 grades"
+    assert await said(course, "grace: [Release]") == "Released 33 grades"
     assert not await drafts(course)
     assert "No missing work" in await said(course, "grace: /missing *")
     assert "no draft grades" in await said(course, "grace: /release *")
@@ -86,7 +87,7 @@ async def test_held_scores_stay_held(course):
 async def test_no_zero_is_saved_if_somebody_hands_in_after_the_card(course):
     before = await drafts(course)
     await course.play(f"{AFTER_DUE}\ngrace: /missing *\nada: /submit A7 Late. | [Hand in]")
-    assert "Nothing was saved.\nGive 29 zeros" in await said(course, "grace: [Give 0 points]")
+    assert "Nothing was saved.\nGive 28 zeros" in await said(course, "grace: [Give 0 points]")
     assert await drafts(course) == before
 
 
@@ -98,8 +99,8 @@ async def test_only_the_grades_of_the_card_are_released(course):
 
 async def test_the_card_returns_if_nothing_could_be_released(course):
     await course.play("grace: /release *\nalan: /missing A1 | [Give 0 points]")
-    assert "nothing was saved.\nRelease 5 grades?" in await said(course, "grace: [Release]")
-    assert await said(course, "grace: [Release]") == "Released 5 grades"
+    assert "nothing was saved.\nRelease 4 grades?" in await said(course, "grace: [Release]")
+    assert await said(course, "grace: [Release]") == "Released 4 grades"
 
 
 @pytest.mark.parametrize(("code", "reason"), [("UNAVAILABLE", "NO_QUORUM"), ("UNKNOWN", "OUTCOME_UNKNOWN")])
