@@ -36,6 +36,8 @@ VALUES: dict[str, list[Any]] = {
     "sort_by": [*MEASURES, "A1"],
     "was_active": [True],
     "descending": [True],
+    "passed": [True, False],
+    "pass_mark": ["C"],
     "minimum_states": [[state] for state in lms.MinimumState.values()[1:]],
 }
 """A new field of Selection needs values here."""

@@ -71,7 +71,8 @@ async def test_an_unknown_group_is_asked_for(course: Course) -> None:
 async def test_an_assistant_needs_only_the_permission_for_assignments(course: Course) -> None:
     await _with_groups(course)
     classroom = course.classroom
-    classroom.seat("tom", "Tom", "assistant", password_of("tom"))
+    administrator = classroom.client.as_user(classroom.open_session("admin"))
+    await administrator.add_user("request-add-tom", "tom", "Tom", "assistant", password_of("tom"))
     lms = classroom.client.as_user(classroom.open_session("okonkwo"))
     await lms.change_staff("request-staff", "tom", ["assignments"], ["extensions"])
     await lms.set_sections("request-sections", ["mei"], ["Tuesday"])

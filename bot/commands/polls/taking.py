@@ -230,14 +230,11 @@ async def _excuse_ahead(chat: Chat, values: TakeArgs, day: datetime, statuses: d
     """Any other status takes an excuse back."""
     register = await find_register(chat, values["register"] or FIRST_ID)
     excused = {each.student for each in register.advance_excuses if each.day == day}
-    is_refused = any(each is Presence.ABSENT and name not in excused for name, each in statuses.items())
+    is_refused = any(each is not Presence.EXCUSED and name not in excused for name, each in statuses.items())
     if not statuses or values["rest"] is not None or is_refused:
-        raise BadValue(
-            _(
-                "{day} has not begun, so you can only excuse students from it. For example: Ada is excused "
-                "next Thursday.",
-                day=chat.calendar.weekday_and_day(day),
-            )
+        when = chat.calendar.weekday_and_day(day)
+        raise BadArgument(
+            "day", _("Only an excuse can be entered ahead, and {day} is in the future.", day=when)
         )
     wanted = {student: each if each is Presence.EXCUSED else None for student, each in statuses.items()}
     return await save_excuses(chat, register, day, wanted)
