@@ -80,9 +80,11 @@ class WordCheck:
             yield range(unchecked[0].start, unchecked[-1].end)
 
     def _unparsed(self, words: Sequence[Word], spans: Sequence[Span]) -> Iterator[range]:
-        """The foreign words within a fixed or a former value, which no parser reads."""
+        """The foreign words within a fixed or a former value, or a week, which no parser reads."""
         is_edit = any(span.tag == NEW for span in spans)
-        unread = (span for span in spans if span.fixed or (span.tag == OLD and not is_edit))
+        unread = (
+            span for span in spans if span.fixed or span.tag == "week" or (span.tag == OLD and not is_edit)
+        )
         places = {at for span in unread for at in range(span.start, span.end)}
         return (
             range(word.start, word.end) for word in words if word.start in places and self._is_foreign(word)

@@ -203,6 +203,15 @@ async def test_the_card_shows_unused_words_and_only_these(course: Course) -> Non
     assert "15" in await staff.say("give dmitri 12 out of 15 for hw1")
 
 
+async def test_a_second_faulty_value_and_a_word_inside_a_week_are_shown(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    shown = await staff.say("let me mark the replication lab - 4711 quokka")
+    assert "4711" in shown
+    assert "quokka" in shown
+    await staff.say("/cancel")
+    assert "trombone" in await staff.say("Woche trombone 2 zurückhalten, 4711")
+
+
 async def test_a_password_in_a_request_is_not_kept_as_unused(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "marmalade" not in await amara.say("change my password to marmalade") + repr(amara.state.dialog)

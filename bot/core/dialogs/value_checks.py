@@ -63,14 +63,17 @@ class ValueChecks:
     async def without_rejected(
         self, command: Command, dialog: Dialog, given: Sequence[Arg], error: AnyText, arg: Arg | None
     ) -> tuple[Dialog, AnyText, Arg | None]:
-        """Returns also the first error and its argument. With valid targets, periods become dates."""
+        """Returns also the error, and the first faulty argument. With targets, periods become dates."""
         for filled in given:
             if filled.name in dialog.periods and filled.name not in dialog.words:
                 continue
             if rejection := await self._check(command, dialog, filled):
                 self._forms.reject(filled, dialog.words.get(filled.name), rejection)
                 dialog = steps.without_rejected(dialog, filled)
-                error, arg = (error, arg) if arg is not None else (rejection, filled)
+                if arg is None:
+                    error, arg = rejection, filled
+                elif dialog.intent and rejection not in str(error):
+                    error = f"{error}\n{rejection}"  # no word of a sentence may vanish
         if dialog.periods and self._registry.understanding and steps.has_targets(command, dialog):
             dated = await self._registry.understanding.with_dates(self._conversation, dialog)
             dates = [each for each in command.args if each.name in dated.words.keys() - dialog.words.keys()]

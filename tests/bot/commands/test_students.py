@@ -9,7 +9,7 @@ import pytest
 
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.selection import CONDITIONS, parsed_conditions, selection_of, typed_conditions
-from bot.client import Bounds, RosterRow, Selection
+from bot.client import Bounds, Letter, LetterScale, RosterRow, Selection
 from bot.core.messages import Reply
 from bot.core.parsing import parser
 from tests.bot.commands.chatting import Chat
@@ -33,6 +33,7 @@ TYPED = {
     "behind": "yes",
     "sort": "highest",
     "minimums": "unmet",
+    "passed": "no",
 }
 
 
@@ -55,6 +56,10 @@ def data_of(reply: Reply, label: str) -> str:
 
 
 async def test_each_option_changes_the_selection_and_is_named(grace: Chat) -> None:
+    scale = LetterScale(
+        letters=(Letter(name="A", from_hundredths=5_000), Letter(name="F", from_hundredths=0))
+    )
+    await grace.lms.set_course_rules("the-letters", letters=scale)
     for option in CONDITIONS:
         typed = {option.name: TYPED[option.name]}
         chosen = await selection_of(grace, parsed_conditions(typed))

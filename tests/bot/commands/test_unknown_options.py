@@ -104,7 +104,7 @@ async def test_options_next_to_one_that_is_left_out_apply(
     grace: Chatting, client: LmsClient, rest: str
 ) -> None:
     (asked,) = await grace.say(f"/newassignment Essay 10 +7d {rest}")
-    assert "The options of /newassignment are opens=, cutoff=" in asked
+    assert "The options of /newassignment are group=, opens=, cutoff=" in asked
     await grace.press("Leave it out")
     await grace.press("Confirm")
     published = await client.as_user(await sign_in(client, "ada")).assignment("A1")
