@@ -8,7 +8,7 @@ from lms_cluster.classroom.class_list.sections import put_into_sections
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.mail.addresses import accept_restored_addresses, note_new_addresses
 from lms_cluster.classroom.people.accounts import check_new_username, former_owners, known_roles
-from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes, note_new_students
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import (
     UnlistedUsers,
@@ -43,6 +43,7 @@ def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str])
     sections = _check_roster(data, known, context)
     new = [row for row in data.rows if row.username not in known]
     _add_imported(new, context.now_ms)
+    note_new_students((row.username for row in new if row.role == lms.ROLE_STUDENT), context)
     pairs = [(known[row.username], row) for row in data.rows if row.username in known]
     keep_former_names(pairs, context.version)
     note_new_addresses(pairs, context.version)

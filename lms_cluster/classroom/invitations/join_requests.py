@@ -17,6 +17,7 @@ from lms_cluster.classroom.people.accounts import (
     user_item,
 )
 from lms_cluster.classroom.people.arrivals import is_former_student
+from lms_cluster.classroom.people.enrolment_changes import note_new_students
 from lms_cluster.classroom.permissions import CLUSTER, STAFF
 from lms_cluster.classroom.queries import latest_cursor
 from lms_cluster.classroom.rules_versions import RIGHTS_VERSION, SELF_NAMED_VERSION
@@ -136,6 +137,7 @@ class NewStudents:
                 for names in self.names.items()
             ),
         )
+        note_new_students(self.names, context)
 
 
 @command(

@@ -14,7 +14,7 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.authentications import note_sign_out
 from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
-from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
+from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes, note_new_students
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import check_same_person, keep_former_names
 from lms_cluster.classroom.people.mini_app_sessions import (
@@ -403,6 +403,7 @@ def _add_user(
         password_hash=password_hash,
         created_ms=context.now_ms,
     )
+    note_new_students([username] if role == lms.ROLE_STUDENT else [], context)
     return context.accepted(user_item(user))
 
 

@@ -12,6 +12,20 @@ from storage.state.models.people import User
 from storage.state.models.sections import FormerEnrolment
 from storage.state.sets import among, insert_rows, tuples
 
+_COLUMNS = (
+    FormerEnrolment.student,
+    FormerEnrolment.enrolled,
+    FormerEnrolment.disabled,
+    FormerEnrolment.sections,
+    FormerEnrolment.until_ms,
+)
+
+
+def note_new_students(usernames: Iterable[str], context: ApplyContext) -> None:
+    """Call it after their accounts are made."""
+    if context.version >= EXPECTATIONS_VERSION:
+        insert_rows(_COLUMNS, ((name, False, False, "", context.now_ms) for name in usernames))
+
 
 def before_enrolment_changes(usernames: Iterable[str], context: ApplyContext) -> None:
     """Call it before users change sections, are disabled or enabled, or return from a past term."""
@@ -20,8 +34,4 @@ def before_enrolment_changes(usernames: Iterable[str], context: ApplyContext) ->
     students = User.select(User.username, User.left_term == 0, User.disabled).order_by(User.username)
     rows = tuples(students.where(among(User.username, wanted), User.role == lms.ROLE_STUDENT))
     sections = sections_by_user(row[0] for row in rows)
-    state = FormerEnrolment.student, FormerEnrolment.enrolled, FormerEnrolment.disabled
-    insert_rows(
-        (*state, FormerEnrolment.sections, FormerEnrolment.until_ms),
-        ((*row, ",".join(sections[row[0]]), context.now_ms) for row in rows),
-    )
+    insert_rows(_COLUMNS, ((*row, ",".join(sections[row[0]]), context.now_ms) for row in rows))

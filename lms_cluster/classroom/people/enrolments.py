@@ -54,16 +54,19 @@ class Enrolments:
         self._joined_ms: dict[str, int] = dict(_created.tuples(sorted(students)))
         self._history: dict[str, list[_Enrolment]] = {name: [] for name in self._joined_ms}
         """By username, the oldest first. It lacks the present enrolment."""
+        self._noted_joins: dict[str, int] = {}
+        """Releases before 0.9.0 noted none. What their students owe must not change with an upgrade."""
         for name, until_ms, enrolled, disabled, sections in _former.tuples(list(self._history), past_term):
             if enrolled:
                 names = frozenset(filter(None, sections.split(",")))
                 self._history[name].append(_Enrolment(until_ms, bool(disabled), names))
             else:
-                self._joined_ms[name] = until_ms
-        self._last_joined_ms = max(self._joined_ms.values(), default=0)
+                self._noted_joins[name] = until_ms
+        self._joined_ms |= self._noted_joins
+        self._last_joined_ms = max(self._noted_joins.values(), default=0)
 
     def has_joined_after(self, student: str, at_ms: int) -> bool:
-        return self._joined_ms[student] > at_ms >= self._half_joined_ms
+        return self._noted_joins.get(student, 0) > at_ms >= self._half_joined_ms
 
     def joined_after(self, at_ms: int) -> list[str]:
         if at_ms >= self._last_joined_ms:

@@ -38,14 +38,14 @@ class SectionMember(BaseModel):
 
 
 class FormerEnrolment(BaseModel):
-    """A student's place in the class until a change. Before their account was made, they had none."""
+    """A student's place in the class until a change."""
 
     number = AutoField()
     past_term = IntegerField(default=0)
     student = ForeignKeyField(User, column_name="student")
     until_ms = PastTimeField()
     enrolled = BooleanField()
-    """False for a student of a past term who has not returned yet."""
+    """False until the student joins, or returns from a past term."""
     disabled = BooleanField()
     sections = impersonal(TextField())
     """With commas, which no section's name has."""

@@ -6,6 +6,7 @@ from random import Random
 
 import pytest
 
+from lms_cluster.classroom.rules_versions import EIGHTH_RULES_VERSION, RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.gradebook.test_total_questions import ask, give, random_course
@@ -93,3 +94,14 @@ def test_work_is_missing_after_the_date_of_the_section_and_its_zero_can_be_dropp
         assert progress(course).total_with_missing.percent_hundredths == percent
         warned = course.get("grace", lms.KIND_ASSIGNMENT, filter={"lacks_zeros": True, "sections": ["B"]})
         assert [item.id for item in warned.items] == expected
+
+
+def test_an_upgrade_does_not_change_what_a_late_joiner_owes(course: Course) -> None:
+    work = course.assignment()
+    course.now_ms += 60 * DAY_MS
+    for name, version in ("cy", EIGHTH_RULES_VERSION), ("dee", RULES_VERSION):
+        user = {"username": name, "display_name": name.title(), "role": lms.ROLE_STUDENT}
+        course.accepted("root", version=version, add_user=user)
+    rows = course.one("grace", lms.KIND_STUDENT_LIST, "students").student_list.rows
+    owed = {row.username: list(row.missing_ids) for row in rows}
+    assert owed == {"ann": [work], "bob": [work], "cy": [work], "dee": []}
