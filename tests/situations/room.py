@@ -22,7 +22,7 @@ class Room:
         self.students: list[str] = []
         self.failures: list[str] = []
         self._course = course
-        self._clock: Clock = course.clock
+        self.clock: Clock = course.clock
         self._clients: dict[str, LmsClient] = {}
 
     def client(self, username: str = "grace") -> LmsClient:
@@ -41,11 +41,11 @@ class Room:
     async def wait_until(self, time: str) -> None:
         """`time` is in November 2026, as in "Tue 3 12:00". Reminders are sent each evening."""
         end = datetime.strptime(f"2026-11 {time}", "%Y-%m %a %d %H:%M").replace(tzinfo=UTC)
-        while (evening := self._clock.time.replace(hour=20)) < end:
-            self._clock.time = evening
+        while (evening := self.clock.time.replace(hour=20)) < end:
+            self.clock.time = evening
             self.classroom.run_scheduled()
-            self._clock.time += timedelta(hours=4)
-        self._clock.time = end
+            self.clock.time += timedelta(hours=4)
+        self.clock.time = end
 
     async def card(self, message: str, username: str = "grace") -> Reply:
         return (await self._course.play(f"{username}: {message}"))[-1]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from bot.client import BehindLimits, CellState, MinimumState, Selection
@@ -61,6 +63,14 @@ async def test_only_expected_work_counts_in_the_share_that_is_missing(room):
     await room.wait_until("Sat 21 09:00")
     assert await selected(room, behind=BehindLimits(quiet_days=300)) == "lars"
     assert (await room.client().progress("lars"))[0].assignments == 1
+
+
+async def test_work_is_expected_of_a_student_who_joins_in_its_last_minute(room):
+    await room.wait_until("Wed 4 18:00")
+    room.clock.time += timedelta(seconds=30)
+    room.join("lars")
+    await room.wait_until("Thu 5 09:00")
+    assert await selected(room, states=(CellState.MISSING,)) == "ada ben cem lars"
 
 
 async def test_a_late_joiner_stays_one_when_others_drop_the_course(room):

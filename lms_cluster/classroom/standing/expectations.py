@@ -20,7 +20,7 @@ from lms_cluster.classroom.standing.grade_versions import has_not_ended, is_newe
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.standing.stored_rules import voluntary_assignments
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
+from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
@@ -115,7 +115,7 @@ class Expectations:
         rows = [row for row in self._assignments.values() if row.past_term == past_term]
         enrolments = Enrolments(self._students, past_term)
         # Work that is entered afterwards, with an earlier date, is for the class of that moment.
-        times = {row.number: max(row.due_ms, row.created_ms) for row in rows}
+        times = {row.number: max(last_ms(row.due_ms), row.created_ms) for row in rows}
         late = {(number, each) for number, at_ms in times.items() for each in enrolments.joined_after(at_ms)}
         if not late:
             return late
@@ -124,7 +124,7 @@ class Expectations:
             (number, student)
             for number, student in late
             if enrolments.has_joined_after(
-                student, max(times[number], dates.due_ms(self._assignments[number], student))
+                student, max(times[number], last_ms(dates.due_ms(self._assignments[number], student)))
             )
         }
 
