@@ -167,6 +167,12 @@ async def test_a_sentence_about_a_coming_meeting_leaves_the_last_one_alone(room,
     assert await record(room, "ada") == (1, 0)
 
 
+async def test_the_list_of_a_coming_day_asks_who_is_excused(room):
+    assert "Who is excused?" in (await room.ask("/takeattendance day=tomorrow")).text.plain
+    await room.staff("Ada")
+    assert await coming(room) == [("ada", "Tue 3")]
+
+
 async def test_a_sentence_takes_a_coming_excuse_back(room):
     await room.wait_until("Mon 9 12:00")
     await room.staff("excuse Ada from thursdays class")

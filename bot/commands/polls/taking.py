@@ -231,8 +231,12 @@ async def _excuse_ahead(chat: Chat, values: TakeArgs, day: datetime, statuses: d
     register = await find_register(chat, values["register"] or FIRST_ID)
     excused = {each.student for each in register.advance_excuses if each.day == day}
     is_refused = any(each is not Presence.EXCUSED and name not in excused for name, each in statuses.items())
-    if not statuses or values["rest"] is not None or is_refused:
-        when = chat.calendar.weekday_and_day(day)
+    when = chat.calendar.weekday_and_day(day)
+    if not statuses and values["rest"] is None:
+        raise BadArgument(
+            "excused", _("{day} is still to come, so you can excuse students from it.", day=when)
+        )
+    if values["rest"] is not None or is_refused:
         raise BadArgument(
             "day", _("Only an excuse can be entered ahead, and {day} is in the future.", day=when)
         )
