@@ -87,7 +87,9 @@ def name_columns(sheet: Sheet, found: Mapping[str, int], chosen: Mapping[str, st
         if not picked and title in (*SHORT_GIVEN, *SHORT_FAMILY):
             given, family = [], []
         elif other is not None and other not in taken and "name" not in picked:
-            if (picked or title not in NICKNAMES) and _is_other_part(sheet, other, part[0]):
+            if (picked or title not in NICKNAMES) and _is_other_part(
+                sheet, other, part[0], is_family=not given
+            ):
                 whole, given, family = [], given or [other], family or [other]
             else:
                 whole = [other]
@@ -105,14 +107,15 @@ def _places(typed: str, names: Sequence[str]) -> list[int]:
     return [places[plain(each)] for each in parts]
 
 
-def _is_other_part(sheet: Sheet, name: int, part: int) -> bool:
+def _is_other_part(sheet: Sheet, name: int, part: int, *, is_family: bool) -> bool:
     """Whether a column has only the rest of the name in most rows, as "Nom" has beside "Prénom"."""
     may_be_long = plain(sheet.columns[name]) in NAME_OR_PART
 
     def is_rest(words: Sequence[str], others: Sequence[str], cell: str) -> bool:
         # Chinese, Japanese and Korean names have no spaces.
-        is_short = len(cell.split()) == 1 and not is_wide(cell.strip()[0])
-        return (may_be_long or is_short) and set(words).isdisjoint(others)
+        # A whole name would contain the family name, but need not contain a nickname.
+        is_part = (is_family or len(cell.split()) == 1) and not is_wide(cell.strip()[0])
+        return (may_be_long or is_part) and set(words).isdisjoint(others)
 
     cells = [(row.cells[name], plain_words(row.cells[part])) for row in sheet.rows]
     votes = [is_rest(plain_words(cell), others, cell) for cell, others in cells if cell.strip() and others]

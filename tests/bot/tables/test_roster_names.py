@@ -31,6 +31,7 @@ def roster(head: str, row: str) -> bytes:
         ("Name;Vorname", "Groß;Uwe", "Uwe Groß", "gross"),
         ("Name;First name", "Lee;Ann", "Ann Lee", "lee"),
         ("Name;Surname", "Ann;Lee", "Ann Lee", "lee"),
+        ("Name;Surname", "Ana María;García", "Ana María García", "garcia"),
         ("Name;First name", "Ann Lee;Ann", "Ann Lee", "lee"),
         ("Name;Preferred first name", "Robert Lee;Bob", "Robert Lee", "lee"),
         ("Name;Surname", "Nagy Ede;Nagy", "Nagy, Ede", "nagy"),
