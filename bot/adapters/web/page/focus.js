@@ -7,6 +7,23 @@ export function input() {
   return /** @type {HTMLTextAreaElement | HTMLInputElement | null} */ (document.getElementById("input"));
 }
 
+/** @type {Element | null} what had the focus when the address last changed */
+let focusedBeforeMove = null;
+
+export function noteMove() {
+  focusedBeforeMove = document.activeElement;
+}
+
+/**
+ * Whether a place that appears must leave the focus alone. Its code can arrive seconds after the move, when the
+ * user is in the message box or in a task. On a phone, the keyboard of the message that has led here closes.
+ */
+export function isWriting() {
+  const { activeElement } = document;
+  if (activeElement === focusedBeforeMove) return activeElement?.id === "input" && !isTouch();
+  return Boolean(activeElement?.closest("#input, #task"));
+}
+
 /** On a phone, focus in the input would open the keyboard over the reply. */
 export function focusChat() {
   const shown = /** @type {HTMLElement | null} */ (document.querySelector(".behind > .pane, #history"));

@@ -3,6 +3,7 @@
 import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
 import { parked } from "./draft.js";
+import { noteMove } from "./focus.js";
 import { editedForms, isSignOut, origin, outbox, press, pressInTask } from "./outbox.js";
 import { opensProjector } from "./poll/window.js";
 import { Store } from "./store.js";
@@ -50,6 +51,7 @@ function setAddress(address, changes = {}) {
     address === OVERVIEW || isPlace(address) ? address : (changes.place ?? navigation.state.place);
   const ofOldPlace = place !== navigation.state.place && { title: "", link: null };
   const keepsTask = !ofOldPlace && address !== DESK && [address, navigation.state.address].includes(CHAT);
+  if (address !== navigation.state.address) noteMove();
   navigation.set({ ...ofOldPlace, task: keepsTask ? navigation.state.task : "", ...changes, address, place });
 }
 

@@ -78,8 +78,15 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     await ada.view.get_by_role("button", name="regrade").tap()
     await field.fill(REASON)
     await ada.screenshot("task-question-phone")
+    late_place = await ada.hold("static/places/place.js")
     await page.reload()
     await expect(field).to_have_value(REASON)
+
+    # A place that arrives late leaves the focus where the user has put it meanwhile.
+    await ada.box.tap()
+    await (await late_place.get()).continue_()
+    await expect(ada.view).to_contain_text("Fine.")
+    await expect(ada.box).to_be_focused()
 
     # The message box does not answer the task.
     await ada.say("why do clocks drift?", "Ask the instructor")

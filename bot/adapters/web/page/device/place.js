@@ -1,6 +1,6 @@
 // The place "This device": the app on the home screen, notifications, and what is kept for offline use.
 
-import { isTouch } from "../focus.js";
+import { isTouch, isWriting } from "../focus.js";
 import { IconButton } from "../icons.js";
 import { navigation } from "../navigation.js";
 import { useStore } from "../store.js";
@@ -19,7 +19,7 @@ export function Place({ isShown }) {
   const heading = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
     navigation.set({ title: _("This device") });
-    if (document.activeElement?.id !== "input" || isTouch()) heading.current?.focus();
+    if (!isWriting()) heading.current?.focus();
   }, []);
   const unable = _(
     "The app and offline reading need an https address, and a browser window that is not private or inside another app.",

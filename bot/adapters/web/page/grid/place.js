@@ -1,7 +1,7 @@
 // The gradebook: its filters and menus, the grid, and the bar for the cell at the cursor.
 
 import { actions } from "../actions.js";
-import { focusChat, isTouch } from "../focus.js";
+import { focusChat, isWriting } from "../focus.js";
 import { choose, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { filterOfLink, withConditions } from "../students/filter.js";
@@ -42,10 +42,8 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => navigation.set({ title: _("Gradebook") }), []);
   useLayoutEffect(() => () => void commit(), []);
   useLayoutEffect(() => {
-    const active = document.activeElement;
-    const isWriting = active?.id === "input" && !isTouch();
-    if (isInFront && !isWriting) focusCursor();
-    else if (frame.current?.contains(active)) focusChat();
+    if (isInFront && !isWriting()) focusCursor();
+    else if (frame.current?.contains(document.activeElement)) focusChat();
   }, [isInFront]);
   // Who follows a link to one column has come to type its scores.
   const linkedColumn = link && filterOfLink(link).conditions.assignment;

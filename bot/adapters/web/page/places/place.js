@@ -6,7 +6,7 @@ import { importInTurn } from "../api.js";
 import { Blocks, buttonsIn, ReplyButton } from "../blocks.js";
 import { canKeep } from "../device/own.js";
 import { SentFile, storedFile } from "../files.js";
-import { focusChat, isTouch } from "../focus.js";
+import { focusChat, isWriting } from "../focus.js";
 import { icon } from "../icons.js";
 import { go, navigation } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
@@ -49,8 +49,7 @@ export function Place({ address, isShown }) {
     [],
   );
   useLayoutEffect(() => {
-    const isWriting = document.activeElement?.id === "input" && !isTouch();
-    if (isInFront && !isWriting) content.current?.focus({ preventScroll: true });
+    if (isInFront && !isWriting()) content.current?.focus({ preventScroll: true });
     // A task has begun.
     else if (frame.current?.contains(document.activeElement)) focusChat();
   }, [isInFront]);

@@ -3,7 +3,7 @@
 import { query } from "../actions.js";
 import { RequestError } from "../api.js";
 import { ReplyButton } from "../blocks.js";
-import { focusChat, isTouch } from "../focus.js";
+import { focusChat, isWriting } from "../focus.js";
 import { choose, navigation } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { useStore } from "../store.js";
@@ -49,8 +49,7 @@ export function Place({ address, isShown }) {
   }, [link]);
   useLayoutEffect(() => (isShown ? follow() : undefined), [isShown]);
   useLayoutEffect(() => {
-    const isWriting = document.activeElement?.id === "input" && !isTouch();
-    if (isInFront && !isWriting) content.current?.focus({ preventScroll: true });
+    if (isInFront && !isWriting()) content.current?.focus({ preventScroll: true });
     else if (frame.current?.contains(document.activeElement)) focusChat();
   }, [isInFront]);
 

@@ -1,6 +1,6 @@
 // The place for questions: a list, one thread, or the form for a new one.
 
-import { focusChat, isTouch } from "../focus.js";
+import { focusChat, isWriting } from "../focus.js";
 import { navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -23,9 +23,8 @@ export function Place({ address, isShown }) {
   const content = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => navigation.set({ title: _("Questions") }), []);
   useLayoutEffect(() => {
-    const isWriting = document.activeElement?.id === "input" && !isTouch();
     const hasFocus = content.current?.contains(document.activeElement);
-    if (isInFront && !isWriting && !hasFocus) content.current?.focus({ preventScroll: true });
+    if (isInFront && !isWriting() && !hasFocus) content.current?.focus({ preventScroll: true });
     else if (!isInFront && hasFocus) focusChat();
   }, [isInFront]);
   /**
