@@ -7,6 +7,14 @@ import re
 from datetime import timedelta
 from typing import Final
 
+# Every request
+REQUEST_BYTES_MAX: Final = 512 * 1024
+NAME_CHARACTERS_MAX: Final = 500
+"""Ids, names, digests and codes."""
+LOOKUP_CHARACTERS_MAX: Final = 50_000
+"""Values that are only looked up or hashed, and not stored."""
+SHORT_LIST_MAX: Final = 100
+
 # Texts
 TITLE_CHARACTERS_MAX: Final = 200
 TEXT_CHARACTERS_MAX: Final = 20_000
@@ -39,6 +47,7 @@ SOURCED_ID_CHARACTERS_MAX: Final = 100
 PASSWORD_CHARACTERS_MIN: Final = 8
 PASSWORD_CHARACTERS_MAX: Final = 256
 ROSTER_ROWS_MAX: Final = 5_000
+"""Also the limit of other lists that can have an entry for each student."""
 RENAMES_MAX: Final = 50
 """The renamed users in one import."""
 LINK_CODES_MAX: Final = 1_000
@@ -90,6 +99,8 @@ TEAM_SIZE_MAX: Final = 50
 GRADES_MAX: Final = 2_000
 """The grades in one request. A larger import is staged."""
 STAGED_GRADES_MAX: Final = 100_000
+IMPORTED_FEEDBACK_CHARACTERS_MAX: Final = REQUEST_BYTES_MAX // 4
+"""The feedback in an export also has the lines for the marks."""
 CLAIM_LIFETIME: Final = timedelta(minutes=30)
 """A claim lapses so long after the grader's last action on the piece."""
 COMMENT_CHARACTERS_MAX: Final = 1_000
@@ -198,6 +209,7 @@ PATH_CHARACTERS_MAX: Final = 1_000
 EMBEDDED_FILES_MAX: Final = 200
 """The pictures and includes of one material or assignment."""
 WEEKS_MAX: Final = 99
+ORDERED_WEEKS_MAX: Final = WEEKS_MAX + 1
 WEEK_ITEMS_MAX: Final = 200
 """One log entry publishes or reorders the items of a week."""
 SYNC_RECORDS_AT_ONCE: Final = 100
@@ -214,8 +226,10 @@ DRAFTS_BYTES_MAX: Final = 200_000
 """The entries of one draft without the content of files, or the document of 0.6.0 with all drafts."""
 OPEN_DRAFTS_MAX: Final = 16
 DRAFT_ENTRIES_MAX: Final = 500
+DRAFT_REFUSALS_CHARACTERS_MAX: Final = 20 * DRAFT_ENTRIES_MAX
 PHOTOS_MAX: Final = 50
 """They are handed in as one file."""
+SHORTER_FILES_MAX: Final = 2 * PHOTOS_MAX
 ANSWER_PLACES_MAX: Final = 500
 DRAFT_FILE_BYTES_MAX: Final = 256 * 1024
 """A file that is sent together with the drafts. It is one chunk."""

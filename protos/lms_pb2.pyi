@@ -16292,7 +16292,7 @@ class ChatSettings(_message.Message):
     """When the user last changed them, in Unix milliseconds. Earlier settings never replace later ones."""
     @_builtins.property
     def muted(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Topics without notifications, from protos/shared/topics.py."""
+        """Topics without notifications. See the option `topic` of each EventKind."""
 
     def __init__(
         self,
@@ -19817,7 +19817,18 @@ class TestEnvironment(_message.Message):
 Global___TestEnvironment: _TypeAlias = TestEnvironment  # noqa: Y015
 
 NULLABLE_FIELD_NUMBER: _builtins.int
+MAX_LENGTH_FIELD_NUMBER: _builtins.int
+MAX_COUNT_FIELD_NUMBER: _builtins.int
+TOPIC_FIELD_NUMBER: _builtins.int
 nullable: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.bool]
 """Whether a typed client needs "no value" for this field. Without the option, it does for messages and optional fields, and not for enums.
 False for a message: it is always there, or an absent one means the same as an empty one.
 """
+max_length: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]
+"""Limits of a field in a request: the characters of a string, or the bytes of a bytes field, and the entries of a list or map.
+Each is a number, or the name of a constant in protos/limits.py ("GRADES_MAX") or protos/shared/ ("team_ratings.SCORES_MAX").
+A field whose name ends with id, ids, sha256, student, username or usernames has NAME_CHARACTERS_MAX by default.
+"""
+max_count: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]
+topic: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.EnumValueOptions, _builtins.str]
+"""The topic under which users can mute the notification of an EventKind, or "" if they cannot. Without the option, the event has no notification."""

@@ -39,6 +39,7 @@ from bot.core.messages import (
 from bot.core.richtext import Text
 from bot.replies import button
 from protos.lms_pb2 import EventKind
+from protos.shared.topics import TOPIC_OF_EVENT
 
 Handler = TypeVar("Handler", bound=Run)
 Item = TypeVar("Item")
@@ -183,7 +184,10 @@ class Router:
         self, item: type[Item], *kinds: EventKind.ValueType
     ) -> Callable[[Notify[Item]], Notify[Item]]:
         """Makes the function write the notification for these kinds of events, which are about an `item`.
-        Each kind needs its topic in `protos.shared.topics`."""
+        Each kind needs its `topic` in lms.proto."""
+        for kind in kinds:
+            if kind not in TOPIC_OF_EVENT:
+                raise ValueError(f'Add [(topic) = "…"] to {EventKind.Name(kind)} in protos/lms.proto.')
 
         def declare(write: Notify[Item]) -> Notify[Item]:
             self.notifications |= dict.fromkeys(kinds, Notification(item, write))

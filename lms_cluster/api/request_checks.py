@@ -11,8 +11,9 @@ from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import Message
 from google.protobuf.unknown_fields import UnknownFieldSet
 
-from lms_cluster.api.field_limits import COUNTS, FEW, LENGTHS, NAME, REQUEST_BYTES_MAX, declared_limit
+from lms_cluster.api.field_limits import max_count, max_length
 from lms_cluster.errors import Violation, invalid, lms_error, violation
+from protos.limits import NAME_CHARACTERS_MAX, REQUEST_BYTES_MAX, SHORT_LIST_MAX
 
 VIOLATIONS_MAX = 5
 """More are not reported."""
@@ -52,7 +53,7 @@ def _violations(message: Message, path: str, prefix: str) -> Iterator[Violation]
 
 @cache
 def _limits(field: FieldDescriptor) -> tuple[int, int]:
-    return declared_limit(LENGTHS, field) or NAME, declared_limit(COUNTS, field) or FEW
+    return max_length(field) or NAME_CHARACTERS_MAX, max_count(field) or SHORT_LIST_MAX
 
 
 def _entries(field: FieldDescriptor, value: Any) -> list[object]:

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
+from protos.limits import TEAM_SIZE_MAX
+
 SCORE_MAX: Final = 5
 CRITERIA_MAX: Final = 5
+SCORES_MAX: Final = TEAM_SIZE_MAX * CRITERIA_MAX
+"""The scores in one request."""
 CRITERIA_CHARACTERS_MAX: Final = 200
 COMMENT_CHARACTERS_MAX: Final = 2_000
 CAP_PERCENT_MAX: Final = 200

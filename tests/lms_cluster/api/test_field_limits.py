@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -11,13 +11,14 @@ from google.protobuf.message import Message
 from google.protobuf.message_factory import GetMessageClass
 
 from lms_cluster.api.admin_service import AdminService
-from lms_cluster.api.field_limits import COUNTS, LENGTHS, REQUEST_BYTES_MAX, declared_limit
+from lms_cluster.api.field_limits import max_count, max_length
 from lms_cluster.api.lms_service import LmsService
 from lms_cluster.api.request_checks import check_request
 from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos import runner_pb2
+from protos.limits import REQUEST_BYTES_MAX
 
 FieldPath = tuple[FieldDescriptor, ...]
 LETTERS = {FieldDescriptor.TYPE_STRING: "é", FieldDescriptor.TYPE_BYTES: b"x"}
@@ -52,21 +53,31 @@ def refused_fields(request: Message) -> list[str]:
     return [each.field for each in caught.value.violations]
 
 
-@pytest.mark.parametrize(("table", "paths"), [(LENGTHS, TEXTS), (COUNTS, LISTS)], ids=["LENGTHS", "COUNTS"])
-def test_every_field_has_a_limit_and_every_limit_a_field(
-    table: dict[str, int], paths: list[FieldPath]
+@pytest.mark.parametrize(
+    ("limit", "paths"), [(max_length, TEXTS), (max_count, LISTS)], ids=["text", "list"]
+)
+def test_every_field_of_a_request_has_a_limit(
+    limit: Callable[[FieldDescriptor], int | None], paths: list[FieldPath]
 ) -> None:
-    fields = {path[-1] for path in paths}
-    missing = sorted(field.full_name for field in fields if declared_limit(table, field) is None)
-    assert not missing, "Give these fields a limit in lms_cluster/api/field_limits.py."
-    keys = {key for field in fields for key in (field.name, f"{field.containing_type.name}.{field.name}")}
-    assert not table.keys() - keys
+    missing = sorted({path[-1].full_name for path in paths if limit(path[-1]) is None})
+    assert not missing, (
+        f'In the contract, add an option such as [({limit.__name__}) = "100"] to {missing}.'
+    )
+
+
+def test_only_fields_that_nodes_check_declare_a_limit() -> None:
+    files = lms.DESCRIPTOR, runner_pb2.DESCRIPTOR
+    messages = [message for file in files for message in file.message_types_by_name.values()]
+    fields = {field for message in messages for field in message.fields}
+    for option, paths in ((lms.max_length, TEXTS), (lms.max_count, LISTS)):
+        unchecked = fields - {path[-1] for path in paths}
+        assert not [field.full_name for field in unchecked if field.GetOptions().HasExtension(option)]
 
 
 def test_every_text_is_accepted_up_to_its_limit_and_no_further() -> None:
     for path in TEXTS:
         field = path[-1]
-        limit, letter = declared_limit(LENGTHS, field), LETTERS[field.type]
+        limit, letter = max_length(field), LETTERS[field.type]
         refused = refused_fields(request_with(path, [letter * (limit + 1)]))
         if limit < REQUEST_BYTES_MAX:
             assert refused[0].endswith(field.name)
@@ -76,7 +87,7 @@ def test_every_text_is_accepted_up_to_its_limit_and_no_further() -> None:
 def test_every_list_is_accepted_up_to_its_limit_and_no_further() -> None:
     for path in LISTS:
         field = path[-1]
-        limit, entry = declared_limit(COUNTS, field), {} if field.message_type else LETTERS.get(field.type, 0)
+        limit, entry = max_count(field), {} if field.message_type else LETTERS.get(field.type, 0)
         check_request(request_with(path, [entry] * limit))
         assert refused_fields(request_with(path, [entry] * (limit + 1)))[0].endswith(field.name)
 

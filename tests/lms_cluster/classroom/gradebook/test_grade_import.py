@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.api.field_limits import REQUEST_BYTES_MAX
 from lms_cluster.api.request_checks import check_request
 from lms_cluster.classroom.gradebook.grade_import import VIOLATIONS_MAX
 from lms_cluster.errors import LmsError
-from protos.limits import GRADES_MAX
+from protos.limits import GRADES_MAX, REQUEST_BYTES_MAX
 from protos.lms_pb2 import (
     KIND_GRADE,
     ImportedGrade,
