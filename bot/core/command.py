@@ -268,10 +268,6 @@ class Arg:
     """Returns the value that a new item gets without this option. Its field treats that as stored."""
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
-    former_value: str = ""
-    """The choice that an earlier release made without asking. A script that does not answer gets it."""
-    means_former: Callable[[Conversation[Any], Declared], Awaitable[bool]] | None = None
-    """Whether the other values imply `former_value`."""
     submit_label: LazyText | None = None
     """If this argument is given, it replaces Command.submit_label."""
     label_on_card: Callable[[Mapping[str, str]], str] | None = None

@@ -112,7 +112,7 @@ class Outcome:
 class ChatConversation:
     """Handles one message. `state` is saved after it; `save` stores a state at once."""
 
-    registry: Registry
+    registry_for_people: Registry
     adapter: Adapter
     incoming: Incoming
     state: ChatState
@@ -184,6 +184,10 @@ class ChatConversation:
         """Takes what the message above has stored as INVITED_REPLY."""
         self.invited = stored.removeprefix(ONLY_ALLOWED)
         self.is_reply_likely = bool(stored) and stored == self.invited
+
+    @property
+    def registry(self) -> Registry:
+        return self.registry_for_people.for_sender(self.incoming)
 
     @property
     def recent(self) -> Recent:
@@ -642,6 +646,9 @@ class ChatConversation:
 
     async def _for_chat(self, reply: Reply) -> Reply:
         reply = await reply.for_sender(self.incoming)
+        if self.running is not None:
+            for change in self.registry.reply_changes:
+                reply = await change(self, self.running, reply)
         if self.before_reply and not reply.refused and (warning := await self.before_reply()):
             reply = reply.with_line(warning)
         reply = replace(self.registry.without_forbidden(reply, self.roles), reader=self.state.username)

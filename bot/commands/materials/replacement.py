@@ -162,11 +162,6 @@ def _belong_together(first: str, second: str) -> bool:
     return distance(first, second) is not None or distance(second, first) is not None
 
 
-async def _has_own_title(chat: Chat, values: UploadArgs) -> bool:
-    titles = {each.title.casefold() for each in await published_materials(chat)}
-    return values["title"] is not None and values["title"].casefold() not in titles
-
-
 REPLACES = Option(
     "replaces",
     N_("Which material does it replace? Its title, or no."),
@@ -174,8 +169,6 @@ REPLACES = Option(
     choices=_choices,
     parts=_question,
     after_files=True,
-    former_value="no",
-    means_former=_has_own_title,
     label=N_("New version of"),
 )
 """The id of the replaced material; empty for a new one."""

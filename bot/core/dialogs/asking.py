@@ -14,7 +14,7 @@ from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.batches import row_line
 from bot.core.dialogs.cards import Cards
 from bot.core.dialogs.dialog_replies import with_unused
-from bot.core.dialogs.questions import Questions, choice_data, choice_values
+from bot.core.dialogs.questions import Questions, choice_values
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _, ngettext
@@ -135,12 +135,6 @@ class Asking:
             asks_for_files=arg.files,
             refused=refused and bool(error),
         )
-        if arg.means_former and self._conversation.incoming.may_be_program and not (error or unclear):
-            is_clear = await arg.means_former(
-                self._conversation, steps.values(command, dialog, self._secrets)
-            )
-            former = choice_data(command, dialog, arg, arg.former_value)
-            reply = replace(reply, if_unanswered=former, is_answer_clear=is_clear)
         if choices:
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".

@@ -62,7 +62,6 @@ def _hooks(owner: Command | Arg) -> Iterator[Function]:
             "parts",
             "known",
             "check_with_others",
-            "means_former",
         ),
     }
     for hook in filter(None, (getattr(owner, name) for name in names.get(type(owner), names[Arg]))):

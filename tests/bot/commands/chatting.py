@@ -25,7 +25,7 @@ from tests.world import PEOPLE
 
 class Chat:
     def __init__(self, registry: Registry) -> None:
-        self.registry = registry
+        self._registry = registry
         self.incoming = Incoming("test", "chat", "1")
         self._request_id = secrets.token_hex(16)
         self.contents: dict[str, bytes] = {}
@@ -60,6 +60,10 @@ class Chat:
         self.ways = registry.services.ways
         self.calendar = registry.services.calendar
         self.shown_answers = registry.services.shown_answers
+
+    @property
+    def registry(self) -> Registry:
+        return self._registry.for_sender(self.incoming)
 
     @property
     def lms(self) -> LmsClient:
