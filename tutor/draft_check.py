@@ -49,8 +49,8 @@ _NEGATION = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Draft:
-    """A possible short answer. `measures` are the inputs of the check."""
+class CandidateAnswer:
+    """A short answer that the tutor has written and not checked yet. `measures` are the check's inputs."""
 
     text: str
     measures: Mapping[str, float]
@@ -67,7 +67,7 @@ class Quoted:
     confidence: float
     lead: float
 
-    def measure(self, draft: str, log_prob: float) -> Draft:
+    def measure(self, draft: str, log_prob: float) -> CandidateAnswer:
         """`log_prob`: the mean of the draft's tokens."""
         verdict = draft.startswith(YES) - draft.startswith(NO)
         measures = {
@@ -83,7 +83,7 @@ class Quoted:
             "expected": verdict * self.span.yes,
             "expected_clipped": max(-EXPECTED_MAX, min(verdict * self.span.yes, EXPECTED_MAX)),
         }
-        return Draft(draft, measures | self._compare(without_verdict(draft)))
+        return CandidateAnswer(draft, measures | self._compare(without_verdict(draft)))
 
     def _compare(self, statement: str) -> dict[str, float]:
         """The measures of how faithful the statement is."""
@@ -117,7 +117,7 @@ class Check:
     bias: float
     threshold: float
 
-    def probability(self, draft: Draft) -> float:
+    def probability(self, draft: CandidateAnswer) -> float:
         total = self.bias + math.fsum(self.weights[name] * draft.measures[name] for name in self.weights)
         return sigmoid(total)
 

@@ -28,7 +28,7 @@ from tutor.generative import (
     is_best_doubtful,
     match_quotes,
 )
-from tutor.pipeline import Part, Sources
+from tutor.pipeline import Sources, StreamedPart
 from tutor.ranking import Calibration
 from tutor.selection import select_suggestions
 from tutor.study.replies import only_quotes
@@ -87,7 +87,7 @@ class ExplainingPipeline(GenerativePipeline):
         super().__init__(backend, calibration)
         self._chat = backend
 
-    def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def stream(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
         """Raises Stopped, and what the backend raises."""
         answer = None
         if question.explaining and question.policy is not Policy.HINT and not only_quotes(question.step):

@@ -18,7 +18,7 @@ from tutor.backends.chat_completion import NOT_COVERED, after_turns
 from tutor.cancellation import Stop
 from tutor.follow_ups import FollowUp
 from tutor.later_answers import without_repetition
-from tutor.pipeline import Part, Pipeline, Sources, Text
+from tutor.pipeline import Pipeline, Sources, StreamedPart, Text
 from tutor.ranking import Calibration, Ranking
 from tutor.selection import Selection, Span, select_suggestions
 from tutor.text import sentences, visible
@@ -54,7 +54,7 @@ class FreePipeline(Pipeline):
         """Hints are never generated."""
         return question.policy is not Policy.HINT
 
-    def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def _from_course(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
         """Raises Stopped."""
         if not self.generates(question):
             yield from super()._from_course(question, stop)
@@ -107,7 +107,7 @@ class GenerativePipeline(FreePipeline):
         """The model is also asked for hints."""
         return True
 
-    def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def _from_course(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
         """Raises Stopped, and what the backend raises."""
         turn = self._as_turn(question, stop)
         ranking = self._ranking(question, turn, stop)

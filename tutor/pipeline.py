@@ -78,7 +78,7 @@ class Text:
     text: str
 
 
-Part = Sources | Text | Answer
+StreamedPart = Sources | Text | Answer
 """A part of a streamed answer. The last one is the complete `Answer`."""
 
 
@@ -126,7 +126,7 @@ class Pipeline:
         """Whether the answer is free text."""
         return False
 
-    def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def stream(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
         """The answer has slots instead of short answers. Raises Stopped."""
         step, answer = question.step, None
         question = replace(
@@ -191,7 +191,7 @@ class Pipeline:
         elsewhere = self._results_alone(question.query, question.own_passages, stop)
         return _strength(here) > max(_strength(each.selection) for each in elsewhere)
 
-    def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def _from_course(self, question: Question, stop: Stop) -> Iterator[StreamedPart]:
         first, *_ = results = self.results(question, stop)
         found = [each.selection for each in results]
         trouble = without_notes(self.index, question, found, continues=first.turn is not None)

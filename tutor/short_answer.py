@@ -11,7 +11,7 @@ from operator import itemgetter
 from typing import Protocol
 
 from tutor.cancellation import Stop
-from tutor.draft_check import Check, Draft, Quoted
+from tutor.draft_check import CandidateAnswer, Check, Quoted
 from tutor.draft_rules import is_acceptable
 from tutor.drafting import (
     NO,
@@ -60,7 +60,7 @@ class ShortAnswers:
 
     def drafts(
         self, question: str, evidence: Evidence, confidence: float, lead: float, stop: Stop
-    ) -> Sequence[Draft]:
+    ) -> Sequence[CandidateAnswer]:
         """Raises Stopped."""
         span = evidence.find_answer(self.finder, question)
         if span is None:

@@ -34,7 +34,7 @@ from bot.client.teams import TeamCalls, team_change
 from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
 from bot.client.threads import ThreadCalls
 from bot.client.time_limits import TimeLimitCalls
-from bot.client.types import ImportCounts, Part, Receipt, Window
+from bot.client.types import ImportCounts, ListSlice, Receipt, Window
 from bot.client.users import UserCalls
 from bot.client.values import *
 from bot.client.weeks import WeekCalls

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client.connection import Calls
-from bot.client.types import Part, Receipt, Window
+from bot.client.types import ListSlice, Receipt, Window
 from bot.client.values import Announcement
 from protos import lms_pb2
 
@@ -14,7 +14,7 @@ class AnnouncementCalls(Calls):
     async def announcements(self) -> list[Announcement]:
         return await self._list(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter())
 
-    async def announcements_part(self, part: Part) -> Window[Announcement]:
+    async def announcements_part(self, part: ListSlice) -> Window[Announcement]:
         return await self._window(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), part)
 
     async def announcement(self, announcement_id: str) -> Announcement:

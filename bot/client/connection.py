@@ -31,7 +31,7 @@ from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.types import (
     FETCHED_PAGES_MAX,
-    Part,
+    ListSlice,
     Receipt,
     Window,
     from_message,
@@ -561,7 +561,7 @@ class Calls:
         return [item_of(value, item) for item in items.values()]
 
     async def _window(
-        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
+        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: ListSlice
     ) -> Window[T]:
         response = await self._get_part(kind, wanted, part)
         return Window(tuple(item_of(value, item) for item in response.items), response.total)
@@ -570,7 +570,7 @@ class Calls:
         self,
         kind: lms_pb2.Kind.ValueType,
         wanted: lms_pb2.Filter,
-        part: Part,
+        part: ListSlice,
         try_seconds: float | None = None,
     ) -> lms_pb2.GetResponse:
         _limit_to_shown(wanted, kind)

@@ -10,7 +10,7 @@ from datetime import datetime
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.derived import Assignment, AssignmentContent, Progress
 from bot.client.types import (
-    Part,
+    ListSlice,
     Receipt,
     Window,
     file_from,
@@ -88,7 +88,7 @@ class CourseworkCalls(UploadCalls):
     async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
         return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
 
-    async def search(self, words: str, part: Part) -> Window[SearchHit]:
+    async def search(self, words: str, part: ListSlice) -> Window[SearchHit]:
         """Searches everything that the user may read."""
         return await self._window(SearchHit, lms_pb2.KIND_SEARCH_HIT, lms_pb2.Filter(words=words), part)
 
@@ -161,7 +161,7 @@ class CourseworkCalls(UploadCalls):
 
     async def submissions_part(
         self,
-        part: Part,
+        part: ListSlice,
         assignment_id: str = "",
         student: str = "",
         *,
@@ -204,7 +204,7 @@ class CourseworkCalls(UploadCalls):
         wanted = lms_pb2.Filter(student=student, total_question=lms_pb2.TotalQuestion(supposed=supposed))
         return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
 
-    async def progress_part(self, part: Part, words: str = "") -> Window[Progress]:
+    async def progress_part(self, part: ListSlice, words: str = "") -> Window[Progress]:
         return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(words=words), part)
 
     async def add_assignment(

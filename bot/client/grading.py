@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from bot.client.connection import Calls, post_request, receipt
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
-from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_file, to_message
+from bot.client.types import ImportCounts, ListSlice, Receipt, Window, from_message, to_file, to_message
 from bot.client.values import Comment, File, Regrade
 from bot.core.context import SECTIONS
 from bot.core.previews.effects import Preview
@@ -269,7 +269,7 @@ class GradingCalls(Calls):
         return await self._list(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending))
 
     async def regrades_part(
-        self, part: Part, *, pending: bool, student: str = "", assignment_id: str = ""
+        self, part: ListSlice, *, pending: bool, student: str = "", assignment_id: str = ""
     ) -> Window[Regrade]:
         wanted = lms_pb2.Filter(pending=pending, student=student, assignment_id=assignment_id)
         return await self._window(Regrade, lms_pb2.KIND_REGRADE, wanted, part)

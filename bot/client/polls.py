@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
-from bot.client.types import Part, Receipt, Window
+from bot.client.types import ListSlice, Receipt, Window
 from bot.client.values import Lecture, LivePoll, PreparedPoll, Presence, Register
 from protos import lms_pb2
 
@@ -18,7 +18,7 @@ class PollCalls(Calls):
     async def poll(self, poll_id: str) -> LivePoll:
         return await self._one(LivePoll, lms_pb2.KIND_LIVE_POLL, poll_id)
 
-    async def polls_part(self, part: Part, sections: Sequence[str] = ()) -> Window[LivePoll]:
+    async def polls_part(self, part: ListSlice, sections: Sequence[str] = ()) -> Window[LivePoll]:
         return await self._window(LivePoll, lms_pb2.KIND_LIVE_POLL, lms_pb2.Filter(sections=sections), part)
 
     async def latest_poll(self, sections: Sequence[str] = ()) -> LivePoll | None:
@@ -41,7 +41,7 @@ class PollCalls(Calls):
     async def prepared_poll(self, prepared_id: str) -> PreparedPoll:
         return await self._one(PreparedPoll, lms_pb2.KIND_PREPARED_POLL, prepared_id)
 
-    async def prepared_polls_part(self, part: Part, sections: Sequence[str]) -> Window[PreparedPoll]:
+    async def prepared_polls_part(self, part: ListSlice, sections: Sequence[str]) -> Window[PreparedPoll]:
         """Lists the polls that the sections, or else the class, have not been asked yet."""
         wanted = lms_pb2.Filter(sections=sections)
         return await self._window(PreparedPoll, lms_pb2.KIND_PREPARED_POLL, wanted, part)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from bot.client.connection import READ_SECONDS, Calls, item_of, post_request, receipt
 from bot.client.derived import Query, User
-from bot.client.types import Part, Receipt, Window, from_message
+from bot.client.types import ListSlice, Receipt, Window, from_message
 from bot.client.values import (
     CorrectedWord,
     FaqEntry,
@@ -36,7 +36,7 @@ class QuestionCalls(Calls):
         """Returns one of the caller's own questions to the tutor."""
         return await self._one(Query, lms_pb2.KIND_TUTOR_TURN, query_id)
 
-    async def tutor_turns_part(self, part: Part) -> Window[Query]:
+    async def tutor_turns_part(self, part: ListSlice) -> Window[Query]:
         return await self._window(Query, lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part)
 
     async def faq(self, words: str = "", *, limit: int | None = None) -> list[FaqEntry]:
@@ -44,14 +44,14 @@ class QuestionCalls(Calls):
         request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ_ENTRY, filter=lms_pb2.Filter(words=words))
         return [item_of(FaqEntry, item) for item in await self._items(request, limit)]
 
-    async def faq_part(self, part: Part) -> Window[FaqEntry]:
+    async def faq_part(self, part: ListSlice) -> Window[FaqEntry]:
         """The whole FAQ, by id."""
         return await self._window(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, lms_pb2.Filter(), part)
 
     async def faq_entry(self, thread_id: str) -> FaqEntry:
         return await self._one(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, thread_id)
 
-    async def gaps_part(self, part: Part) -> Window[Gap]:
+    async def gaps_part(self, part: ListSlice) -> Window[Gap]:
         """The largest first."""
         response = await self._get_part(lms_pb2.KIND_GAP, lms_pb2.Filter(), part, GAPS_SECONDS)
         return Window(tuple(item_of(Gap, item) for item in response.items), response.total)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Team
-from bot.client.types import Part, Receipt, Window, to_text
+from bot.client.types import ListSlice, Receipt, Window, to_text
 from protos import lms_pb2
 
 
@@ -32,7 +32,7 @@ class TeamCalls(Calls):
         """The teams that the students are in, or are invited to."""
         return await self._list_of(Team, lms_pb2.KIND_TEAM, students, assignment_id)
 
-    async def teams_part(self, assignment_id: str, part: Part) -> Window[Team]:
+    async def teams_part(self, assignment_id: str, part: ListSlice) -> Window[Team]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
         return await self._window(Team, lms_pb2.KIND_TEAM, wanted, part)
 

@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 
 from bot.client.connection import PAGE_SIZE, Calls, item_of, post_request, receipt
 from bot.client.derived import Thread
-from bot.client.types import Part, Receipt, Window, to_file, to_timestamp
+from bot.client.types import ListSlice, Receipt, Window, to_file, to_timestamp
 from bot.client.values import File, Forum, ForumMode, ThreadAudience, TutorPassage
 from bot.core.context import PAST_TERM
 from protos import lms_pb2 as lms
@@ -34,7 +34,7 @@ class ThreadCalls(Calls):
 
     async def threads_part(
         self,
-        part: Part,
+        part: ListSlice,
         selection: lms.ThreadSelection.ValueType = lms.THREAD_SELECTION_UNSPECIFIED,
         *,
         words: str = "",
@@ -44,7 +44,7 @@ class ThreadCalls(Calls):
         wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id)
         return await self._window(Thread, lms.KIND_THREAD, wanted, part)
 
-    async def named_threads(self, student: str, part: Part) -> Window[Thread]:
+    async def named_threads(self, student: str, part: ListSlice) -> Window[Thread]:
         """For staff: the threads that show this student's name."""
         return await self._window(Thread, lms.KIND_THREAD, lms.Filter(student=student), part)
 

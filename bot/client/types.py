@@ -42,8 +42,8 @@ _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
-    """A part of a list, by its position."""
+class ListSlice:
+    """Which rows of a list the nodes return: `size` rows after the first `skip`, in the order chosen here."""
 
     skip: int
     size: int

@@ -25,7 +25,7 @@ from bot.client.connection import (
 )
 from bot.client.derived import Session, User
 from bot.client.terms import current_term
-from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_message, to_timestamp
+from bot.client.types import ImportCounts, ListSlice, Receipt, Window, from_message, to_message, to_timestamp
 from bot.client.values import Audit, LinkCode, RosterRow
 from bot.core.errors import LmsError
 from protos import lms_pb2
@@ -116,7 +116,7 @@ class UserCalls(Calls):
         )
         return await self._list(User, lms_pb2.KIND_USER, wanted)
 
-    async def students_without_work_part(self, assignment_id: str, part: Part) -> Window[User]:
+    async def students_without_work_part(self, assignment_id: str, part: ListSlice) -> Window[User]:
         """Those with 0 points for missing work are among them."""
         wanted = lms_pb2.Filter(
             enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=True
@@ -127,10 +127,10 @@ class UserCalls(Calls):
         """The users who have a valid sign-in link, but neither a password nor a session."""
         return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True))
 
-    async def users_part(self, part: Part, words: str = "") -> Window[User]:
+    async def users_part(self, part: ListSlice, words: str = "") -> Window[User]:
         return await self._window(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
 
-    async def enabled_users(self, role: str, part: Part, without_team: str = "") -> Window[User]:
+    async def enabled_users(self, role: str, part: ListSlice, without_team: str = "") -> Window[User]:
         """`without_team`: only students without a partner for this assignment."""
         wanted = lms_pb2.Filter(enabled_role=_role(role), without_team=without_team)
         return await self._window(User, lms_pb2.KIND_USER, wanted, part)

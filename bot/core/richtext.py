@@ -14,7 +14,7 @@ from enum import Enum
 from functools import cache
 from itertools import accumulate, chain, groupby, pairwise
 from operator import attrgetter, is_
-from typing import Any, TypeVar
+from typing import Any, ClassVar, TypeVar
 
 from bot.core.i18n import AnyText
 from documents.formulas import FORMULA
@@ -88,6 +88,9 @@ class Block(ABC):
     page gets. `bot.core.blocks` has the common ones."""
 
     __slots__ = ()
+
+    name_in_page: ClassVar[str] = ""
+    """The `kind` by which the page chooses its component, if that is not the name of the class."""
 
     @property
     @abstractmethod

@@ -10,7 +10,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import File, LmsError, Part, Receipt, Window
+from bot.client import File, ListSlice, LmsError, Receipt, Window
 from bot.client.uploads import described
 from bot.core import phrases
 from bot.core.blocks import Attached, Search, row_buttons
@@ -165,7 +165,7 @@ def paginate(
 
 
 async def read_page(
-    fetch: Callable[[Part], Awaitable[Window[T]]],
+    fetch: Callable[[ListSlice], Awaitable[Window[T]]],
     page: int | None,
     command: str,
     *words: str,
@@ -176,8 +176,8 @@ async def read_page(
 ) -> ListPage[T]:
     """Reads only the items of one page of a list, and returns the page as `paginate` does."""
 
-    def part(number: int) -> Part:
-        return Part((number - 1) * size, size, newest_first, one_per_team, by_family_name=by_family_name)
+    def part(number: int) -> ListSlice:
+        return ListSlice((number - 1) * size, size, newest_first, one_per_team, by_family_name=by_family_name)
 
     async def read_all() -> list[T]:
         items: list[T] = []

@@ -13,7 +13,7 @@ from documents.archives import Archive
 from documents.errors import ExtractionError
 from documents.formats import ZIP_SIGNATURE, Format, Reader
 from documents.formats.html import html_blocks
-from documents.hidden.findings import Findings, Part, Unseen
+from documents.hidden.findings import Findings, RemovedPart, Unseen
 from documents.hidden.markup import filter_html
 from documents.model import Section, numbered_sections
 from documents.office import open_archive, parsed_xml
@@ -35,7 +35,7 @@ def read_epub(content: bytes) -> list[Section]:
 def unseen_parts(content: bytes) -> list[Unseen]:
     findings = Findings()
     list(_pages(content, findings))
-    removed = [Unseen.COMMENTS if part is Part.COMMENT else Unseen.TEXT for part in findings.removed]
+    removed = [Unseen.COMMENTS if part is RemovedPart.COMMENT else Unseen.TEXT for part in findings.removed]
     return removed + [Unseen.TEXT] * bool(findings.marker)
 
 

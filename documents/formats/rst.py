@@ -6,7 +6,7 @@ import re
 
 from documents.formats import Format, Reader
 from documents.formats.html import html_blocks
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import marker_in_prose
 from documents.hidden.scanner import Scanner
 from documents.model import Element
@@ -78,7 +78,7 @@ def without_comments(text: str, findings: Findings) -> str:
     scanner = Scanner(text, findings)
     for token in scanner.tokens(_CODE_OR_COMMENT):
         if token["comment"] is not None:
-            scanner.cut(token.end("comment"), token.end(), Part.COMMENT, "..")
+            scanner.cut(token.end("comment"), token.end(), RemovedPart.COMMENT, "..")
     shown = scanner.result()
     findings.add_marker(marker_in_prose(shown))
     return shown

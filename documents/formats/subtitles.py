@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from documents.errors import DAMAGED_CAPTIONS, ExtractionError
 from documents.formats import Format, Reader
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.scanner import Scanner
 from documents.model import Section
 from documents.text import decode
@@ -169,7 +169,7 @@ def _usable(content: bytes) -> Captions:
 def without_notes(text: str, findings: Findings) -> str:
     scanner = Scanner(text, findings)
     for note in scanner.tokens(re.compile(r"(?<=\n\n)NOTE(?!\S).*(?:\n(?!.*-->).+)*")):
-        scanner.cut(*note.span(), Part.COMMENT)
+        scanner.cut(*note.span(), RemovedPart.COMMENT)
     return scanner.result()
 
 

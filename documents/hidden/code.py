@@ -7,14 +7,18 @@ import re
 from collections.abc import Iterable, Mapping
 
 from documents.hidden.conditions import hidden_branch, is_for_staff, value_for_students
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import marker_in_code, marker_in_template
 from documents.hidden.scanner import Scanner
 from protos.shared import fences
 
 CODE_STUB = "YOUR CODE HERE"
 ANSWER_STUB = "YOUR ANSWER HERE"
-REGIONS = {"SOLUTION": Part.SOLUTION, "MARK SCHEME": Part.SOLUTION, "HIDDEN TESTS": Part.TEST}
+REGIONS = {
+    "SOLUTION": RemovedPart.SOLUTION,
+    "MARK SCHEME": RemovedPart.SOLUTION,
+    "HIDDEN TESTS": RemovedPart.TEST,
+}
 REGION_START = r"^[ \t]*+(?P<sign>[^\w\n`]{0,40}?)BEGIN (?P<region>SOLUTION|MARK SCHEME|HIDDEN TESTS)\b.*"
 
 _MARKER = re.compile(
@@ -85,7 +89,7 @@ def filter_code(text: str, findings: Findings) -> str:
             scanner.cut(*marker.span(), None)
         elif has_solutions and marker["code"].strip("# \t"):
             target = _ASSIGNED.match(marker["code"]) if marker["ending"] == "SOLUTION" else None
-            scanner.cut(*marker.span(), Part.SOLUTION, f"{target[0]}..." if target else "")
+            scanner.cut(*marker.span(), RemovedPart.SOLUTION, f"{target[0]}..." if target else "")
     shown = scanner.result()
     findings.add_marker(marker_in_code(shown))
     return shown
@@ -117,12 +121,12 @@ def options_of(code: str, header: str = "") -> dict[str, str]:
     return {name.lower(): value.partition("#")[0].strip(" \"'") for name, value in found}
 
 
-def _hidden_by_switch(value: str) -> Part | None:
+def _hidden_by_switch(value: str) -> RemovedPart | None:
     """The kind of part that a value of `echo` or `include` hides, unless it is a literal. A variable is
     unclear whatever its name, since it can be set from any other."""
     if _ALWAYS.fullmatch(value) or _HIDES_CODE.match(value):
         return None
-    return Part.UNCLEAR if value_for_students(value) is None else hidden_branch(value)
+    return RemovedPart.UNCLEAR if value_for_students(value) is None else hidden_branch(value)
 
 
 def chunk_defaults(code: str) -> dict[str, str]:
@@ -146,7 +150,7 @@ def _shows_output(options: Mapping[str, str]) -> bool:
     return not is_hidden and all(_ALWAYS.fullmatch(options.get(name, "")) for name in ("include", "eval"))
 
 
-def hidden_cell(code: str, options: Mapping[str, str], tags: Iterable[str] = ()) -> Part | None:
+def hidden_cell(code: str, options: Mapping[str, str], tags: Iterable[str] = ()) -> RemovedPart | None:
     """The kind of hidden part, or None if students get the cell's source. A cell that only loads libraries
     stays, since students need it to run the file."""
     tags = {tag.replace("_", "-") for tag in (*tags, *re.findall(r"[\w-]+", options.get("tags", "")))}
@@ -156,15 +160,15 @@ def hidden_cell(code: str, options: Mapping[str, str], tags: Iterable[str] = ())
     names += [tag for tag in tags if "answer" not in tag]
     is_solution = any(map(is_for_staff, names)) or options.get("label", "").endswith("-solution")
     if is_solution or _TO_REMOVE.match(code):
-        return Part.SOLUTION
+        return RemovedPart.SOLUTION
     if part := next(filter(None, map(_hidden_by_switch, switches)), None):
         return part
     if _HIDDEN_TEST.match(code) or ("BEGIN TEST CONFIG" in code and _HIDDEN_SETTING.search(code)):
-        return Part.TEST
+        return RemovedPart.TEST
     is_hidden = tags & _REMOVING_TAGS or any(map(_HIDES_CODE.match, switches)) or _IGNORED.match(code)
     if options.get("context") in {"setup", "output"}:  # in webR and Shiny
         is_hidden = True
     shows_only_a_file = "child" in options or (is_hidden and "include_graphics(" in code)
     if shows_only_a_file and not _shows_output(options):
-        return Part.CELL
-    return Part.CELL if is_hidden and not all(map(_SETUP_LINE.match, code.split("\n"))) else None
+        return RemovedPart.CELL
+    return RemovedPart.CELL if is_hidden and not all(map(_SETUP_LINE.match, code.split("\n"))) else None

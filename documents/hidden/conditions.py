@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 
-from documents.hidden.findings import Part
+from documents.hidden.findings import RemovedPart
 
 SOLUTION = (
     r"(?<!\br[eé])(?<!dis)(?<!perre)solutions?|solns?|answers?|mark(?:ing)? ?scheme"
@@ -64,8 +64,8 @@ def is_for_staff(name: str) -> bool:
     return any(map(_FOR_STAFF.fullmatch, words)) and _NEGATIONS.isdisjoint(words)
 
 
-def part_named(name: str) -> Part:
-    return Part.SOLUTION if is_for_staff(name) else Part.BLOCK
+def part_named(name: str) -> RemovedPart:
+    return RemovedPart.SOLUTION if is_for_staff(name) else RemovedPart.BLOCK
 
 
 def mentions_secrets(name: str) -> bool:
@@ -98,12 +98,12 @@ def value_for_students(condition: str) -> bool | None:
     return value != bool(test["negation"])
 
 
-def hidden_branch(condition: str, *, taken_if: bool = True) -> Part | None:
+def hidden_branch(condition: str, *, taken_if: bool = True) -> RemovedPart | None:
     """The kind of hidden part for the branch that is taken if the condition has this value. None if students
     get the branch."""
     value = value_for_students(condition)
     if value is None:
-        return Part.UNCLEAR if is_sensitive(condition) else None
+        return RemovedPart.UNCLEAR if is_sensitive(condition) else None
     if value == taken_if:
         return None
-    return Part.SOLUTION if is_sensitive(condition) else Part.BLOCK
+    return RemovedPart.SOLUTION if is_sensitive(condition) else RemovedPart.BLOCK

@@ -9,7 +9,9 @@ from enum import Enum, auto
 QUOTE_CHARACTERS_MAX = 200
 
 
-class Part(Enum):
+class RemovedPart(Enum):
+    """A kind of content that is removed from the students' copy of a file."""
+
     SOLUTION = auto()
     TEST = auto()
     CELL = auto()
@@ -39,7 +41,7 @@ class Unseen(Enum):
 
 @dataclass(slots=True)
 class Findings:
-    removed: Counter[Part] = field(default_factory=Counter)
+    removed: Counter[RemovedPart] = field(default_factory=Counter)
     unclear: str = ""
     """The beginning of the first unclear part."""
     marker: str = ""
@@ -47,9 +49,9 @@ class Findings:
     shows_all: bool = False
     """Whether the author publishes the file with its hidden parts."""
 
-    def count(self, part: Part, quote: str = "") -> None:
+    def count(self, part: RemovedPart, quote: str = "") -> None:
         self.removed[part] += 1
-        if part is Part.UNCLEAR:
+        if part is RemovedPart.UNCLEAR:
             self.unclear = self.unclear or quote.strip()[:QUOTE_CHARACTERS_MAX]
 
     def add_marker(self, quote: str) -> None:

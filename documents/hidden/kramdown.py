@@ -10,7 +10,7 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock
 from markdown_it.token import Token
 
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from protos.shared import fences
 
 CHARACTERS_MAX = 2 * 1024 * 1024
@@ -21,7 +21,7 @@ _INLINE_CODE = re.compile(r"(?<![`\\])(`{1,3}+)[^`]++\1(?!`)")
 _TAG = re.compile(r"(?:<|\{%-? *+)(?P<end>/|end)?(?P<name>div|details|section|table|pre|[ou]l|highlight)\b")
 
 
-def filter_kramdown(text: str, findings: Findings, hidden_by: Callable[[str], Part | None]) -> str:
+def filter_kramdown(text: str, findings: Findings, hidden_by: Callable[[str], RemovedPart | None]) -> str:
     """`hidden_by` returns the kind of hidden part for a line of attributes, or None if it hides nothing.
     Raises ValueError if the text is too long to parse."""
     if len(text) > CHARACTERS_MAX:

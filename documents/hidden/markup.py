@@ -20,7 +20,7 @@ from documents.hidden.code import (
 )
 from documents.hidden.conditions import hidden_branch, is_for_staff, is_sensitive
 from documents.hidden.css import START_TAG, Hidden, hidden_elements, sheets_in
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.kramdown import filter_kramdown
 from documents.hidden.markers import marker_in_markup
 from documents.hidden.scanner import Scanner
@@ -178,7 +178,7 @@ class _Markup(Scanner):
         self._settings = found[0] if (found := _SETTINGS.match(text)) else ""
         settings = options_of(self._settings)
         self._defaults = {name: settings[name] for name in settings.keys() & {"echo", "include", "eval"}}
-        self._liquid_blocks: list[Part | None] = []
+        self._liquid_blocks: list[RemovedPart | None] = []
         """For each open block: the kind of its remaining branches, if students get none of them."""
         self._check_labels: set[str] = set()
         """The labels of the chunks with which learnr grades the exercises so far."""
@@ -199,12 +199,14 @@ class _Markup(Scanner):
             "div": self._div,
             "marked": lambda token: cut_region(self, token, ANSWER_STUB),
             "mdx": self._mdx_comment,
-            "unused_link": lambda token: self.cut(*token.span(), Part.COMMENT),
+            "unused_link": lambda token: self.cut(*token.span(), RemovedPart.COMMENT),
             "jinja": self._jinja_comment,
             "slide": self._hidden_slide,
             "heading": self._heading,
             "percent": self._percent,
-            "kramdown": lambda token: self.cut(token.start(), self.find(r"\{:/\w*\}")[1], Part.COMMENT),
+            "kramdown": lambda token: self.cut(
+                token.start(), self.find(r"\{:/\w*\}")[1], RemovedPart.COMMENT
+            ),
             "notes": self._speaker_notes,
             "excluded": self._excluded_slide,
             "span": self._span,
@@ -227,12 +229,12 @@ class _Markup(Scanner):
         is_text = start > self._last_comment_end and self.indentation(start) is None
         if not (self._is_markdown and (is_text or start in self._comments_in_code)):
             self.position = start + len("<!")
-            self.cut(start, self.find("-->")[1], Part.COMMENT)
+            self.cut(start, self.find("-->")[1], RemovedPart.COMMENT)
 
     def _mdx_comment(self, token: re.Match[str]) -> None:
         begins_line = self.indentation(token.start()) is not None
         if begins_line or token.start() not in self._comments_in_code:
-            self.cut(*token.span(), Part.COMMENT)
+            self.cut(*token.span(), RemovedPart.COMMENT)
 
     def _jinja_comment(self, token: re.Match[str]) -> None:
         start = token.start()
@@ -241,7 +243,7 @@ class _Markup(Scanner):
         if start in self._comments_in_code or _BEFORE_ARGUMENT.search(self.text, max(0, start - 30), start):
             self.findings.add_marker(found[0] if (found := _SPACED_JINJA.match(self.text, start)) else "")
         else:
-            self.cut(start, self.find(r"(?<!\\)#\}")[1], Part.COMMENT)
+            self.cut(start, self.find(r"(?<!\\)#\}")[1], RemovedPart.COMMENT)
 
     def _heading(self, token: re.Match[str]) -> None:
         """A class that hides is a doubt here: some tools apply it to the heading, others to its section."""
@@ -252,7 +254,7 @@ class _Markup(Scanner):
         heading = (
             rf"(?P<otherwise>^#{{1,{len(token['level'])}}}(?!\S)|(?<=\n\n)(?:--- *+$|-{{4,}}+ *+\n *+\n))"
         )
-        self.cut(token.start(), self.closing(f"{heading}|{_DIVS}|{_WITHOUT_HEADINGS}")[0], Part.BLOCK)
+        self.cut(token.start(), self.closing(f"{heading}|{_DIVS}|{_WITHOUT_HEADINGS}")[0], RemovedPart.BLOCK)
 
     @cached_property
     def _comments_in_code(self) -> set[int]:
@@ -268,7 +270,7 @@ class _Markup(Scanner):
     def _speaker_notes(self, token: re.Match[str]) -> None:
         """In the slides of remark and xaringan, the notes reach from ??? to the next slide."""
         if self._is_remark:
-            self.cut(token.start(), self.find(r"^---?[ \t]*+$|</textarea>")[0], Part.BLOCK)
+            self.cut(token.start(), self.find(r"^---?[ \t]*+$|</textarea>")[0], RemovedPart.BLOCK)
 
     def _excluded_slide(self, token: re.Match[str]) -> None:
         """The setting stays, so that remark shows no empty slide."""
@@ -280,7 +282,7 @@ class _Markup(Scanner):
         end = self.closing(f"(?P<otherwise>^---?$)|{_WITHOUT_HEADINGS}")[0]
         if (slide := self.text[token.end() : end]).strip():
             self._defaults |= chunk_defaults(slide)  # knitr runs its chunks
-            self.cut(token.start(), end, Part.BLOCK, "exclude: true\n")
+            self.cut(token.start(), end, RemovedPart.BLOCK, "exclude: true\n")
 
     @cached_property
     def _is_remark(self) -> bool:
@@ -315,7 +317,7 @@ class _Markup(Scanner):
         follows. At the start of a file, it is Pandoc's title."""
         is_paragraph = self.text.endswith("\n\n", 0, token.start())
         if self._is_myst or (is_paragraph and re.match("% [A-Z]", token[0])):
-            self.cut(*token.span(), Part.COMMENT)
+            self.cut(*token.span(), RemovedPart.COMMENT)
         else:
             self.cut(*token.span(), None, filter_html(token[0], self.findings))
 
@@ -328,15 +330,15 @@ class _Markup(Scanner):
         elif tag == "highlight":
             self.position = self.find(r"\{%-?\s*(?:endhighlight|(?=highlight))")[0]
         elif tag == "#":
-            self.cut(*token.span(), Part.COMMENT)
+            self.cut(*token.span(), RemovedPart.COMMENT)
         elif tag == "comment":
-            self.cut(token.start(), self.closing(_LIQUID_COMMENTS)[1], Part.COMMENT)
+            self.cut(token.start(), self.closing(_LIQUID_COMMENTS)[1], RemovedPart.COMMENT)
         elif tag == "liquid" and _HASH_COMMENT.search(condition):
-            self.cut(*token.span(), Part.COMMENT, f"{{% liquid {_HASH_COMMENT.sub('', condition)} %}}")
+            self.cut(*token.span(), RemovedPart.COMMENT, f"{{% liquid {_HASH_COMMENT.sub('', condition)} %}}")
         elif tag in {"endif", "endunless", "endcase", "endfor"}:
             del self._liquid_blocks[-1:]
         elif tag == "case" and is_sensitive(condition):
-            self.cut(token.start(), self.closing(_LIQUID_CASES)[1], Part.UNCLEAR)
+            self.cut(token.start(), self.closing(_LIQUID_CASES)[1], RemovedPart.UNCLEAR)
         elif tag in {"case", "for"}:
             self._liquid_blocks.append(None)
         elif tag in {"if", "unless", "elsif", "elif", "else"}:
@@ -362,12 +364,12 @@ class _Markup(Scanner):
         """Removes inline R that may print text only for staff, or start a comment."""
         code = token["expression"]
         if "<!--" in code and "-->" not in code:
-            self.cut(token.start(), self.find(r"-->(?:[^`\n]*`)?")[1], Part.COMMENT)
+            self.cut(token.start(), self.find(r"-->(?:[^`\n]*`)?")[1], RemovedPart.COMMENT)
         elif (test := re.match(r"if *+\(([^()]*+)\)", code)) and not re.search(r"\belse\b", code):
             if part := hidden_branch(test[1]):
                 self.cut(*token.span(), part)
         elif _R_CONDITION.search(code) and is_sensitive(code):
-            self.cut(*token.span(), Part.UNCLEAR)
+            self.cut(*token.span(), RemovedPart.UNCLEAR)
 
     @cached_property
     def _page(self) -> str:
@@ -397,7 +399,7 @@ class _Markup(Scanner):
         alone = hidden_elements(f"{tag[0]}text", self.all_sheets, self.findings).get(0)
         return alone and replace(alone, next_start=self.find(rf"(?i)<{tag['name']}\b")[0])
 
-    def hidden_by(self, text: str) -> Part | None:
+    def hidden_by(self, text: str) -> RemovedPart | None:
         """The kind of part that attributes of Pandoc or kramdown hide, by themselves or by a style."""
         if part := _hidden_by_attributes(text):
             return part
@@ -407,7 +409,7 @@ class _Markup(Scanner):
         written = " ".join(f'{name}="{escape(value.strip())}"' for name, value in found.items())
         hidden = hidden_elements(f"<div {written}>text", self.all_sheets, self.findings).get(0)
         if hidden and hidden.is_certain and not self._has_scripts:
-            return Part.BLOCK
+            return RemovedPart.BLOCK
         self.findings.add_marker(text if hidden else "")
         return None
 
@@ -430,7 +432,7 @@ class _Markup(Scanner):
             is_solution = is_for_staff(f"{attributes.get('class')} {attributes.get('id')}")
             is_notes = name == "aside" and "notes" in attributes.get("class", "").split()
             if is_notes or (hidden and (is_solution or (hidden.is_certain and not self._has_scripts))):
-                part = Part.SOLUTION if is_solution else Part.BLOCK
+                part = RemovedPart.SOLUTION if is_solution else RemovedPart.BLOCK
                 self.cut(token.start(), self._end(token, hidden), part)
                 return
             if hidden and hidden.is_content:
@@ -452,7 +454,7 @@ class _Markup(Scanner):
         if hidden is None or name not in _WITHOUT_END_TAG:
             start, end = self.closing(self._borders(name))
             if start == end:  # it is never closed, and takes the rest of the text with it
-                self.findings.count(Part.UNCLEAR, token[0])
+                self.findings.count(RemovedPart.UNCLEAR, token[0])
             return end
         # The next element ends it too, and so does the end of its parent.
         inside = Scanner(self.text[token.end() : hidden.next_start], Findings())
@@ -485,7 +487,7 @@ class _Markup(Scanner):
         if name == "solution-start":
             _, end = self.find(r"\{solution-end\}\s*[`:~]*")
         if part := self._hidden_block(name, label, info, body):
-            has_output = name == "r" and part is Part.CELL
+            has_output = name == "r" and part is RemovedPart.CELL
             pictures = chunk_pictures(body, self._defaults | options_of(body, info)) if has_output else []
             self.cut(token.start(), end, part, "".join(f"\n![](<{each}>)\n" for each in pictures))
         else:
@@ -495,7 +497,7 @@ class _Markup(Scanner):
         if name:
             self._defaults |= chunk_defaults(body)
 
-    def _hidden_block(self, name: str, label: str, info: str, body: str) -> Part | None:
+    def _hidden_block(self, name: str, label: str, info: str, body: str) -> RemovedPart | None:
         if not name:
             return self.hidden_by(info) if "{" in info else hidden_cell(body, options_of("", info))
         if part := _hidden_by_attributes(info.partition("}")[0]):
@@ -504,13 +506,13 @@ class _Markup(Scanner):
         if "exercise" in options:
             self._check_labels |= {f"{options['label']}{kind}-check" for kind in ("", "-code", "-error")}
         elif options["label"] in self._check_labels:
-            return Part.TEST
+            return RemovedPart.TEST
         if name == "asis" and options.get("eval", "true").lower() not in {"true", "t"}:
             options["include"] = options["eval"]
         if name in {"only", "ifconfig"} or is_for_staff(name):
-            return Part.SOLUTION if is_for_staff(name) else hidden_branch(info.partition("}")[2])
+            return RemovedPart.SOLUTION if is_for_staff(name) else hidden_branch(info.partition("}")[2])
         if name == "comment" or options.get("hidden") in {"", "true"}:
-            return Part.BLOCK
+            return RemovedPart.BLOCK
         return hidden_cell(body, options)
 
     def _code(self, code: str) -> str:
@@ -521,7 +523,7 @@ class _Markup(Scanner):
 
     def _nested(self, body: str, pattern: re.Pattern[str]) -> str:
         if self._depth == NESTING_MAX:
-            self.findings.count(Part.BLOCK)
+            self.findings.count(RemovedPart.BLOCK)
             return ""
         return _Markup(body, self.findings, self.all_sheets, self._depth + 1).filtered(pattern)
 
@@ -530,7 +532,7 @@ def _attributes(text: str) -> dict[str, str]:
     return {name.lower(): value.strip("\"'") for name, value in _ATTRIBUTE.findall(text)}
 
 
-def _hidden_by_attributes(text: str) -> Part | None:
+def _hidden_by_attributes(text: str) -> RemovedPart | None:
     """The kind of part that these attributes of Pandoc or kramdown hide, if any. A condition on the format
     hides nothing: some readers see the content."""
     attributes = _attributes(text.replace("{:", "{"))
@@ -539,13 +541,13 @@ def _hidden_by_attributes(text: str) -> Part | None:
     hides_if_true = "content-hidden" in classes
     conditions = {name: value for name, value in attributes.items() if name.startswith(("when-", "unless-"))}
     if hides_if_true and not conditions:
-        return Part.BLOCK
+        return RemovedPart.BLOCK
     for name, condition in conditions.items():
         taken_if = name.startswith("when-") != hides_if_true
         if part := hidden_branch(condition, taken_if=taken_if):
             return part
         if "hide" in condition and not taken_if:
-            return Part.UNCLEAR
+            return RemovedPart.UNCLEAR
     if any(map(is_for_staff, classes)) or any(name.startswith("#sol-") for name in names):
-        return Part.SOLUTION
-    return Part.BLOCK if classes & {"hidden", "notes"} else None
+        return RemovedPart.SOLUTION
+    return RemovedPart.BLOCK if classes & {"hidden", "notes"} else None

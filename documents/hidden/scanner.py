@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Part
+from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, RemovedPart
 from documents.hidden.markers import marker_in_comment
 
 INDENTATION_MAX = 80
@@ -58,11 +58,11 @@ class Scanner:
         before = self.text[max(0, position - INDENTATION_MAX) : position].rpartition("\n")[2]
         return None if before.strip() else len(before)
 
-    def cut(self, start: int, end: int, part: Part | None, replacement: str = "") -> None:
+    def cut(self, start: int, end: int, part: RemovedPart | None, replacement: str = "") -> None:
         """Replaces a range, counts it as `part`, and continues after it. Whole lines leave no empty line."""
         if part:
             self.findings.count(part, self.line_at(start))
-        if part is Part.COMMENT:
+        if part is RemovedPart.COMMENT:
             self._read_comment(self.text[start:end])
         indentation = self.indentation(start)
         if not replacement and indentation is not None and (rest := _LINE_END.match(self.text, end)):

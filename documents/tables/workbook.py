@@ -62,7 +62,9 @@ _BESIDE_CELLS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet:
+class Worksheet:
+    """One tab of a workbook, with the cells of its rows."""
+
     name: str
     rows: list[Row]
     struck_by_rule: str = ""
@@ -73,7 +75,7 @@ class Sheet:
 
 @dataclass(frozen=True, slots=True)
 class Workbook:
-    sheets: list[Sheet]
+    sheets: list[Worksheet]
     """Without the hidden ones."""
     hidden: frozenset[Unseen]
 
@@ -168,7 +170,7 @@ class _Reader:
                 self._has_stale_results = False
                 rows = list(islice(self._rows(part.target), rows_max))
                 struck = self._struck_by_rule.get(part.target, "")
-                sheets.append(Sheet(sheet.name, rows, struck, self._has_stale_results))
+                sheets.append(Worksheet(sheet.name, rows, struck, self._has_stale_results))
         return Workbook(sheets, frozenset(self._hidden))
 
     def _rows(self, path: str) -> Iterator[Row]:

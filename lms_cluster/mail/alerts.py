@@ -19,8 +19,8 @@ import structlog
 
 from lms_cluster.classroom.mail.notifications import recipient_of
 from lms_cluster.config import MailConfig
+from lms_cluster.mail.composing import ComposedMail
 from lms_cluster.mail.credentials import Credentials
-from lms_cluster.mail.drafts import Draft
 from lms_cluster.mail.letters import Letters, known_language
 from lms_cluster.mail.mailer import in_thread
 from lms_cluster.mail.message import Party, as_bytes
@@ -77,32 +77,32 @@ class AlertMailer:
         }
         if not due:
             return
-        drafts = await self.reader.read(partial(_drafts, self.config, in_english(due.values())))
-        accepted = [await in_thread(partial(_send, self.config, draft)) for draft in drafts]
+        mails = await self.reader.read(partial(_mails, self.config, in_english(due.values())))
+        accepted = [await in_thread(partial(_send, self.config, composed)) for composed in mails]
         for key, problem in due.items():
             reminder_seconds = DAY_SECONDS if problem.critical else 7 * DAY_SECONDS
             self._quiet_until[key] = now + (reminder_seconds if any(accepted) else RETRY_SECONDS)
 
 
-def _drafts(config: MailConfig, sentences: Sequence[str]) -> list[Draft]:
+def _mails(config: MailConfig, sentences: Sequence[str]) -> list[ComposedMail]:
     administers = (User.role == ROLE_ADMINISTRATOR) | (User.teaching_since > 0)
-    drafts = []
+    mails = []
     for user in User.select().where(administers, ~User.disabled):
         if is_mailable(user.email):
             language = known_language(recipient_of(user.username).settings.language)
             letters = Letters(config.course, config.web_url, user.display_name, user.username, language)
             parties = Party(config.course, config.sender), Party(user.display_name, user.email)
             message = as_bytes(letters.alert(sentences), *parties, secrets.token_hex(16), datetime.now(UTC))
-            drafts.append(Draft(user.email, message, has_link=False))
-    return drafts
+            mails.append(ComposedMail(user.email, message, has_link=False))
+    return mails
 
 
-def _send(config: MailConfig, draft: Draft) -> bool:
+def _send(config: MailConfig, composed: ComposedMail) -> bool:
     try:
         with closing(Connection(config, Credentials())) as connection:
             connection.open()
             connection.begin()
-            connection.send(draft.recipient, draft.message)
+            connection.send(composed.recipient, composed.message)
     except (ServerProblem, MailRefused):
         _log.warning("an alert cannot be mailed")
         return False

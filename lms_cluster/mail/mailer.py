@@ -32,8 +32,8 @@ from lms_cluster.classroom.mail.outbox import (
 from lms_cluster.classroom.rules_versions import MAIL_CAUSES_VERSION, MAIL_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError, translatable
+from lms_cluster.mail.composing import ComposedMail, compose_mail
 from lms_cluster.mail.credentials import Credentials
-from lms_cluster.mail.drafts import Draft, draft_of
 from lms_cluster.mail.problems import ServerProblem, refusal_problems
 from lms_cluster.mail.smtp import Connection, ConnectionSpent, MailRefused
 from lms_cluster.mail.unseen import UnseenEvents
@@ -212,16 +212,18 @@ class Mailer:
         # An earlier leader may have recorded it.
         await self._reader.barrier(Deadline.after(PROPOSE_SECONDS))
         code = new_token()
-        draft = await self._reader.read(partial(draft_of, owed.number, code, mail, self._reader.now_ms()))
-        if draft is None:
+        composed = await self._reader.read(
+            partial(compose_mail, owed.number, code, mail, self._reader.now_ms())
+        )
+        if composed is None:
             self._unrecorded = RecordMail(number=owed.number)
             await self._record()
             return True
-        if draft.has_link:
+        if composed.has_link:
             link = IssueMailLink(number=owed.number, code_sha256=digest(code))
             await self._propose(Command(issue_mail_link=link))
         await in_thread(partial(connection.begin, SLOW_SECONDS))
-        refusal = asyncio.create_task(_refusal_of(connection, draft))
+        refusal = asyncio.create_task(_refusal_of(connection, composed))
         self._attempts[connection] = _Attempt(owed, refusal)
         await asyncio.wait([refusal], timeout=SLOW_SECONDS)
         return refusal.done() and await self._record_reply(self._attempts.pop(connection))
@@ -265,10 +267,10 @@ class Mailer:
         await self._proposer.propose_new(command, b"", Deadline.after(PROPOSE_SECONDS))
 
 
-async def _refusal_of(connection: Connection, draft: Draft) -> MailRefused | None:
+async def _refusal_of(connection: Connection, composed: ComposedMail) -> MailRefused | None:
     """Sends the mail."""
     try:
-        await in_thread(partial(connection.send, draft.recipient, draft.message))
+        await in_thread(partial(connection.send, composed.recipient, composed.message))
     except MailRefused as refusal:
         return refusal
     return None

@@ -12,7 +12,7 @@ from documents.doubts import doubts_and_notes
 from documents.errors import CannotCheck
 from documents.extraction import EXTRACTION_VERSION
 from documents.formats import Format, format_of
-from documents.hidden.findings import Part, Unseen
+from documents.hidden.findings import RemovedPart, Unseen
 from documents.student_copy import findings_in
 from lms_cluster.classroom.ids import MATERIAL
 from lms_cluster.classroom.materials.reextraction import (
@@ -77,7 +77,7 @@ class Reextractor:
         except CannotCheck:
             return True
         # A better reader also loses words, such as markup. Comments were left out from the start.
-        known = {Part.COMMENT} if material.extraction >= FILTERED_EXTRACTION else set()
+        known = {RemovedPart.COMMENT} if material.extraction >= FILTERED_EXTRACTION else set()
         doubts = (
             await asyncio.to_thread(doubts_and_notes, material.text_file_name, original) if sections else []
         )

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, MinimumState, Part, Selection
+from bot.client import ListSlice, LmsClient, MinimumState, Selection
 from demo import classroom as demo
 from demo.assessment.loading import load_assessment
 from demo.fifth_week.loading import load_fifth_week
@@ -75,7 +75,7 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         assert {Path(file.name).suffix for each in waiting for file in each.files} >= {".pdf", ".jpg", ".py"}
         assert [each.student for each in await staff.progress() if each.assignments_graded < 3] == ["tavita"]
         assert len(await Released(staff).queries(pending=True)) == 2
-        (request,) = (await staff.regrades_part(Part(0, 10), pending=True)).items
+        (request,) = (await staff.regrades_part(ListSlice(0, 10), pending=True)).items
         assert request.messages[0].mark.comment.text.startswith("No jitter")
         assert not any(each.claimed_by for each in waiting)
         assert sorted(each.uses for each in await staff.comments("A7") if each.deductions) == [1, 1, 2]

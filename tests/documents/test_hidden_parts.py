@@ -15,7 +15,7 @@ import pytest
 from documents.archives import MEMBERS_MAX, Archive
 from documents.errors import CannotCheck
 from documents.formats import Format
-from documents.hidden.findings import Part
+from documents.hidden.findings import RemovedPart
 from documents.student_copy import student_file, student_text
 
 pytestmark = pytest.mark.slow
@@ -577,7 +577,7 @@ def test_files_in_archives_are_filtered_and_counted(path: str) -> None:
     inner = Archive(Archive(copy.content, 1000).read_part("inner.zip"), 1000)
     assert (list(map(inner.read, inner.members)), copy.findings.removed) == (
         [b"shown", b"% 1"],
-        {Part.COMMENT: 1},
+        {RemovedPart.COMMENT: 1},
     )
 
 

@@ -18,7 +18,7 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
 from tutor.backends.base import writer_threads
 from tutor.cancellation import Postponed, Stop, Stopped
-from tutor.pipeline import Part, Pipeline, Text
+from tutor.pipeline import Pipeline, StreamedPart, Text
 from tutor.short_answer import ShortAnswers
 from tutor.types import Answer, Basis, Mode, Question
 
@@ -82,15 +82,15 @@ class Job:
     the end, the work is cancelled.
     """
 
-    def __init__(self, work: Callable[[Stop], Iterable[Part]]) -> None:
+    def __init__(self, work: Callable[[Stop], Iterable[StreamedPart]]) -> None:
         self.stop = Stop()
         self.failure: Exception | None = None
         self.finished = False
         self.turn = 0
         """Jobs wait in the order of this number."""
         self.has_given_way = False
-        self._work: Callable[[Stop], Iterable[Part]] | None = work
-        self._parts: list[Part] = []
+        self._work: Callable[[Stop], Iterable[StreamedPart]] | None = work
+        self._parts: list[StreamedPart] = []
         self._position: QueuePosition | None = None
         self._changed = asyncio.Event()
         self._readers = 0
@@ -129,7 +129,7 @@ class Job:
             self._position = position
             self._notify()
 
-    async def read(self) -> AsyncGenerator[Part | QueuePosition]:
+    async def read(self) -> AsyncGenerator[StreamedPart | QueuePosition]:
         """Streams the position while the job waits, then all parts. Raises `failure` at the end."""
         self._readers += 1
         try:
@@ -153,7 +153,7 @@ class Job:
             if self.abandoned:
                 self.stop.set()
 
-    def _add(self, part: Part) -> None:
+    def _add(self, part: StreamedPart) -> None:
         self._parts.append(part)
         if isinstance(part, Answer):
             self.finished = True  # now: a reader that leaves with the answer must not cancel the job
@@ -235,7 +235,7 @@ class AnswerQueue:
 
     def ask(
         self, key: Hashable, pipeline: Pipeline, question: Question
-    ) -> AsyncGenerator[Part | QueuePosition]:
+    ) -> AsyncGenerator[StreamedPart | QueuePosition]:
         """Streams the answer without its short answers, with the position in the queue before it.
 
         Raises QueueFull, and Stopped if the queue is closed.
@@ -245,7 +245,7 @@ class AnswerQueue:
     async def write(self, writer: ShortAnswers, basis: Basis) -> str:
         """The short answer, which may be empty. Raises as `ask`."""
 
-        def work(stop: Stop) -> Iterator[Part]:
+        def work(stop: Stop) -> Iterator[StreamedPart]:
             yield Text(writer.write(basis, stop))
 
         async with aclosing(self._read(self._short_answers, basis, work)) as parts:
@@ -257,8 +257,8 @@ class AnswerQueue:
         self._short_answers.shared.clear()
 
     async def _read(
-        self, lane: _Lane, key: Hashable, work: Callable[[Stop], Iterable[Part]]
-    ) -> AsyncGenerator[Part | QueuePosition]:
+        self, lane: _Lane, key: Hashable, work: Callable[[Stop], Iterable[StreamedPart]]
+    ) -> AsyncGenerator[StreamedPart | QueuePosition]:
         job = lane.known(key) or self._enqueue(lane, key, Job(work))
         parts = job.read()
         try:

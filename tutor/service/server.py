@@ -33,7 +33,7 @@ from tutor.backends.base import GenerationFailed, ServerUnavailable
 from tutor.cancellation import Stop, Stopped
 from tutor.errors import SetupError
 from tutor.index import Index
-from tutor.pipeline import Part, Pipeline, Sources, Text
+from tutor.pipeline import Pipeline, Sources, StreamedPart, Text
 from tutor.service import codec
 from tutor.service.explainer import Explainer
 from tutor.service.loading import HubLoader, WriterState
@@ -230,7 +230,7 @@ class TutorServicer(TutorServiceServicer):
 
     async def _parts(
         self, request: codec.Request, context: Context, pipeline: Pipeline, quotes_first: bool = False
-    ) -> AsyncGenerator[Part | QueuePosition]:
+    ) -> AsyncGenerator[StreamedPart | QueuePosition]:
         """Streams the answer within the caller's deadline. Errors end the call with their status."""
         started = time.monotonic()
         seconds = min(context.time_remaining() or DEADLINE_SECONDS_MAX, DEADLINE_SECONDS_MAX)
@@ -287,7 +287,7 @@ class TutorServicer(TutorServiceServicer):
         return with_short_answers(answer, written, writer.name)
 
 
-def _with_text(answer: Answer) -> list[Part | QueuePosition]:
+def _with_text(answer: Answer) -> list[StreamedPart | QueuePosition]:
     """The end of the stream of an answer whose text was not generated piece by piece."""
     above = [Text(f"{answer.short_answer}\n\n")] if answer.short_answer else []
     return [*above, Text(answer.text), answer]
@@ -372,8 +372,11 @@ async def abort_retryable(context: Context, code: int, reason: str, message: str
 
 
 async def within_deadline(
-    seconds: float, parts: AsyncGenerator[Part | QueuePosition], pipeline: Pipeline, question: Question
-) -> AsyncGenerator[Part | QueuePosition]:
+    seconds: float,
+    parts: AsyncGenerator[StreamedPart | QueuePosition],
+    pipeline: Pipeline,
+    question: Question,
+) -> AsyncGenerator[StreamedPart | QueuePosition]:
     """Streams `parts`. If they are incomplete shortly before the deadline, the answer is the text generated
     so far, or else what the lexical features find. Closes `parts`.
 

@@ -18,7 +18,7 @@ from typing import Any
 import torch
 
 from tutor.cancellation import Stop
-from tutor.draft_check import CHECK_FILE, MEASURES, Check, Draft
+from tutor.draft_check import CHECK_FILE, MEASURES, CandidateAnswer, Check
 from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.short_answer import ShortAnswers
@@ -99,7 +99,10 @@ def fit_check(file: Path, out: Path) -> None:
         fitted = _fit([draft for draft in drafts if fold[draft["question"]] != held_out], 0.5)
         for draft in drafts:
             if fold[draft["question"]] == held_out:
-                result = fitted.probability(Draft(draft["draft"], draft["measures"])), draft["right"]
+                result = (
+                    fitted.probability(CandidateAnswer(draft["draft"], draft["measures"])),
+                    draft["right"],
+                )
                 best[draft["question"]] = max(best.get(draft["question"], result), result, key=itemgetter(0))
     threshold, shown = _threshold(sorted(best.values(), reverse=True))
     fitted = _fit(drafts, threshold)

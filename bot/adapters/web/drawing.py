@@ -69,7 +69,7 @@ def _blocks(text: Text) -> list[Json]:
     for is_span, group in groupby(text.parts, lambda part: isinstance(part, Span)):
         parts = list(group)
         if not is_span:
-            found += [drawn for each in parts for drawn in _drawn(each)]
+            found += [drawn for each in parts if isinstance(each, Block) for drawn in _drawn(each)]
             continue
         # A block begins and ends its lines itself.
         shown = [at for at, each in enumerate(parts) if each not in (_BREAK, Span(""))]
@@ -78,10 +78,10 @@ def _blocks(text: Text) -> list[Json]:
     return found
 
 
-def _drawn(block: object) -> list[Json]:
+def _drawn(block: Block) -> list[Json]:
     if isinstance(block, Rearranged):
         return _blocks(block.in_page)
-    drawn = {"kind": type(block).__name__, **_fields(block)}
+    drawn = {"kind": block.name_in_page or type(block).__name__, **_fields(block)}
     is_empty = isinstance(block, InPanel) and not (drawn["blocks"] or block.opener)
     return [] if is_empty or isinstance(block, Attached) else [drawn]
 

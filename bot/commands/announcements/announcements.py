@@ -9,7 +9,7 @@ from bot import arguments
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section, describe_sections
 from bot.chat import Chat
-from bot.client import Announcement, NewAnnouncement, Part, current_term
+from bot.client import Announcement, ListSlice, NewAnnouncement, current_term
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import scheduled_card
@@ -147,7 +147,7 @@ async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
         return await _preview_for_outstanding(chat, values["outstanding"], values)
     with current_term():
         students, instructors = [
-            (await chat.lms.enabled_users(role.value, Part(0, 1))).total
+            (await chat.lms.enabled_users(role.value, ListSlice(0, 1))).total
             for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
     when = [_("It is sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []

@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Grade, Part, Query, Thread
+from bot.client import Announcement, Assignment, Grade, ListSlice, Query, Thread
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -137,7 +137,7 @@ def _beginning(text: str, characters: int) -> Text | None:
 
 
 async def _announcements(chat: Chat, since: datetime) -> list[Row]:
-    latest = await chat.lms.announcements_part(Part(0, NEWEST_READ, newest_first=True))
+    latest = await chat.lms.announcements_part(ListSlice(0, NEWEST_READ, newest_first=True))
     return [announcement_row(chat, each) for each in latest.items if each.announced_at >= since]
 
 

@@ -11,8 +11,7 @@ from bot.arguments import people, student_lists
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.people import student_name
 from bot.chat import Chat
-from bot.client import Access, Assignment, Extension, LmsError
-from bot.client import Part as ListPart
+from bot.client import Access, Assignment, Extension, ListSlice, LmsError
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
@@ -63,7 +62,7 @@ async def _require_student_or_section(chat: Chat, words: str) -> None:
 
 
 async def _count_students(chat: Chat, values: object) -> int:
-    return (await chat.lms.enabled_users(Role.STUDENT.value, ListPart(0, 1))).total
+    return (await chat.lms.enabled_users(Role.STUDENT.value, ListSlice(0, 1))).total
 
 
 async def _students_as_choices(chat: Chat, values: object) -> list[Choice]:

@@ -16,7 +16,7 @@ from bot.client import (
     AssignmentRules,
     AutograderSettings,
     File,
-    Part,
+    ListSlice,
     Receipt,
     RubricLine,
 )
@@ -236,7 +236,7 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
 
 
 async def _teams_of_copy(chat: Chat, template: Assignment) -> list[str]:
-    has_teams = (await chat.lms.teams_part(template.id, Part(0, 1))).total
+    has_teams = (await chat.lms.teams_part(template.id, ListSlice(0, 1))).total
     left_out = [_("The teams are not copied. You can set them afterwards.")] if has_teams else []
     return [*team_size(template), *left_out]
 

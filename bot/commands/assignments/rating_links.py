@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.chat import Chat
-from bot.client import Assignment, Part, TeamRatings
+from bot.client import Assignment, ListSlice, TeamRatings
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.errors import unless_failed
@@ -56,5 +56,5 @@ async def missing_teams(chat: Chat, assignment: Assignment) -> list[Listing]:
     can_have_teams = not (assignment.withdrawn or assignment.past_term or assignment.rules.awaited_week_id)
     if not (assignment.rules.ratings_due and can_have_teams) or assignment.team_max > 1:
         return []
-    teams = await unless_failed(chat.lms.teams_part(assignment.id, Part(0, 1)))
+    teams = await unless_failed(chat.lms.teams_part(assignment.id, ListSlice(0, 1)))
     return [] if teams is None or teams.total else [Listing([no_teams_row(assignment.id)])]

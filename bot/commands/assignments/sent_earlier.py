@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
-from bot.client import Assignment, Part, Submission, Window
+from bot.client import Assignment, ListSlice, Submission, Window
 from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
 from bot.core.i18n import _, duration, ngettext, percentage
@@ -151,7 +151,7 @@ async def read_waiting(
     chat: Chat, assignment_id: str, student: str = "", count: int = 1
 ) -> Window[Submission]:
     """Reads the first `count` submissions that wait to be accepted."""
-    part = Part(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
+    part = ListSlice(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
     return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.arguments.sections import chosen_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Forum, LmsError, Part, Window
+from bot.client import Assignment, Forum, ListSlice, LmsError, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
@@ -20,7 +20,7 @@ from bot.core.messages import Button
 from bot.replies import button
 
 RELEASES_SHOWN = 3
-_FIRST = Part(0, 1)
+_FIRST = ListSlice(0, 1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ async def staff_tasks(
 ) -> list[Task]:
     """Returns the tasks that the user may see and do. `assignments` must have been read with their counts.
     `sections` are by default those of an assistant."""
-    lms, one_per_team = chat.lms, Part(0, 1, one_per_team=True)
+    lms, one_per_team = chat.lms, ListSlice(0, 1, one_per_team=True)
     with only_sections(await chosen_sections(chat, None) if sections is None else sections):
         ungraded = await _count(lms.submissions_part(one_per_team, pending=True))
         held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))

@@ -31,7 +31,7 @@ from bot.commands.gradebook.import_penalties import (
     question_about,
 )
 from bot.content.tables import csv_files
-from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
+from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem, row_problems
 from bot.content.tables.grade_changes import Change, find_changes, parse_selected
 from bot.content.tables.grade_columns import (
     NEW,
@@ -147,7 +147,7 @@ async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str
 
 
 async def _assignments_and_users(
-    chat: Chat, sheet: Sheet, columns: Mapping[str, str]
+    chat: Chat, sheet: ImportedTable, columns: Mapping[str, str]
 ) -> tuple[list[Assignment], list[User]]:
     """The assignments and users that the sheet can refer to."""
     assignments = await chat.lms.assignments(counts=False)
@@ -344,7 +344,7 @@ async def run_import(
     return receipt, sorted({grade.assignment_id for grade in grades}, key=number_of)
 
 
-async def _gradebook_for(chat: Chat, sheet: Sheet, columns: Mapping[str, str]) -> Gradebook:
+async def _gradebook_for(chat: Chat, sheet: ImportedTable, columns: Mapping[str, str]) -> Gradebook:
     """Loads only the grades that the sheet can change. Raises BadSheet and NoGrades."""
     assignments, users = await _assignments_and_users(chat, sheet, columns)
     book = empty_gradebook(users, assignments)

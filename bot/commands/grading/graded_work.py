@@ -17,8 +17,7 @@ from bot.arguments.people import (
 )
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
-from bot.client import Grade, Submission
-from bot.client import Part as ListPart
+from bot.client import Grade, ListSlice, Submission
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject
@@ -111,7 +110,7 @@ GRADED_WORK = Subject(("submission",), _name_of_work, is_graded=True)
 
 async def next_ungraded(chat: Chat, assignment_id: str = "") -> tuple[Submission | None, int]:
     """The oldest submission to grade, and how many there are. A team's work counts once."""
-    window = await chat.lms.submissions_part(ListPart(0, 1, one_per_team=True), assignment_id, pending=True)
+    window = await chat.lms.submissions_part(ListSlice(0, 1, one_per_team=True), assignment_id, pending=True)
     return next(iter(window.items), None), window.total
 
 

@@ -12,7 +12,7 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import work_label
 from bot.chat import Chat
-from bot.client import Grade, LmsError, Part, Regrade, Submission
+from bot.client import Grade, ListSlice, LmsError, Regrade, Submission
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading import own_selection, router
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
@@ -412,14 +412,14 @@ async def list_regrades(chat: Chat, values: RegradesArgs) -> Reply:
 
 
 async def open_regrades(chat: Chat) -> list[Choice]:
-    oldest = await chat.lms.regrades_part(Part(0, PAGE_ITEMS), pending=True)
+    oldest = await chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True)
     return [Choice(each.id, _regrade_label(chat, each)) for each in oldest.items]
 
 
 async def buttons_to_close_regrade(chat: Chat, grade: Grade) -> list[Button]:
     """For the open request about a grade that was just released."""
     with suppress(LmsError):  # the grade is released, so an error must not hide that
-        requests = await chat.lms.regrades_part(Part(0, PAGE_ITEMS), pending=True, student=grade.student)
+        requests = await chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True, student=grade.student)
         about = (each for each in requests.items if each.assignment_id == grade.assignment_id)
         return [button(_("Close the regrade request"), "resolve", each.id) for each in about]
     return []

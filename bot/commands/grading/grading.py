@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import numbered_label, original_id, submission_label, work_label
 from bot.chat import Chat
-from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
+from bot.client import Assignment, File, Grade, ListSlice, LmsError, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -290,7 +290,7 @@ async def _versions_for_feedback(chat: Chat, values: FeedbackArgs) -> list[Choic
 
 
 async def _latest_graded(chat: Chat, values: object) -> list[Choice]:
-    latest = await chat.lms.submissions_part(Part(0, CHOICES_MAX, newest_first=True, one_per_team=True))
+    latest = await chat.lms.submissions_part(ListSlice(0, CHOICES_MAX, newest_first=True, one_per_team=True))
     return [Choice(each.id, submission_label(each, for_staff=True)) for each in latest.items if each.graded]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from bot.chat import Chat
-from bot.client import GradedPiece, Part, Piece, PieceKey, Receipt, RegradeAnswer
+from bot.client import GradedPiece, ListSlice, Piece, PieceKey, Receipt, RegradeAnswer
 from bot.commands.grading_queue import unapplied_lines
 from bot.commands.grading_queue.hidden_names import piece_label
 from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece, same_work
@@ -117,7 +117,7 @@ async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece], regrade_
             "{points} is a draft. The request stays open until an instructor releases it.",
             points=grade_points(grade),
         )
-    waiting = await unless_failed(chat.lms.regrades_part(Part(0, PAGE_ITEMS), pending=True))
+    waiting = await unless_failed(chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True))
     unanswered = [
         each
         for each in (waiting.items if waiting else ())

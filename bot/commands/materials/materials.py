@@ -13,7 +13,7 @@ from bot import arguments
 from bot.arguments.titles import title_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
-from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt, Scheduled
+from bot.client import File, ListSlice, LmsError, Material, NewMaterial, Receipt, Scheduled
 from bot.client.long_work import long_work
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
@@ -356,7 +356,7 @@ async def _known_notification(chat: Chat, values: UploadArgs) -> str | None:
         return None
     if await only_adds_captions(chat, values):
         return "no"
-    return None if (await chat.lms.enabled_users(Role.STUDENT.value, Part(0, 1))).total else "yes"
+    return None if (await chat.lms.enabled_users(Role.STUDENT.value, ListSlice(0, 1))).total else "yes"
 
 
 async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:

@@ -8,7 +8,7 @@ from datetime import timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Event, Part
+from bot.client import Assignment, Event, ListSlice
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
@@ -52,7 +52,7 @@ async def _teaching(chat: Chat) -> Screen:
     sections = await chosen_sections(chat, None)
     forum = await chat.lms.forum()
     tasks = await staff_tasks(chat, assignments, sections, forum)
-    students = (await chat.lms.progress_part(Part(0, 1))).total
+    students = (await chat.lms.progress_part(ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
         outstanding = [await _outstanding(chat, each) for each in _nearest(chat, incomplete)]
@@ -94,7 +94,7 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
+    missing = await chat.lms.students_without_work_part(assignment.id, ListSlice(0, NAMES_SHOWN))
     if not missing.total:
         return None
     names = name_list(student.name for student in missing.items)
@@ -139,7 +139,7 @@ def _first_steps() -> Listing:
 
 async def _administering(chat: Chat) -> Screen:
     students, instructors = [
-        (await chat.lms.enabled_users(role.value, Part(0, 1))).total
+        (await chat.lms.enabled_users(role.value, ListSlice(0, 1))).total
         for role in (Role.STUDENT, Role.INSTRUCTOR)
     ]
     tasks = await join_tasks(chat)

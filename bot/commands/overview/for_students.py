@@ -15,8 +15,8 @@ from bot.client import (
     Event,
     Forum,
     Grade,
+    ListSlice,
     Material,
-    Part,
     Query,
     TeamRatings,
     Thread,
@@ -227,7 +227,7 @@ async def _read_grades(chat: Chat) -> list[Grade]:
 
 
 async def _read_announcements(chat: Chat) -> list[Announcement]:
-    return _newest((await chat.lms.announcements_part(Part(0, NEWS_SHOWN, newest_first=True))).items)
+    return _newest((await chat.lms.announcements_part(ListSlice(0, NEWS_SHOWN, newest_first=True))).items)
 
 
 async def _read_materials(chat: Chat) -> list[Material]:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import Assignment, Part
+from bot.client import Assignment, ListSlice
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work, urgent_badge
 from bot.commands.assignments.assignments import assignment_card, by_urgency, find_assignment
 from bot.commands.assignments.resits import resit_button
@@ -119,7 +119,7 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
 
 
 async def _with_hits(chat: Chat, view: PlaceView, request: PlaceRequest) -> PlaceView:
-    part, heading = Part(request.part * PART_HITS, PART_HITS), ""
+    part, heading = ListSlice(request.part * PART_HITS, PART_HITS), ""
     found = await chat.lms.search(request.words, part)
     if not found.total and (corrected := await spelling.corrected(chat.lms, request.words)).words:
         found, heading = (

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.arguments.sections import chosen_sections, section_option
 from bot.chat import Chat
-from bot.client import LivePoll, Part, PreparedPoll
+from bot.client import ListSlice, LivePoll, PreparedPoll
 from bot.commands.places import router
 from bot.commands.places.views import PART_ROWS, PlaceRequest, PlaceView, details, name_term, section_choices
 from bot.commands.polls.cards import (
@@ -50,8 +50,8 @@ async def polls(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def _list(chat: Chat, skip: int, sections: Sequence[str], options: Sequence[str]) -> PlaceView:
     """The past polls follow the prepared ones in one long list."""
     audiences = ("", *sections) if sections else ()
-    prepared = await chat.lms.prepared_polls_part(Part(skip, PART_ROWS), sections)
-    part = Part(max(0, skip - prepared.total), PART_ROWS, newest_first=True)
+    prepared = await chat.lms.prepared_polls_part(ListSlice(skip, PART_ROWS), sections)
+    part = ListSlice(max(0, skip - prepared.total), PART_ROWS, newest_first=True)
     asked = await chat.lms.polls_part(part, audiences)
     running = [poll for poll in asked.items if poll.open]
     past = [poll for poll in asked.items[: PART_ROWS - len(prepared.items)] if not poll.open]

@@ -14,7 +14,7 @@ from bot.arguments.sections import (
     with_section_in_buttons,
 )
 from bot.chat import Chat
-from bot.client import Part
+from bot.client import ListSlice
 from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.conversation import ChatConversation, with_term
@@ -41,8 +41,8 @@ class PlaceRequest:
     part: Annotated[int, range(PAGES_MAX)] = 0
     """A list that grows with the class is read in parts, as the user scrolls."""
 
-    def rows(self) -> Part:
-        return Part(self.part * PART_ROWS, PART_ROWS, by_family_name=True)
+    def rows(self) -> ListSlice:
+        return ListSlice(self.part * PART_ROWS, PART_ROWS, by_family_name=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +111,7 @@ def past_term_reminder(chat: ChatConversation) -> str:
     return reminder.text.plain.strip() if isinstance(reminder, Reply) else ""
 
 
-def has_more(part: Part, total: int) -> bool:
+def has_more(part: ListSlice, total: int) -> bool:
     return part.skip + part.size < total
 
 

@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments.registers import REGISTER, find_register
 from bot.arguments.sections import SECTION, chosen_sections, listed, section_option
 from bot.chat import Chat
-from bot.client import LivePoll, Part, Receipt
+from bot.client import ListSlice, LivePoll, Receipt
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.polls import router
 from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, prepared_card, prepared_row
@@ -216,7 +216,7 @@ async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
 
 
 async def _list(chat: Chat, page: int) -> Reply:
-    part = Part((page - 1) * PAGE_ITEMS, PAGE_ITEMS)
+    part = ListSlice((page - 1) * PAGE_ITEMS, PAGE_ITEMS)
     asked = await chat.lms.polls_part(replace(part, newest_first=True))
     prepared = await chat.lms.prepared_polls_part(part, await chosen_sections(chat, None))
     longest = max(asked.total, prepared.total)

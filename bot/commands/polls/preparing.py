@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import Part
+from bot.client import ListSlice
 from bot.commands.polls import router
 from bot.commands.polls.cards import prepared_card
 from bot.commands.polls.choices import split_sentence, typed_choices, without_choices
@@ -47,7 +47,7 @@ async def prepare_poll(chat: Chat, values: PrepareArgs) -> Reply:
 
 
 async def _changeable_polls(chat: Chat, values: object) -> list[Choice]:
-    found = await chat.lms.prepared_polls_part(Part(0, OFFERED_POLLS), ())
+    found = await chat.lms.prepared_polls_part(ListSlice(0, OFFERED_POLLS), ())
     choices = [Choice(poll.id, question_title(poll.question)) for poll in found.items if poll.changeable]
     if not choices:
         raise BadValue(_("You have no prepared poll. Write one with /preparepoll."))

@@ -11,7 +11,7 @@ import segno
 
 from bot.arguments.sections import chosen_sections
 from bot.chat import Chat
-from bot.client import LivePoll, Part
+from bot.client import ListSlice, LivePoll
 from bot.commands.polls import router
 from bot.commands.polls.asking import take_step
 from bot.commands.polls.cards import Step, page_address, steps_of
@@ -73,7 +73,7 @@ async def projection(chat: Chat, request: Room) -> Projection:
     poll = await chat.lms.latest_poll(sections)
     if poll and poll.open:
         return _projection(chat, poll)
-    prepared = await chat.lms.prepared_polls_part(Part(0, 1), sections)
+    prepared = await chat.lms.prepared_polls_part(ListSlice(0, 1), sections)
     return _projection(chat, poll, prepared.items[0].id if prepared.items else "")
 
 

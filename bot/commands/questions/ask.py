@@ -14,9 +14,9 @@ from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import (
     File,
+    ListSlice,
     LmsClient,
     LmsError,
-    Part,
     Query,
     Rating,
     Receipt,
@@ -567,5 +567,5 @@ def _error_to_search(findings: Sequence[Finding]) -> str:
 
 async def _is_first(chat: Chat, query: Query) -> bool:
     """Whether it is the student's first question to the tutor. False if that cannot be read now."""
-    oldest = await unless_failed(chat.lms.tutor_turns_part(Part(0, 1)))
+    oldest = await unless_failed(chat.lms.tutor_turns_part(ListSlice(0, 1)))
     return oldest is not None and [turn.id for turn in oldest.items] == [query.id]

@@ -11,8 +11,7 @@ from bot import arguments
 from bot.arguments.people import student_names
 from bot.arguments.sections import listed
 from bot.chat import Chat
-from bot.client import Part as ListPart
-from bot.client import Query, Receipt, Thread, ThreadPost
+from bot.client import ListSlice, Query, Receipt, Thread, ThreadPost
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
@@ -110,7 +109,7 @@ def _asking_for_correction(text: str) -> Part:
 
 
 async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
-    newest = await chat.lms.announcements_part(ListPart(0, CHOICES_MAX, newest_first=True))
+    newest = await chat.lms.announcements_part(ListSlice(0, CHOICES_MAX, newest_first=True))
     return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
 

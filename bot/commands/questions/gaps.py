@@ -8,8 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Gap
-from bot.client import Part as ListPart
+from bot.client import Gap, ListSlice
 from bot.commands.questions import router
 from bot.commands.questions.corrections import names_warning
 from bot.commands.questions.questions import QUESTION_ID
@@ -50,7 +49,7 @@ async def _gap(chat: Chat, query_id: str) -> Gap:
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:
-    largest = await chat.lms.gaps_part(ListPart(0, PAGE_ITEMS))
+    largest = await chat.lms.gaps_part(ListSlice(0, PAGE_ITEMS))
     if not largest.items:
         raise BadValue(_NO_GAPS)
     return [Choice(gap.id, phrases.item_label(gap.id, gap.examples[0].text)) for gap in largest.items]

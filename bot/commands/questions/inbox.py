@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Part, PostState, Query, Rating, Thread
+from bot.client import PAGE_SIZE, ListSlice, PostState, Query, Rating, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
@@ -190,13 +190,13 @@ def _notice(thread: Thread) -> AnyText:
 
 
 async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
-    if not (waiting := (await read_waiting(chat, Part(0, PAGE_SIZE))).items):
+    if not (waiting := (await read_waiting(chat, ListSlice(0, PAGE_SIZE))).items):
         raise BadValue(_("No questions are waiting for an answer."))
     return as_choices(waiting)
 
 
 async def _count_waiting(chat: Chat, values: object) -> int:
-    return (await read_waiting(chat, Part(0, 1))).total
+    return (await read_waiting(chat, ListSlice(0, 1))).total
 
 
 class AnswerSoFar(TypedDict):

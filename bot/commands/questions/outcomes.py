@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Part, Rating
+from bot.client import PAGE_SIZE, ListSlice, Rating
 from bot.commands.grading.grades import (
     ResolveArgs,
     ask_before_reply,
@@ -51,7 +51,7 @@ async def _open_items(chat: Chat, values: object) -> list[Choice]:
 
 
 async def _rateable_choices(chat: Chat, values: object) -> list[Choice]:
-    latest = await chat.lms.tutor_turns_part(Part(0, PAGE_SIZE, newest_first=True))
+    latest = await chat.lms.tutor_turns_part(ListSlice(0, PAGE_SIZE, newest_first=True))
     answered = [query for query in latest.items if query.tutor_answer and query.tutor_answer.can_be_rated]
     if not answered:
         raise BadValue(_("The tutor has not answered any of your questions yet."))

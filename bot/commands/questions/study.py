@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Material, Part, Query, Study
+from bot.client import ListSlice, Material, Query, Study
 from bot.commands.questions.homework import (
     policy_ids,
     recent_turns,
@@ -104,7 +104,9 @@ async def _to_outline(chat: Chat, message: str, reading: StudyReading) -> Sequen
     named = materials_to_outline(message if is_sure else "", " ".join(words), every, now, chat.opened_id)
     if named or not (is_sure and set(subject_words(message)) & READINGS and "".join(words).isalpha()):
         return named or ()
-    return headed_with(words, (await chat.lms.search(" ".join(words), Part(0, CHOICES_MAX))).items, every)
+    return headed_with(
+        words, (await chat.lms.search(" ".join(words), ListSlice(0, CHOICES_MAX))).items, every
+    )
 
 
 async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestion | Reply | None:

@@ -9,7 +9,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import (
     ForumMode,
-    Part,
+    ListSlice,
     PostState,
     Query,
     QueryState,
@@ -82,12 +82,12 @@ async def read_view(chat: Chat, view: str, limit: int, words: str = "") -> list[
     return await chat.lms.threads(limit, selection, subject_id=subject_id, words=words)
 
 
-async def read_part(chat: Chat, view: str, part: Part, words: str = "") -> Window[Thread]:
+async def read_part(chat: Chat, view: str, part: ListSlice, words: str = "") -> Window[Thread]:
     selection, subject_id = _filter(view)
     return await chat.lms.threads_part(part, selection, subject_id=subject_id, words=words)
 
 
-async def read_waiting(chat: Chat, part: Part, words: str = "") -> Window[Thread]:
+async def read_waiting(chat: Chat, part: ListSlice, words: str = "") -> Window[Thread]:
     return await read_part(chat, "unanswered", replace(part, longest_waiting_first=True), words)
 
 

@@ -13,7 +13,7 @@ from random import Random
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import Citation, Material, Part, Query, Study
+from bot.client import Citation, ListSlice, Material, Query, Study
 from bot.content.practice.exercises import Exercise, exercises_in, source_of, stems
 from bot.content.practice.generated import exercises_of
 from bot.content.practice.rounds import Scope, on_topic
@@ -152,7 +152,7 @@ class Sources:
 async def _recent_question(chat: Chat) -> Query | None:
     if chat.role is not Role.STUDENT:
         return None
-    latest = (await chat.lms.tutor_turns_part(Part(0, TURNS_READ, newest_first=True))).items
+    latest = (await chat.lms.tutor_turns_part(ListSlice(0, TURNS_READ, newest_first=True))).items
     return next(
         (each for each in latest if each.asked_at > chat.calendar.now() - RECENT and _last_quotes(each)), None
     )

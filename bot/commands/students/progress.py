@@ -13,7 +13,7 @@ from bot.arguments.people import (
 )
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import Part, Progress
+from bot.client import ListSlice, Progress
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     find_assignment,
@@ -80,7 +80,7 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
             return await answer_about_total(chat, progress.student, values)
         if values["grade"]:
             return student_card(chat, progress, await _grade_line(chat, progress.student, values["grade"]))
-        record = await record_of(chat, progress.student, Part(0, THREADS_SHOWN))
+        record = await record_of(chat, progress.student, ListSlice(0, THREADS_SHOWN))
         summary = student_card(chat, progress, more=record.facts)
         return _with_record(summary, record).at("progress", progress.student)
     if asks_about_total:

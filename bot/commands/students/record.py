@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
-from bot.client import BehindLimits, Grade, GridCell, GridColumn, Part, Selection
+from bot.client import BehindLimits, Grade, GridCell, GridColumn, ListSlice, Selection
 from bot.commands.grading.grades import counting_grades, grade_row
 from bot.commands.polls import attendance
 from bot.commands.questions.thread_lists import thread_row
@@ -29,7 +29,7 @@ class Record:
     thread_count: int
 
 
-async def record_of(chat: Chat, student: str, thread_part: Part) -> Record:
+async def record_of(chat: Chat, student: str, thread_part: ListSlice) -> Record:
     alone = Selection(usernames=(student,))
     found, behind, registers, threads = await asyncio.gather(
         chat.lms.select_students(alone),

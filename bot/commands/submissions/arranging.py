@@ -148,7 +148,7 @@ async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
     reply = replace(reply, hands_in=assignment.id)
     if chat.has_history:
         replaced = [each for row in reply.buttons for each in row if _removes_file(each)]
-        block = sheet.Sheet(
+        block = sheet.HandInSheet(
             tag(draft), assignment.id, sheet.criteria_of(assignment), sheet.sheet_files(draft), replaced
         )
         reply = replace(reply, text=lines(reply.text, block))

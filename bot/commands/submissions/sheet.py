@@ -49,7 +49,12 @@ class SheetFiles:
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet(Block):
+class HandInSheet(Block):
+    """The controls on the card of a draft, with which a student orders and rotates the files, and selects the
+    pages of each answer."""
+
+    name_in_page = "Sheet"  # released pages and stored histories have this name
+
     draft: str
     assignment: str
     criteria: Sequence[str]

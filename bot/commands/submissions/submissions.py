@@ -15,7 +15,7 @@ from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, Part, Submission
+from bot.client import PAGE_SIZE, Assignment, Grade, ListSlice, LmsClient, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
@@ -142,7 +142,7 @@ async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
     chosen = values["submission"]
     names_work = wanted and (student or chat.role is Role.STUDENT)
     if not chosen and names_work and (values["comments"] or values["file"]):
-        newest = await chat.lms.submissions_part(Part(0, 1, newest_first=True), wanted, student)
+        newest = await chat.lms.submissions_part(ListSlice(0, 1, newest_first=True), wanted, student)
         chosen = next((work.id for work in newest.items), None)
     if values["comments"]:
         return await _with_comments(chat, chosen)
@@ -404,7 +404,9 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
         require_instructor(chat, student, EXAMPLE)
         await student_name(chat, student)
     tested = {each.id for each in await chat.lms.assignments(counts=False) if each.autograded}
-    newest = await chat.lms.submissions_part(Part(0, PAGE_SIZE, newest_first=True), assignment_id, student)
+    newest = await chat.lms.submissions_part(
+        ListSlice(0, PAGE_SIZE, newest_first=True), assignment_id, student
+    )
     for each in newest.items:
         if each.assignment_id in tested:
             return each.id

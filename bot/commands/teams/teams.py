@@ -16,7 +16,7 @@ from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, Part, Receipt, Team, TeamMember, team_change
+from bot.client import PAGE_SIZE, Assignment, ListSlice, Receipt, Team, TeamMember, team_change
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -32,7 +32,7 @@ from bot.commands.teams.random_teams import describe_draw, draw_teams
 from bot.commands.teams.team_rows import ALL_TEAMS, changed_teams, stored_teams, teams_text
 from bot.content.tables import csv_files
 from bot.content.tables.columns import PERSON_COLUMNS, find_columns
-from bot.content.tables.csv_files import BadSheet, Problem, Sheet
+from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
 from bot.content.tables.spoilt_cells import why_lost
 from bot.content.tables.student_rows import StudentRows, users_in_rows
 from bot.core import phrases
@@ -125,7 +125,7 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
         )
     without = []
     if instructor and wanted and shown.total and not words:
-        first = Part(0, NAMES_SHOWN, by_family_name=True)
+        first = ListSlice(0, NAMES_SHOWN, by_family_name=True)
         alone = await chat.lms.enabled_users(Role.STUDENT.value, first, wanted)
         without = _without_team([user.name for user in alone.items], alone.total)
     if shown.total:
@@ -375,7 +375,7 @@ async def _send_teams(chat: Chat, values: SetTeamsArgs, change: str) -> Receipt[
 
 
 async def _read_teams(
-    chat: Chat, values: SetTeamsArgs, sheet: Sheet | None
+    chat: Chat, values: SetTeamsArgs, sheet: ImportedTable | None
 ) -> tuple[Sequence[Sequence[str]], int | None]:
     """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
     the bot asks for the teams again, and BadFiles."""
@@ -466,7 +466,7 @@ async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[di
     names: dict[str, str] = {}
     needed = NAMES_SHOWN + len(excluded)
     for skip in range(0, needed, PAGE_SIZE):
-        part = Part(skip, min(PAGE_SIZE, needed - skip), by_family_name=True)
+        part = ListSlice(skip, min(PAGE_SIZE, needed - skip), by_family_name=True)
         alone = await chat.lms.enabled_users(Role.STUDENT.value, part, assignment_id)
         names |= {user.username: user.name for user in alone.items if user.username not in excluded}
     return names, alone.total - len(excluded)
@@ -502,7 +502,7 @@ def _members(words: str) -> list[str]:
     return words.replace("+", " ").lower().split()
 
 
-def _teams_from_file(sheet: Sheet, students: StudentRows) -> list[list[str]]:
+def _teams_from_file(sheet: ImportedTable, students: StudentRows) -> list[list[str]]:
     """Raises BadFiles, and BadSheet with all errors."""
     team = find_columns(sheet.columns, {"team": _TEAM_COLUMNS}).get("team")
     if team is None or not students.columns:

@@ -13,7 +13,6 @@ from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.choices import Choices, about_files
 from bot.content.course_folder.chosen_tasks import chosen_tasks
 from bot.content.course_folder.course_file import TEXT_BYTES_MAX, CourseFile, Problems, Table
-from bot.content.course_folder.draft import Draft
 from bot.content.course_folder.embedding import Embedder
 from bot.content.course_folder.entries import week_of
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -25,6 +24,7 @@ from bot.content.course_folder.folder_weeks import FolderWeek, read_weeks
 from bot.content.course_folder.folder_weights import WEIGHT_KEYS, FolderWeights, read_weights, with_rules
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
+from bot.content.course_folder.suggested_course_file import SuggestedCourseFile
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.code_pages import about_several, is_text_format, names_remark
 from bot.core.command import BadFiles, BadValue
@@ -130,9 +130,9 @@ def read_contents(
             weeks, start=choices.known_start() or (_next_monday(calendar) if may_suggest else None)
         )
     embedder = Embedder(whole, folder, weeks, screening, choices)
-    draft = Draft(whole)
+    suggested = SuggestedCourseFile(whole)
     synced = {each.path for each in earlier.origins}
-    for path in draft.tests:
+    for path in suggested.tests:
         if not (str(path) in synced or choices.has_published(whole.files[path])):
             screening.brought_along[path] = _("It may have the tests of an assignment.")
     weights, settings = read_weights(file), read_settings(file.top)
@@ -162,7 +162,7 @@ def read_contents(
         choices,
         embedder,
         weeks,
-        "" if exports else draft.text(weeks.start),
+        "" if exports else suggested.text(weeks.start),
         exports,
         week_entries,
         [*_guessed_encodings([whole.course_file, *folder.files.values()]), *filter(None, [about_names])],

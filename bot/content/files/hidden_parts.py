@@ -13,7 +13,7 @@ from bot.content.files.stored_content import stored_content
 from bot.core.i18n import _, megabytes, ngettext
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
-from documents.hidden.findings import Part
+from documents.hidden.findings import RemovedPart
 from documents.large_files import TEXT_FILE_BYTES_MAX, Content
 from documents.student_copy import can_hide_parts, findings_in
 
@@ -32,7 +32,7 @@ def removed_from_file(name: str, content: Content) -> str:
                 size=megabytes(TEXT_FILE_BYTES_MAX),
             )
         return _("Students cannot download it: it is broken or too large to check for solutions")
-    parts = [counted_part(part, removed[part]) for part in Part if removed[part]]
+    parts = [counted_part(part, removed[part]) for part in RemovedPart if removed[part]]
     return _("Removed from the students' copy: {parts}", parts=", ".join(parts)) if parts else ""
 
 
@@ -72,12 +72,12 @@ async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[st
     return [line for line in lines if line]
 
 
-def counted_part(part: Part, count: int) -> str:
+def counted_part(part: RemovedPart, count: int) -> str:
     return {
-        Part.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
-        Part.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),
-        Part.CELL: ngettext("{count} hidden cell", "{count} hidden cells", count),
-        Part.BLOCK: ngettext("{count} hidden block", "{count} hidden blocks", count),
-        Part.COMMENT: ngettext("{count} comment", "{count} comments", count),
-        Part.UNCLEAR: ngettext("{count} unclear part", "{count} unclear parts", count),
+        RemovedPart.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
+        RemovedPart.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),
+        RemovedPart.CELL: ngettext("{count} hidden cell", "{count} hidden cells", count),
+        RemovedPart.BLOCK: ngettext("{count} hidden block", "{count} hidden blocks", count),
+        RemovedPart.COMMENT: ngettext("{count} comment", "{count} comments", count),
+        RemovedPart.UNCLEAR: ngettext("{count} unclear part", "{count} unclear parts", count),
     }[part]

@@ -16,11 +16,11 @@ from bot.core.messages import FileRef
 from documents.doubts import Cause, doubts_and_notes
 from documents.errors import CannotCheck
 from documents.formats import format_of
-from documents.hidden.findings import Part, Unseen
+from documents.hidden.findings import RemovedPart, Unseen
 from documents.large_files import Content
 from documents.student_copy import findings_in
 
-_ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES})
+_ANNOTATIONS = frozenset({RemovedPart.COMMENT, Unseen.COMMENTS, Unseen.CHANGES})
 """Graders write their feedback in these parts."""
 _IN_PLAIN_SIGHT = frozenset({Cause.SOLUTIONS, Cause.MARKER})
 """A visible solution is no reason to ask, because it is often the answer."""
@@ -54,7 +54,9 @@ def hidden_in(name: str, content: Content, *, is_feedback: bool) -> str:
             [replace(each, cause=Cause.MARKER) if each.cause is Cause.UNCLEAR else each for each in doubts]
         )
     ]
-    if parts := [counted_part(part, found[part]) for part in Part if found[part] and part not in meant]:
+    if parts := [
+        counted_part(part, found[part]) for part in RemovedPart if found[part] and part not in meant
+    ]:
         sentences.append(_("Students would also get: {parts}.", parts=", ".join(parts)))
     why = " ".join(filter(None, sentences))
     return why and f"{name}: {why}"

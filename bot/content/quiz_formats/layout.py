@@ -54,7 +54,9 @@ _ASKS = re.compile(rf"\?|___|(?:[:…]|\.\.\.|{POINTS})$|^\*\*")
 
 
 @dataclass(slots=True)
-class DraftChoice:
+class RawChoice:
+    """The line of one choice of a `RawQuestion`."""
+
     block: Block
     text: str
     right: bool
@@ -65,13 +67,14 @@ class DraftChoice:
 
 
 @dataclass(slots=True)
-class Draft:
-    """A question with its answers."""
+class RawQuestion:
+    """The lines of a file that belong to one question, sorted into its text, choices and answers. They are
+    not checked yet."""
 
     line: int
     heading: str = ""
     text: list[Block] = field(default_factory=list)
-    choices: list[DraftChoice] = field(default_factory=list)
+    choices: list[RawChoice] = field(default_factory=list)
     key: list[Block] = field(default_factory=list)
     """The lines with `=`: a number, or short texts."""
     explanation: list[str] = field(default_factory=list)
@@ -101,7 +104,7 @@ class Draft:
 
 class Layout:
     def __init__(self, blocks: Sequence[Block]) -> None:
-        self.drafts: list[Draft] = []
+        self.drafts: list[RawQuestion] = []
         self.problems: list[Problem] = []
         self.rules: list[Block] = []
         self._blocks = blocks
@@ -137,7 +140,7 @@ class Layout:
         if self._is_open:
             self.drafts[-1].blocks.append(block)
 
-    def _read_question(self, block: Block, at: int, draft: Draft | None) -> None:
+    def _read_question(self, block: Block, at: int, draft: RawQuestion | None) -> None:
         choice = _choice(block) or self._first_tight_choice(at, draft)
         if choice is None and not _is_key(block):
             if draft is not None and self._has_next_number(block, draft):
@@ -153,7 +156,7 @@ class Layout:
         else:
             draft.choices.append(choice)
 
-    def _read_below_answer(self, block: Block, at: int, draft: Draft) -> None:
+    def _read_below_answer(self, block: Block, at: int, draft: RawQuestion) -> None:
         last = draft.choices[-1] if draft.choices else None
         if block.first.startswith(">") and not (block.first.startswith(">>>") and block.gap):
             draft.explanation.append(re.sub(r"^>[ \xa0]?", "", block.first))
@@ -186,8 +189,8 @@ class Layout:
         else:
             self._begin(block).text.append(block)
 
-    def _begin(self, block: Block) -> Draft:
-        self.drafts.append(Draft(block.number))
+    def _begin(self, block: Block) -> RawQuestion:
+        self.drafts.append(RawQuestion(block.number))
         self._is_open = True
         return self.drafts[-1]
 
@@ -216,14 +219,14 @@ class Layout:
         is_waiting = self._is_open and not self.drafts[-1].has_answer
         return is_waiting and after is not None and _is_answer(after)
 
-    def _is_underscore_rule(self, at: int, draft: Draft | None) -> bool:
+    def _is_underscore_rule(self, at: int, draft: RawQuestion | None) -> bool:
         """Whether the block is `___` between two questions. Within a question, that is a gap to fill in."""
         block, below = self._blocks[at], self._next(at)
         is_between = draft is None or (draft.has_answer and block.indent < 2)
         is_question = below is not None and _is_answer(below)
         return is_between and not is_question and re.fullmatch(r"_{3,}", block.first) is not None
 
-    def _is_comment_in_code(self, at: int, draft: Draft | None) -> bool:
+    def _is_comment_in_code(self, at: int, draft: RawQuestion | None) -> bool:
         if draft is None or draft.has_answer or not draft.text:
             return False
         block, above, below = self._blocks[at], draft.text[-1], self._next(at)
@@ -241,7 +244,7 @@ class Layout:
         is_numbered = LABEL.match(below.first) and not _is_answer(below) and not LABEL.match(words)
         return not is_numbered and bool(is_sentence or below.kind is Kind.CODE or _is_answer(below))
 
-    def _has_next_number(self, block: Block, draft: Draft) -> bool:
+    def _has_next_number(self, block: Block, draft: RawQuestion) -> bool:
         """Whether it begins a numbered question, although the text above it has no answers."""
         label = LABEL.match(block.first)
         if label is None or not block.gap or len(self.drafts) < 2 or LABEL.match(draft.first):
@@ -249,7 +252,7 @@ class Layout:
         before = LABEL.match(self.drafts[-2].first)
         return before is not None and int(label["place"]) == int(before["place"]) + 1 and not draft.heading
 
-    def _first_tight_choice(self, at: int, draft: Draft | None) -> DraftChoice | None:
+    def _first_tight_choice(self, at: int, draft: RawQuestion | None) -> RawChoice | None:
         """Reads the first choice if it has no space after its mark. Returns None if the line is part of the
         question, and raises BadValue if it could be either."""
         block = self._blocks[at]
@@ -270,7 +273,7 @@ class Layout:
         code_below = below is not None and not below.gap and looks_like_code(below.first)
         return None if (is_code or block.indent > 1) and (len(run) < 2 or code_below) else choice
 
-    def _begins_tight_list(self, at: int, draft: Draft | None) -> bool:
+    def _begins_tight_list(self, at: int, draft: RawQuestion | None) -> bool:
         """Whether the next lines can be either choices without spaces or text. `-4` above `*5` can be the
         choices 4 and 5, or the number -4. `*a*b` above `-c` is unclear too."""
         lines = (each.first for each in self._blocks[at:][:30] if each.kind is not Kind.RULE)
@@ -279,7 +282,7 @@ class Layout:
             return False
         return any(line[0] == "*" for line in run) and (draft is not None or not starts_with_emphasis(run[0]))
 
-    def _continues(self, at: int, draft: Draft) -> bool:
+    def _continues(self, at: int, draft: RawQuestion) -> bool:
         """Whether it is part of the last choice. Code need not be indented if every choice has some."""
         block, (*others, last) = self._blocks[at], draft.choices
         if block.indent > last.block.indent + 1 and not LABEL.match(block.first):
@@ -287,7 +290,7 @@ class Layout:
         is_code = block.kind is Kind.CODE and fences.starts_with_fence(block.first)
         return is_code and not last.has_code and (not last.text or all(each.has_code for each in others))
 
-    def _may_be_code_of_choice(self, at: int, draft: Draft) -> bool:
+    def _may_be_code_of_choice(self, at: int, draft: RawQuestion) -> bool:
         """Whether unindented code may belong to the last choice. After a blank line it can also begin a
         question, or explain one that is a heading."""
         block, below = self._blocks[at], self._next(at)
@@ -298,7 +301,7 @@ class Layout:
         ends_question = below is None or below.kind in {Kind.HEADING, Kind.RULE} or LABEL.match(below.first)
         return bool(ends_question) and not draft.heading
 
-    def _may_continue(self, at: int, draft: Draft) -> bool:
+    def _may_continue(self, at: int, draft: RawQuestion) -> bool:
         """Whether a line directly below an answer may continue that answer, instead of beginning a
         question."""
         block, below = self._blocks[at], self._next(at)
@@ -311,7 +314,7 @@ class Layout:
         return bool(stands_alone or has_other_case or re.match(r"[-*]\d", block.first))
 
 
-def check_is_question(draft: Draft) -> None:
+def check_is_question(draft: RawQuestion) -> None:
     """Raises BadValue if it starts like the solution of the question before, which students must not see, or
     like one of its choices."""
     if not draft.heading and len(draft.text) > 1 and _STRAY_CHOICE.match(draft.first):
@@ -331,12 +334,12 @@ def literal_text(block: Block) -> str:
     return dedent("\n".join(block.lines[1:])).strip("\n")
 
 
-def _choice(block: Block) -> DraftChoice | None:
+def _choice(block: Block) -> RawChoice | None:
     line = f"{block.first} " if block.kind is Kind.ITEM else block.first
     match = _BOX.fullmatch(line) or _CHOICE.fullmatch(line) or _LETTERED.fullmatch(line)
     if match is None:
         return None
-    choice = DraftChoice(block, match["text"], match["mark"] in {"*", "x", "X"}, box=match.re is _BOX)
+    choice = RawChoice(block, match["text"], match["mark"] in {"*", "x", "X"}, box=match.re is _BOX)
     if block.kind is Kind.ITEM:
         return replace(
             choice,
@@ -350,35 +353,35 @@ def _choice(block: Block) -> DraftChoice | None:
     return replace(choice, is_literal=match.re is _LETTERED)
 
 
-def without_box(choice: DraftChoice) -> DraftChoice:
+def without_box(choice: RawChoice) -> RawChoice:
     """Reads `- []` and `* [x]` as choices whose text is a list, for questions whose other choices have no
     boxes."""
     match = _CHOICE.fullmatch(choice.block.first)
     if choice.box and match is not None and (not choice.text or match["text"].startswith("[]")):
-        return DraftChoice(choice.block, match["text"], match["mark"] == "*")
+        return RawChoice(choice.block, match["text"], match["mark"] == "*")
     return choice
 
 
-def _tight_choice(block: Block) -> DraftChoice | None:
+def _tight_choice(block: Block) -> RawChoice | None:
     match = _TIGHT.fullmatch(block.first) if block.kind is Kind.LINE else None
     if match is None or starts_with_emphasis(block.first):
         return None
-    return DraftChoice(block, match["text"], match["mark"] == "*")
+    return RawChoice(block, match["text"], match["mark"] == "*")
 
 
-def _further_tight_choice(block: Block, last: DraftChoice | None) -> DraftChoice | None:
+def _further_tight_choice(block: Block, last: RawChoice | None) -> RawChoice | None:
     """Reads a later choice that has no space after its mark. Raises BadValue if the line could also begin a
     question."""
     match = _TIGHT.fullmatch(block.first)
     if match and last and not (block.gap or _choice(last.block) or block.first.startswith("**")):
-        return DraftChoice(block, match["text"], match["mark"] == "*")
+        return RawChoice(block, match["text"], match["mark"] == "*")
     choice = _tight_choice(block)
     if choice and (block.first.startswith(("--", "**")) or (block.gap and looks_like_code(block.first))):
         raise _choice_or_text(block)
     return choice
 
 
-def _check_same_list(last: DraftChoice, choice: DraftChoice) -> None:
+def _check_same_list(last: RawChoice, choice: RawChoice) -> None:
     """Raises BadValue if one of them may belong to a list within the question, or within a choice."""
     is_aligned = any(re.match(r"[-*]?\s*[a-zA-Z]\)", each.block.first) for each in (last, choice))
     if abs(choice.block.indent - last.block.indent) > 1 and not is_aligned:
@@ -405,7 +408,7 @@ def _choice_or_text(block: Block) -> BadValue:
     )
 
 
-def _continue(choice: DraftChoice, block: Block) -> None:
+def _continue(choice: RawChoice, block: Block) -> None:
     """Appends the block to the choice. A wrapped sentence becomes one line, as in Markdown; code keeps its
     lines."""
     if not block.gap and is_wrapped(choice.text, "\n".join(block.lines)):
@@ -430,10 +433,10 @@ def _is_answer(block: Block) -> bool:
     return bool(_choice(block) or _tight_choice(block) or _is_key(block) or _kind(block))
 
 
-def _underlines_title(block: Block, draft: Draft | None) -> bool:
+def _underlines_title(block: Block, draft: RawQuestion | None) -> bool:
     is_line = re.fullmatch(r"={3,}", block.first) is not None
     return is_line and (draft is None or draft.has_answer or len(draft.lines) == 1)
 
 
-def has_only_boxes(choices: Sequence[DraftChoice]) -> bool:
+def has_only_boxes(choices: Sequence[RawChoice]) -> bool:
     return all(choice.box and choice.text for choice in choices)

@@ -44,9 +44,9 @@ from bot.content.quiz_formats.layout import (
     MATCHING,
     OPINION,
     POINTS,
-    Draft,
-    DraftChoice,
     Layout,
+    RawChoice,
+    RawQuestion,
     check_is_question,
     has_only_boxes,
     literal_text,
@@ -153,7 +153,7 @@ def _listed(problems: Sequence[Problem]) -> str:
     return "\n".join(phrases.first_lines(map(phrases.capitalize, map(str, problems)), PROBLEMS_SHOWN))
 
 
-def _question(draft: Draft, place: int, key: QuizQuestion) -> QuizQuestion:
+def _question(draft: RawQuestion, place: int, key: QuizQuestion) -> QuizQuestion:
     text, worth = _text_and_points(draft, place)
     if not draft.has_answer:
         raise BadValue(
@@ -193,7 +193,7 @@ def usual_points(question: QuizQuestion) -> int:
     return 0 if question.opinion else 100
 
 
-def _text_and_points(draft: Draft, place: int) -> tuple[str, int | None]:
+def _text_and_points(draft: RawQuestion, place: int) -> tuple[str, int | None]:
     """Returns the text without its number and its note of points, and the points in hundredths."""
     if not draft.heading and [block.kind for block in draft.text] == [Kind.ITEM]:
         return literal_text(draft.text[0]), _points(_POINTS_LAST.search(draft.first))
@@ -221,7 +221,7 @@ def _points(note: re.Match[str] | None) -> int | None:
     return None if note is None else arguments.points(note["points"])
 
 
-def _without_letters(choices: Sequence[DraftChoice]) -> tuple[str, ...]:
+def _without_letters(choices: Sequence[RawChoice]) -> tuple[str, ...]:
     """Removes labels such as `a)`, but only if all choices have one: `- a) and b)` can be a choice."""
     if all(choice.is_literal or _LETTER.match(choice.text) for choice in choices):
         return tuple(

@@ -69,8 +69,9 @@ class BadSheet(BadFiles):
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet:
-    """`columns` are the names in the first row, each once, trimmed; rows without any content are left out."""
+class ImportedTable:
+    """The table in a CSV file or workbook that a user has sent. `columns` are the names in the first row,
+    each once, trimmed. Rows without any content are left out."""
 
     columns: tuple[str, ...]
     rows: tuple[Row, ...]
@@ -101,7 +102,7 @@ def read_rows(content: bytes) -> tuple[list[Row], str]:
     return rows, remark
 
 
-def read(content: bytes) -> Sheet:
+def read(content: bytes) -> ImportedTable:
     """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
     rows, remark = read_rows(content)
     if any(row.hidden for row in rows):
@@ -116,7 +117,7 @@ def read(content: bytes) -> Sheet:
     found = [_with_all_columns(row, len(columns), problems) for row in rows[1:]]
     if problems:
         raise BadSheet(problems)
-    return Sheet(columns, tuple(found), remark)
+    return ImportedTable(columns, tuple(found), remark)
 
 
 def write(rows: Iterable[Sequence[str]], unescaped: str = "") -> bytes:

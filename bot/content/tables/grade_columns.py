@@ -24,7 +24,7 @@ from bot.content.tables.columns import (
     unknown_column,
     with_student_number,
 )
-from bot.content.tables.csv_files import Sheet
+from bot.content.tables.csv_files import ImportedTable
 from bot.content.tables.student_rows import StudentRows
 from bot.core import phrases
 from bot.core.command import BadValue, Part
@@ -103,7 +103,10 @@ def has_row_per_grade(columns: Mapping[str, int]) -> bool:
 
 
 def find_grade_columns(
-    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User], chosen: Mapping[str, str]
+    sheet: ImportedTable,
+    assignments: Sequence[Assignment],
+    students: Sequence[User],
+    chosen: Mapping[str, str],
 ) -> GradeColumns:
     """`chosen`: the names of columns by their meaning, as the user gave them."""
     student = student_columns(sheet, chosen)
@@ -126,7 +129,7 @@ def find_grade_columns(
     return GradeColumns(student, named, others)
 
 
-def student_columns(sheet: Sheet, chosen: Mapping[str, str]) -> Mapping[str, int]:
+def student_columns(sheet: ImportedTable, chosen: Mapping[str, str]) -> Mapping[str, int]:
     """The columns about the student, identified by their names. `chosen`: as in `find_grade_columns`."""
     if has_row_per_grade(columns := long_columns(sheet.columns)):
         return {"username": columns["username"]}
@@ -222,7 +225,7 @@ class GuessedColumns:
 
 
 def guess_columns(
-    sheet: Sheet,
+    sheet: ImportedTable,
     assignments: Sequence[Assignment],
     students: Sequence[User],
     *,
@@ -269,7 +272,7 @@ def column_name(assignment: Assignment, assignments: Sequence[Assignment]) -> st
     return title if is_clear else f"{title} ({assignment.id})"
 
 
-def stated_maxima(sheet: Sheet, place: int) -> list[str]:
+def stated_maxima(sheet: ImportedTable, place: int) -> list[str]:
     """For each row, the maximum of the points in this column, or an empty text. Blackboard and Brightspace
     have it in the column's name, Gradescope and Moodle in another column."""
     name = sheet.columns[place].casefold()

@@ -14,7 +14,7 @@ from bot.arguments.pass_or_fail import points_for_result, read_result
 from bot.arguments.titles import id_of
 from bot.client import Assignment, RubricScore, User
 from bot.content.tables.columns import find_columns, plain
-from bot.content.tables.csv_files import BadSheet, Problem, Sheet
+from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
 from bot.content.tables.grade_columns import (
     find_grade_columns,
     has_row_per_grade,
@@ -211,7 +211,7 @@ class GradeReader:
         self.problems.append(Problem(line, (f"{field}: {problem}") if field else problem))
 
 
-def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str]) -> list[str]:
+def read_wide_form(sheet: ImportedTable, reader: GradeReader, chosen: Mapping[str, str]) -> list[str]:
     """A column for each assignment, as in the gradebook of Canvas. Returns the names of skipped columns, of
     staff, and "Test Student"."""
     everyone = [*reader.book.students, *reader.book.disabled.values()]
@@ -243,7 +243,7 @@ def read_wide_form(sheet: Sheet, reader: GradeReader, chosen: Mapping[str, str])
 
 
 def _read_rows(
-    sheet: Sheet, places: Mapping[str, int], students: _GradebookRows, reader: GradeReader
+    sheet: ImportedTable, places: Mapping[str, int], students: _GradebookRows, reader: GradeReader
 ) -> list[str]:
     """`places` has the column of each assignment. Returns the names of the skipped people."""
     left_out = []
@@ -342,7 +342,7 @@ def _is_excused(words: str) -> bool:
     return words.casefold() in EXCUSED_WORDS or words.upper() == CANVAS_EXCUSED
 
 
-def read_long_form(sheet: Sheet, columns: Mapping[str, int], reader: GradeReader) -> list[str]:
+def read_long_form(sheet: ImportedTable, columns: Mapping[str, int], reader: GradeReader) -> list[str]:
     """Returns the names of skipped columns: unknown ones, and computed ones that were edited."""
     known = {*LONG_COLUMNS, *SUBMISSION_COLUMNS}
     others = {place: sheet.columns[place] for name, place in columns.items() if name not in known}
@@ -370,7 +370,7 @@ def read_long_form(sheet: Sheet, columns: Mapping[str, int], reader: GradeReader
 
 
 def _summaries_in_long_form(
-    sheet: Sheet, columns: Mapping[str, int], ids: Sequence[str], book: Gradebook
+    sheet: ImportedTable, columns: Mapping[str, int], ids: Sequence[str], book: Gradebook
 ) -> dict[int, str]:
     """`ids` has the assignment of each row. A row without one can only sum up the whole file."""
     people = StudentRows({"username": columns["username"]}, book.students)
@@ -486,7 +486,7 @@ def _normalized(words: str) -> str:
 
 
 def read_grades(
-    sheet: Sheet, book: Gradebook, chosen: Mapping[str, str] = MappingProxyType({})
+    sheet: ImportedTable, book: Gradebook, chosen: Mapping[str, str] = MappingProxyType({})
 ) -> FoundGrades:
     """`chosen`: as in `find_grade_columns`. Raises BadSheet with all errors, and NoGrades."""
     columns = long_columns(sheet.columns)

@@ -23,7 +23,7 @@ from bot.content.tables.columns import (
     unknown_column,
     with_student_number,
 )
-from bot.content.tables.csv_files import BadSheet, Problem, Sheet
+from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
 from bot.content.tables.grade_export import POINTS_POSSIBLE
 from bot.content.tables.roster_names import (
     CHOICES,
@@ -230,14 +230,14 @@ def _section_places(names: Sequence[str], chosen: Mapping[str, str]) -> list[int
     return places
 
 
-def _sections(sheet: Sheet, places: Sequence[int]) -> Mapping[int, tuple[str, ...]]:
+def _sections(sheet: ImportedTable, places: Sequence[int]) -> Mapping[int, tuple[str, ...]]:
     """The sections of each row, by line number."""
     cells = [[row.cells[place] for place in places] for row in sheet.rows]
     found = read_sections([sheet.columns[place] for place in places], cells)
     return {row.line: own for row, own in zip(sheet.rows, found, strict=True)}
 
 
-def _sheet(content: bytes) -> Sheet:
+def _sheet(content: bytes) -> ImportedTable:
     """The table of users. In the newer formats of OneRoster and School Data Sync, the roles are in another
     file."""
     if not content.startswith(b"PK\x03\x04") or is_workbook(content):
@@ -262,7 +262,7 @@ def _sheet(content: bytes) -> Sheet:
     return _with_roles(users, roles)
 
 
-def _with_roles(users: Sheet, roles: Sheet) -> Sheet:
+def _with_roles(users: ImportedTable, roles: ImportedTable) -> ImportedTable:
     """Adds each user's primary role, or else the first."""
     place = {name.casefold(): place for place, name in enumerate(roles.columns)}
     if not {"usersourcedid", "role"} <= place.keys() or "sourcedid" not in map(str.casefold, users.columns):
@@ -307,7 +307,7 @@ def _cells(row: Row, columns: Mapping[str, int], names: NameColumns) -> dict[str
 
 
 def _spoilt_cells(
-    sheet: Sheet,
+    sheet: ImportedTable,
     lines: Set[int],
     columns: Mapping[str, int],
     names: NameColumns,

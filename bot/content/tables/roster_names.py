@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.content.tables.columns import LOCAL_NAMES, NAME_OR_PART, plain, unknown_column
-from bot.content.tables.csv_files import Sheet
+from bot.content.tables.csv_files import ImportedTable
 from bot.core.command import BadFiles
 from documents.tables import Row
 from protos.shared.fixed_unicode import is_wide
@@ -64,7 +64,7 @@ class NameColumns:
         return family if family.startswith(f"{prefix} ") else f"{prefix} {family}".strip()
 
 
-def name_columns(sheet: Sheet, found: Mapping[str, int], chosen: Mapping[str, str]) -> NameColumns:
+def name_columns(sheet: ImportedTable, found: Mapping[str, int], chosen: Mapping[str, str]) -> NameColumns:
     """`found` has the positions of the usual columns, and `chosen` the user's choices. Raises BadFiles."""
     picked = {key: _places(chosen[key], sheet.columns) for key in CHOICES if key in chosen}
     replaced = {"name", *(each for key in picked for each in CHOICES[key])} if picked else set()
@@ -107,7 +107,7 @@ def _places(typed: str, names: Sequence[str]) -> list[int]:
     return [places[plain(each)] for each in parts]
 
 
-def _is_other_part(sheet: Sheet, name: int, part: int, *, is_family: bool) -> bool:
+def _is_other_part(sheet: ImportedTable, name: int, part: int, *, is_family: bool) -> bool:
     """Whether a column has only the rest of the name in most rows, as "Nom" has beside "Prénom"."""
     may_be_long = plain(sheet.columns[name]) in NAME_OR_PART
 

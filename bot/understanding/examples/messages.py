@@ -55,8 +55,8 @@ _SLIPS = frozenset({"due", "points", "section", "minutes", "closes"})
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
-    """One request of a message."""
+class ExampleRequest:
+    """One request in a training message: its intent, and its words with their tags."""
 
     intent: str
     pieces: Sequence[Piece]
@@ -74,7 +74,7 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    parts: Sequence[Part]
+    parts: Sequence[ExampleRequest]
     situation: Situation
     origin: tuple[Intent, str] | None = None
     """The example that it was made from."""
@@ -118,7 +118,7 @@ class Messages:
         """What a student types into a hand-in corrects nothing."""
         course = self._random.choice(self._courses)
         pieces = Expansion(course, self._random, self._chance(0.1)).pieces("[aside: {work_text}]", {})
-        return Message([Part(NONE, pieces)], Situation(course.words_for_students, False, "submit"))
+        return Message([ExampleRequest(NONE, pieces)], Situation(course.words_for_students, False, "submit"))
 
     def _from_example(self, intent: Intent, example: str) -> Message:
         course = self._random.choice(self._courses)
@@ -142,7 +142,7 @@ class Messages:
         """A student's text for the tutor, which does not come from the examples."""
         last_command = self._request(is_staff=False).templates[0].command if self._chance(0.3) else ""
         situation = Situation(self._random.choice(self._courses).words_for_students, False, last_command)
-        message = Message([Part(QUESTION, [Piece(text)])], situation)
+        message = Message([ExampleRequest(QUESTION, [Piece(text)])], situation)
         return self._with_terms_as_titles(message) if self._chance(0.4) else message
 
     def _chance(self, share: float) -> bool:
@@ -159,13 +159,15 @@ class Messages:
         intents = iter(self._intent, None)
         return next(each for each in intents if each.templates and is_for(each, is_staff=is_staff))
 
-    def _part(self, intent: Intent, example: str, expansion: Expansion) -> Part:
+    def _part(self, intent: Intent, example: str, expansion: Expansion) -> ExampleRequest:
         pieces = expansion.pieces(example.removeprefix(FOLLOWS), slots_of_placeholders(intent))
         if example.startswith(FOLLOWS):
-            return Part(CORRECTION, pieces, intent.templates[0].command)
-        return Part(intent.name, pieces)
+            return ExampleRequest(CORRECTION, pieces, intent.templates[0].command)
+        return ExampleRequest(intent.name, pieces)
 
-    def _varied(self, intent: Intent, part: Part, expansion: Expansion, is_staff: bool) -> list[Part]:
+    def _varied(
+        self, intent: Intent, part: ExampleRequest, expansion: Expansion, is_staff: bool
+    ) -> list[ExampleRequest]:
         """Sometimes makes a correction or a negation of the request, or adds a second one or politeness."""
         if not intent.templates:
             return [part]
@@ -175,7 +177,7 @@ class Messages:
             return [self._explained(intent, part, expansion, is_staff)]
         if is_staff and _can_be_negated(intent, part) and self._chance(0.02):
             negation = expansion.pieces("{negation} ", {})
-            return [Part(NONE, [*negation, *(Piece(piece.text) for piece in part.pieces)])]
+            return [ExampleRequest(NONE, [*negation, *(Piece(piece.text) for piece in part.pieces)])]
         has_text = _has_text(intent, part)
         if is_staff and not has_text and self._chance(0.04):
             part = self._with_second_thought(intent, part, expansion)
@@ -194,7 +196,9 @@ class Messages:
             pieces += expansion.pieces("(?|?|? Thanks!|? Many thanks.|, please?|? Thank you|)", {})
         return [replace(part, pieces=pieces)]
 
-    def _explained(self, intent: Intent, part: Part, expansion: Expansion, is_staff: bool) -> Part:
+    def _explained(
+        self, intent: Intent, part: ExampleRequest, expansion: Expansion, is_staff: bool
+    ) -> ExampleRequest:
         """Sometimes adds why the person asks. That holds no value, despite its names and dates."""
         if len(part.text.split()) > SHORT_WORDS_MAX or not self._chance(0.12 if is_staff else 0.05):
             return part
@@ -209,7 +213,7 @@ class Messages:
             return part
         return replace(part, pieces=[*expansion.pieces(f"[aside: {reason}](.|.|,| -) ", {}), *part.pieces])
 
-    def _punctuated(self, part: Part) -> Part:
+    def _punctuated(self, part: ExampleRequest) -> ExampleRequest:
         """A stop is no part of the value before it, unless that is a text."""
         if not part.text[-1:].isalnum() or not self._chance(0.25):
             return part
@@ -218,7 +222,9 @@ class Messages:
             return replace(part, pieces=[*others, Piece(f"{last.text}.", last.tag)])
         return replace(part, pieces=[*part.pieces, Piece(self._random.choice("..?"))])
 
-    def _second_request(self, expansion: Expansion, first: Part, is_staff: bool) -> list[Part]:
+    def _second_request(
+        self, expansion: Expansion, first: ExampleRequest, is_staff: bool
+    ) -> list[ExampleRequest]:
         intent = self._request(is_staff)
         if is_staff and self._chance(0.25):
             intent = self._random.choice([each for each in self._intents if each.name in _TELLING])
@@ -237,7 +243,9 @@ class Messages:
         link = " {next_sentence} " if first.text.endswith(_STOPS) else "{next_request} "
         return [replace(second, pieces=[*expansion.pieces(link, {}), *second.pieces])]
 
-    def _correction(self, intent: Intent, part: Part, expansion: Expansion) -> Part | None:
+    def _correction(
+        self, intent: Intent, part: ExampleRequest, expansion: Expansion
+    ) -> ExampleRequest | None:
         """Puts one value of the request into a phrase such as "no, I meant …"."""
         command = commands()[intent.templates[0].command]
         names = {arg.name for arg in command.args if arg.required and not arg.rest} | _OFTEN_CORRECTED
@@ -247,9 +255,11 @@ class Messages:
         value = self._random.choice(values)
         filled = {"value": value, OLD: self._old_value(intent, value, expansion)}
         phrase = expansion.pieces("{corrected_value}", {})
-        return Part(CORRECTION, [filled.get(piece.tag, piece) for piece in phrase], command.name)
+        return ExampleRequest(CORRECTION, [filled.get(piece.tag, piece) for piece in phrase], command.name)
 
-    def _with_second_thought(self, intent: Intent, part: Part, expansion: Expansion) -> Part:
+    def _with_second_thought(
+        self, intent: Intent, part: ExampleRequest, expansion: Expansion
+    ) -> ExampleRequest:
         """The writer corrects a value within the message."""
         tags = [piece.tag for piece in part.pieces]
         places = [at for at, tag in enumerate(tags) if tag in _SLIPS and tags.count(tag) == 1]
@@ -277,7 +287,7 @@ class Messages:
             names[kind] = [" ".join(words[start : start + self._random.choice((1, 1, 2))]) + " 99"]
         return replace(message, situation=replace(message.situation, course_words=CourseWords(names)))
 
-    def _as_typed(self, parts: Sequence[Part]) -> list[Part]:
+    def _as_typed(self, parts: Sequence[ExampleRequest]) -> list[ExampleRequest]:
         is_lower_case, is_hurried = self._chance(0.4), self._chance(0.25)
 
         def typed(piece: Piece) -> Piece:
@@ -314,7 +324,7 @@ def _arg_of(piece: Piece) -> str:
     return Span(piece.tag, 0, 0).arg
 
 
-def _refers_back(part: Part) -> bool:
+def _refers_back(part: ExampleRequest) -> bool:
     return any(piece.tag.endswith("=that") for piece in part.pieces)
 
 
@@ -322,12 +332,12 @@ def _passes_message_on(intent: Intent) -> bool:
     return intent.templates[0].passes_message_on
 
 
-def _has_text(intent: Intent, part: Part) -> bool:
+def _has_text(intent: Intent, part: ExampleRequest) -> bool:
     """Whether words after the request could belong to its text."""
     return _passes_message_on(intent) or any(piece.tag in _texts_of(intent) for piece in part.pieces[-1:])
 
 
-def _can_be_negated(intent: Intent, part: Part) -> bool:
+def _can_be_negated(intent: Intent, part: ExampleRequest) -> bool:
     """ "Don't release the grades" asks for nothing, but "don't shuffle" sets a switch."""
     has_fixed_value = intent.templates[0].words or any("=" in piece.tag for piece in part.pieces)
     return intent.saves and not has_fixed_value and bool(part.pieces) and not part.pieces[0].tag

@@ -9,7 +9,7 @@ from functools import partial
 
 from bot.arguments.registers import register_name
 from bot.arguments.weeks import week_of
-from bot.client import Part, Submission, Thread
+from bot.client import ListSlice, Submission, Thread
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.values.people import people_in
@@ -17,7 +17,7 @@ from bot.understanding.values.slot import Slot
 from protos import lms_pb2 as lms
 
 ITEMS_READ = 100
-NEWEST = Part(0, ITEMS_READ, newest_first=True)
+NEWEST = ListSlice(0, ITEMS_READ, newest_first=True)
 TEXT_CHARACTERS_COMPARED = 500
 
 

@@ -22,7 +22,7 @@ from documents.hidden.conditions import (
     part_named,
     value_for_students,
 )
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import marker_in_latex
 from documents.hidden.scanner import Scanner
 
@@ -110,7 +110,7 @@ def _without_comments(text: str, findings: Findings) -> str:
         elif token["comment"] and token[0].strip("% \t\n"):
             # After text, the sign also removes the line break.
             follows_text = scanner.indentation(token.start()) is None
-            scanner.cut(*token.span(), Part.COMMENT, "%" if follows_text else "")
+            scanner.cut(*token.span(), RemovedPart.COMMENT, "%" if follows_text else "")
     return scanner.result()
 
 
@@ -140,8 +140,8 @@ class _Document(Scanner):
         """Whether each environment is printed. `_commands` says the same of the arguments of commands."""
         self._commands = {"note": "{beamer}" not in text, "Writetofile": False}
         self._definitions: dict[str, _Definition] = {}
-        self._conditions: list[bool | Part | None] = []
-        """The values of the open conditions; None if unknown, and Part.UNCLEAR if no branch is shown."""
+        self._conditions: list[bool | RemovedPart | None] = []
+        """The values of the open conditions; None if unknown, and UNCLEAR if no branch is shown."""
         self._example_until = -1
         self._in_exercise_list = False
         self._last_fi = max((each.start() for each in re.finditer(r"\\fi(?![A-Za-z])", text)), default=-1)
@@ -186,7 +186,7 @@ class _Document(Scanner):
     def _cut_arguments(self, start: int) -> None:
         while self.read(_ARGUMENT_START):
             self.position = self.closing(_BRACES)[1]
-        self.cut(start, self.position, Part.UNCLEAR)
+        self.cut(start, self.position, RemovedPart.UNCLEAR)
 
     def _is_condition(self, name: str) -> bool:
         r"""\ifsolution{…} can also be an ordinary command, without a \fi."""
@@ -195,7 +195,7 @@ class _Document(Scanner):
 
     def _other_command(self, name: str, start: int) -> None:
         if name == "Answer" and self._in_exercise_list:
-            self.cut(start, self.find(r"\\Exercise\b|\\end\{ExerciseList\}")[0], Part.SOLUTION)
+            self.cut(start, self.find(r"\\Exercise\b|\\end\{ExerciseList\}")[0], RemovedPart.SOLUTION)
         elif name == "endinput" and not self._conditions:
             self._end("document")
         elif self._hides_argument(name) and (self._group() or self._has_group()):
@@ -297,7 +297,7 @@ class _Document(Scanner):
             self._in_exercise_list = True
         if not self._environments.get(name, not is_solution or self._prints_solutions()):
             _, end = self.closing(rf"\\(?:(?P<open>begin)|(?P<close>end))\s*\{{{re.escape(name)}\}}")
-            self.cut(start, end, Part.SOLUTION if is_solution else Part.BLOCK)
+            self.cut(start, end, RemovedPart.SOLUTION if is_solution else RemovedPart.BLOCK)
         elif _FOR_TEACHERS.fullmatch(name) and name not in self._environments:
             self.findings.add_marker(f"\\begin{{{name}}}")
         else:
@@ -309,7 +309,7 @@ class _Document(Scanner):
         elif name == "ExerciseList":
             self._in_exercise_list = False
         elif name == "document" and None not in self._conditions and self.text[self.position :].strip():
-            self.cut(self.position, len(self.text), Part.BLOCK, "\n")
+            self.cut(self.position, len(self.text), RemovedPart.BLOCK, "\n")
 
     def _define(self, command: str) -> None:
         name = self._name()
@@ -424,18 +424,18 @@ class _Document(Scanner):
             del self._conditions[-1:]
             return
         if command == "else":
-            name, is_hidden = "", self._conditions[-1:] in ([True], [Part.UNCLEAR])
+            name, is_hidden = "", self._conditions[-1:] in ([True], [RemovedPart.UNCLEAR])
         else:
             name, value = self._test(command.removeprefix("if"))
-            unknown = Part.UNCLEAR if is_sensitive(name) else None
+            unknown = RemovedPart.UNCLEAR if is_sensitive(name) else None
             self._conditions.append(unknown if value is None else value != is_negated)
             del self._conditions[:-OPEN_CONDITIONS_MAX]
-            is_hidden = self._conditions[-1] in (False, Part.UNCLEAR)
+            is_hidden = self._conditions[-1] in (False, RemovedPart.UNCLEAR)
         if is_hidden:
             end, _ = self.closing(_BRANCHES)
             if self.text[self.position : end].strip():
-                is_unclear = self._conditions[-1] is Part.UNCLEAR
-                self.cut(self.position, end, Part.UNCLEAR if is_unclear else part_named(name), " ")
+                is_unclear = self._conditions[-1] is RemovedPart.UNCLEAR
+                self.cut(self.position, end, RemovedPart.UNCLEAR if is_unclear else part_named(name), " ")
 
     def _choice(self, command_start: int, *, is_negated: bool) -> None:
         """Handles a condition whose branches are arguments."""
@@ -458,7 +458,7 @@ class _Document(Scanner):
                 self.cut(start, self.position, part_named(name), "{}")
             return
         first = self._inner(self._group(), self.findings)
-        part = Part.BLOCK if self._group() else None
+        part = RemovedPart.BLOCK if self._group() else None
         self.cut(start, self.position, part, f"{{{first.filtered()}}}{{}}")
 
     def _exam_answer(self, command: str, start: int) -> None:
@@ -466,6 +466,6 @@ class _Document(Scanner):
             self._check_kept("answer", f"\\{command}")
             return
         if command.lower() == "correctchoice":
-            self.cut(start, self.position, Part.SOLUTION, r"\choice")
+            self.cut(start, self.position, RemovedPart.SOLUTION, r"\choice")
         elif answer := _OPTIONAL.match(self.text, self.position):
-            self.cut(*answer.span(), Part.SOLUTION, "[]")
+            self.cut(*answer.span(), RemovedPart.SOLUTION, "[]")

@@ -19,7 +19,7 @@ from documents.hidden.code import (
 )
 from documents.hidden.conditions import mentions_secrets
 from documents.hidden.css import sheets_in
-from documents.hidden.findings import Findings, Part
+from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import is_placeholder
 from documents.hidden.markup import filter_markdown, without_examples
 from protos.shared import fences
@@ -46,7 +46,7 @@ def filter_notebook(text: str, findings: Findings) -> str:
     with opened(text) as (notebook, sheets):
         for cells in sheets:
             cells[:] = list(_shown_cells(cells, findings))
-            if findings.removed[Part.SOLUTION] or findings.removed[Part.UNCLEAR]:
+            if findings.removed[RemovedPart.SOLUTION] or findings.removed[RemovedPart.UNCLEAR]:
                 # Any later cell can print what a solution has computed.
                 for cell in cells:
                     _clear_outputs(cell)
@@ -67,7 +67,7 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             continue
         if otter_block == "TESTS":
             # Otter shows no cell of a public test either: it often has the right value.
-            findings.count(Part.TEST)
+            findings.count(RemovedPart.TEST)
             continue
         if metadata.get("nbsphinx") == "hidden" or (metadata.get("nbgrader") or {}).get("remove"):
             tags.append("remove-cell")
@@ -78,7 +78,7 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             findings.count(part, source.partition("\n")[0])
             hides_cell = "remove-cell" in tags or options.get("include") == "false"
             hides_only_code = ("remove-input" in tags or "echo" in options) and not hides_cell
-            if part is Part.CELL and hides_only_code and not hides_output:
+            if part is RemovedPart.CELL and hides_only_code and not hides_output:
                 yield {**cell, key: []}
             continue
         shown = _shown_source(cell, source, findings, styles, in_solution=otter_block == "SOLUTION")
@@ -90,7 +90,7 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             for name in [name for name in cell.get("attachments", {}) if unquote(name) not in unquote(shown)]:
                 del cell["attachments"][name]
         elif hides_output and cell.get("outputs"):
-            findings.count(Part.CELL)
+            findings.count(RemovedPart.CELL)
             _clear_outputs(cell)
         yield cell
 
@@ -117,10 +117,10 @@ def _shown_source(
     is_answered = _is_answered(cell, source, grading)
     is_solution = in_solution or is_answered or _OTTER_ANSWER.match(source)
     # A mark scheme is removed like a solution, but does not say where the answer is.
-    has_markers = inner.removed[Part.SOLUTION] > len(_MARK_SCHEME.findall(source))
+    has_markers = inner.removed[RemovedPart.SOLUTION] > len(_MARK_SCHEME.findall(source))
     if is_solution and source.strip() and not has_markers:
         stub = next((line for line in source.split("\n") if CODE_STUB in line or ANSWER_STUB in line), "")
-        findings.count(Part.UNCLEAR if stub else Part.SOLUTION, stub)
+        findings.count(RemovedPart.UNCLEAR if stub else RemovedPart.SOLUTION, stub)
         return f"# {CODE_STUB}" if is_code else ANSWER_STUB
     findings.add(inner)
     if shown != source and _is_answered(cell, shown, grading):
@@ -173,5 +173,5 @@ def _remove_hidden_cases(tests: dict[str, Any], findings: Findings) -> None:
     """Otter stores tests in the notebook's metadata."""
     for test in tests.values():
         for suite in test.get("suites", []) if isinstance(test, dict) else []:
-            findings.removed.update(Part.TEST for case in suite["cases"] if case.get("hidden"))
+            findings.removed.update(RemovedPart.TEST for case in suite["cases"] if case.get("hidden"))
             suite["cases"] = [case for case in suite["cases"] if not case.get("hidden")]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from documents.formats.pdf.layout import RELATIONS, SECTION_NUMBER, Style, Table, is_same_size
-from documents.formats.pdf.paragraphs import Block, Paragraph, Sheet, row_text
+from documents.formats.pdf.paragraphs import Block, PageText, Paragraph, row_text
 from documents.layout import (
     CELL_BORDER,
     HEADER,
@@ -114,7 +114,7 @@ class _Writer:
         self.sections[-1].texts.append(("\n" if is_close else "\n\n") + text)
 
 
-def sections_of(sheets: list[Sheet], body: Style, outline: list[tuple[int, str]]) -> list[Section]:
+def sections_of(sheets: list[PageText], body: Style, outline: list[tuple[int, str]]) -> list[Section]:
     bookmarks = defaultdict(set)
     for number, title in outline:
         bookmarks[number].add(_letters(title))
@@ -135,7 +135,7 @@ def sections_of(sheets: list[Sheet], body: Style, outline: list[tuple[int, str]]
     return [draft.section() for draft in writer.sections]
 
 
-def _without_labels(sheets: list[Sheet], ranks: list[list[_Rank | None]], body: Style) -> None:
+def _without_labels(sheets: list[PageText], ranks: list[list[_Rank | None]], body: Style) -> None:
     """A small heading that recurs, as "Readings" in each week, is text below the heading that differs."""
     found = [
         (page, at, block.text)
@@ -153,7 +153,7 @@ def _letters(text: str) -> str:
     return _NOT_LETTERS.sub("", text).casefold()
 
 
-def _write_slide(writer: _Writer, place: str, sheet: Sheet, body: Style) -> None:
+def _write_slide(writer: _Writer, place: str, sheet: PageText, body: Style) -> None:
     paragraphs = [
         block for block in sheet.blocks if isinstance(block, Paragraph) and _WORD.search(block.text)
     ]
@@ -168,7 +168,7 @@ def _write_slide(writer: _Writer, place: str, sheet: Sheet, body: Style) -> None
     writer.close(place)
 
 
-def _write_page(writer: _Writer, place: str, sheet: Sheet, ranks: list[_Rank | None]) -> None:
+def _write_page(writer: _Writer, place: str, sheet: PageText, ranks: list[_Rank | None]) -> None:
     blocks = sheet.blocks
     is_title = not writer.sections and not writer.path
     is_quoted = is_title
@@ -223,7 +223,7 @@ def _belong_together(before: Paragraph, paragraph: Paragraph) -> bool:
     return is_label or (paragraph.is_close and _is_short_fact(before) and _is_short_fact(paragraph))
 
 
-def _rank(sheet: Sheet, at: int, body: Style, bookmarks: set[str]) -> _Rank | None:
+def _rank(sheet: PageText, at: int, body: Style, bookmarks: set[str]) -> _Rank | None:
     """How much the block stands out, or None if it is no heading."""
     block = sheet.blocks[at]
     if isinstance(block, Table) or len(block.lines) > 3 or block.lines[0].marker == "-":

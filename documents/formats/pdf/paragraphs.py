@@ -66,7 +66,7 @@ Block = Paragraph | Table
 
 
 @dataclass
-class Sheet:
+class PageText:
     """The text of a page in reading order. A paragraph belongs to the page on which it starts."""
 
     page: Page
@@ -80,15 +80,15 @@ def row_text(cells: list[str]) -> str:
     return "".join(cell + (" " if cell.endswith(":") else CELL_BORDER) for cell in filled).rstrip(" |")
 
 
-def blocks_of(pages: list[Page], body: Style) -> list[Sheet]:
+def blocks_of(pages: list[Page], body: Style) -> list[PageText]:
     flows = [flows_of(page) for page in pages]
     spacing = _spacing([flow for page in flows for flow, _ in page], USUAL_SPACING)
     margins = [_right_margin(page.lines) for page in pages]
     words = median(sum(len(line.words) for line in page.lines) for page in pages)
-    sheets: list[Sheet] = []
+    sheets: list[PageText] = []
     last_margin = 0.0
     for at, page in enumerate(pages):
-        sheet = Sheet(page, [], is_slide=page.width > page.height and words < SLIDE_WORDS_MAX)
+        sheet = PageText(page, [], is_slide=page.width > page.height and words < SLIDE_WORDS_MAX)
         before = sheets[-1].blocks if sheets and not sheet.is_slide else []
         for flow, is_column in flows[at]:
             margin = _right_margin(flow)

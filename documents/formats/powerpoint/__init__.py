@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
-from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part, without_hidden_shapes
+from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, PackagePart, without_hidden_shapes
 from documents.formats.powerpoint.invisible import invisible_parts
 from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
@@ -31,7 +31,7 @@ def read_slides(content: bytes) -> list[Section]:
     return [_section(number, slide) for number, slide in Deck(content).shown_slides()]
 
 
-def _section(number: int, slide: Part) -> Section:
+def _section(number: int, slide: PackagePart) -> Section:
     _write_as_text(slide.root)
     shapes = slide.shapes()
     title = next((each for each in shapes if _placeholder(each, "idx", "0") == "0"), None)
@@ -74,7 +74,7 @@ def _text(markup: etree._Element) -> str:
     return "\n".join(map(_line, markup.iter("{*}p")))
 
 
-def _texts(shapes: Iterable[etree._Element], slide: Part) -> Iterator[str]:
+def _texts(shapes: Iterable[etree._Element], slide: PackagePart) -> Iterator[str]:
     for shape in shapes:
         if name_of(shape) == "sp":
             yield "\n".join(_paragraphs(shape)) + "\n"

@@ -30,12 +30,12 @@ class Deck:
 
     def __init__(self, content: bytes) -> None:
         self.archive = open_archive(content)
-        self.part = cache(partial(Part, self))
+        self.part = cache(partial(PackagePart, self))
         if not (main := self.part("").related("officeDocument")):
             raise ValueError("not a presentation")
         self.main = main
 
-    def shown_slides(self) -> Iterator[tuple[int, Part]]:
+    def shown_slides(self) -> Iterator[tuple[int, PackagePart]]:
         """Each with its number."""
         listed = self.main.root.findall("{*}sldIdLst/*")
         if len(listed) > SLIDES_MAX:
@@ -45,7 +45,9 @@ class Deck:
 
 
 @dataclass(eq=False)
-class Part:
+class PackagePart:
+    """One XML file in the zip archive of a presentation, such as a slide or its layout."""
+
     deck: Deck
     path: str
 
@@ -62,12 +64,12 @@ class Part:
     def shapes(self) -> list[etree._Element]:
         return list(self.root.iterfind("{*}cSld/{*}spTree/*"))
 
-    def related(self, kind: str) -> Part | None:
+    def related(self, kind: str) -> PackagePart | None:
         """The first part of a kind such as "slideLayout"."""
         found = (each for each in self._relationships.values() if each.get("Type").endswith(f"/{kind}"))
         return next(map(self._target, found), None)
 
-    def named_by(self, markup: etree._Element, attribute: str) -> Part:
+    def named_by(self, markup: etree._Element, attribute: str) -> PackagePart:
         """The part whose id is in that attribute, such as "r:id"."""
         (key,) = (value for name, value in markup.items() if name.endswith(f"}}{attribute}"))
         return self._target(self._relationships[key])
@@ -79,6 +81,6 @@ class Part:
         listed = parsed_xml(self.deck.archive.read_part(path)) if path in self.deck.archive else ()
         return {each.get("Id"): each for each in listed}
 
-    def _target(self, relationship: etree._Element) -> Part:
+    def _target(self, relationship: etree._Element) -> PackagePart:
         path = posixpath.join("/", posixpath.dirname(self.path), relationship.get("Target"))
         return self.deck.part(posixpath.normpath(path).lstrip("/"))

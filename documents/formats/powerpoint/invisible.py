@@ -8,7 +8,7 @@ from functools import cache
 
 from lxml import etree
 
-from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
+from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, PackagePart
 from documents.hidden.colours import POINTS_MIN, WHITE, Colour, colour_of, looks_alike
 from documents.office import Span, covers, name_of
 
@@ -44,7 +44,7 @@ def invisible_parts(deck: Deck) -> Iterator[str]:
 
 
 class _Slide:
-    def __init__(self, part: Part) -> None:
+    def __init__(self, part: PackagePart) -> None:
         layout = part.related("slideLayout")
         master = layout and layout.related("slideMaster")
         self._layers = [each.root for each in (part, layout, master) if each]

@@ -21,7 +21,7 @@ from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import Exact, Missed, exact_changes, nearest, rounded
 from lms_cluster.classroom.standing.markings import Marking, markings, starts
 from lms_cluster.classroom.standing.penalties import Penalties
-from lms_cluster.classroom.standing.sheets import WHOLE, Sheet
+from lms_cluster.classroom.standing.sheets import WHOLE, GradingSheet
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
@@ -241,7 +241,10 @@ def _rounded_again(
     if len(lines) != len(old.start.parts):
         return lines
     scores = {name: lines[place] for place, name in enumerate(old.start.parts)}
-    sheet, start = Sheet({(WHOLE, mark.id): mark for mark in old.marks}), old.start._replace(missed=missed)
+    sheet, start = (
+        GradingSheet({(WHOLE, mark.id): mark for mark in old.marks}),
+        old.start._replace(missed=missed),
+    )
     if old.marks:
         sheet.restore(old.start, scores, old.grade.earned, scaled)
     elif scores[missed.criterion] != start.parts[missed.criterion] - missed.amount:

@@ -24,7 +24,7 @@ from lms_cluster.classroom.standing.mark_points import (
 from lms_cluster.classroom.standing.markings import Marking, markings
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.recalculation import with_penalty
-from lms_cluster.classroom.standing.sheets import WHOLE, Sheet
+from lms_cluster.classroom.standing.sheets import WHOLE, GradingSheet
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     StoredGrade,
@@ -148,7 +148,7 @@ def _given(
     old: Marking, shares: Mapping[str, int], scaled: Sequence[SheetEntry]
 ) -> tuple[Exact, Mapping[str, Exact]]:
     """Returns the points of the whole and of each part. `shares` are the adjustments of the parts."""
-    sheet = Sheet({(WHOLE, mark.id): mark for mark in old.marks}, dict(shares))
+    sheet = GradingSheet({(WHOLE, mark.id): mark for mark in old.marks}, dict(shares))
     if not old.start.rounds_once:
         return old.grade.earned, sheet.points(old.start).parts
     sheet.restore(old.start, {}, old.grade.earned, scaled)

@@ -6,7 +6,7 @@ from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.working_copies import load_copies
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
-from lms_cluster.classroom.standing.sheets import Sheet, appended, with_places
+from lms_cluster.classroom.standing.sheets import GradingSheet, appended, with_places
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades, stored_marks
 from protos import lms_pb2 as lms
 from storage.state.models.submissions import Submission, SubmissionFile
@@ -91,8 +91,8 @@ def _earlier_piece(piece: OpenPiece, submission: Submission) -> OpenPiece | None
     return None
 
 
-def _offered(earlier: OpenPiece, piece: OpenPiece) -> Sheet:
+def _offered(earlier: OpenPiece, piece: OpenPiece) -> GradingSheet:
     """Returns what the piece's grader can see and change. The tests judge the new work anew."""
     sheet = (earlier.saved if earlier.grade else earlier.current).only(piece.scope)
     edited = {piece.part} if piece.part else set(piece.scope) - piece.tested.keys()
-    return Sheet.of(each for each in sheet.entries() if each.HasField("mark") or each.part in edited)
+    return GradingSheet.of(each for each in sheet.entries() if each.HasField("mark") or each.part in edited)

@@ -14,7 +14,13 @@ from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.standing.markings import marks_of
-from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, joined_feedback, rebased, split_feedback
+from lms_cluster.classroom.standing.sheets import (
+    WHOLE,
+    GradingSheet,
+    joined_feedback,
+    rebased,
+    split_feedback,
+)
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     newest_grades,
@@ -102,7 +108,7 @@ class OpenPiece:
         if self.grade:
             self._add_points_and_feedback(newest, self.grade)
         if self.grade or had_grade:
-            self.saved, self.current = newest, rebased(before if had_grade else Sheet(), after, newest)
+            self.saved, self.current = newest, rebased(before if had_grade else GradingSheet(), after, newest)
         if self.grade and self.current != newest:
             points = newest.points(self.start)
             is_first_by_hand = not had_grade and (not self.grade.by_tests or bool(self.tested))
@@ -114,7 +120,7 @@ class OpenPiece:
                 self.is_outdated = self.current != newest
         self._last_number = max(stored.last_number, _last_number(self.saved), _last_number(self.current))
 
-    def _add_points_and_feedback(self, sheet: Sheet, grade: StoredGrade) -> None:
+    def _add_points_and_feedback(self, sheet: GradingSheet, grade: StoredGrade) -> None:
         sheet.feedback = split_feedback(grade.feedback, self.start.parts)
         scores = dict(
             parts_by_version([self.number], RubricScore.place, LINE_SCORE)[self.number, grade.version]
@@ -152,11 +158,11 @@ class OpenPiece:
     def is_excused(self) -> bool:
         return self.grade is not None and self.grade.excused
 
-    def to_save(self) -> Sheet:
+    def to_save(self) -> GradingSheet:
         """Returns the saved sheet with this grader's changes. Those of other parts' graders are left out."""
         return self.saved.with_parts_of(self.current, self.scope)
 
-    def marks_for_grade(self, sheet: Sheet) -> list[lms.Mark]:
+    def marks_for_grade(self, sheet: GradingSheet) -> list[lms.Mark]:
         """A comment without points names the parts for which it was chosen, now or in the saved grade."""
         chosen = {*sheet.marks, *(key for key in self._written_for if (WHOLE, key[1]) in sheet.marks)}
         marks = sheet.all_marks()
@@ -165,7 +171,7 @@ class OpenPiece:
                 mark.parts.extend(part for part in self.start.parts if (part, mark.id) in chosen)
         return marks
 
-    def without_changes(self) -> Sheet:
+    def without_changes(self) -> GradingSheet:
         """Undoes the changes that the grader sees. With a part, they see only the marks of the rest."""
         sheet = self.current.with_parts_of(self.saved, [self.part] if self.part else self.scope)
         sheet.marks = self.current.with_parts_of(self.saved, self.scope).marks
@@ -187,7 +193,7 @@ class OpenPiece:
         sheet.fit(self.start, {self.part: points})
         self.current.set_adjustment(self.part, sheet.adjustments.get(self.part, 0))
 
-    def feedback(self, sheet: Sheet) -> str:
+    def feedback(self, sheet: GradingSheet) -> str:
         return joined_feedback(sheet.feedback, self.start.parts)
 
     def own_feedback(self) -> str:
@@ -206,5 +212,5 @@ class OpenPiece:
         return Effect("SAVES_COMMENTS", details, points=points, points_max=most)
 
 
-def _last_number(sheet: Sheet) -> int:
+def _last_number(sheet: GradingSheet) -> int:
     return max((int(id_[1:]) for _, id_ in sheet.marks if id_.startswith(_OWN_MARK)), default=0)

@@ -19,7 +19,9 @@ from storage.state.models.working_copies import GradedPart
 from storage.state.sets import among, values
 
 
-class Part(NamedTuple):
+class GradablePart(NamedTuple):
+    """A criterion of a rubric or a question of a quiz, which staff can grade for the whole class in a row."""
+
     name: str
     maximum: int
     """In hundredths of a point."""
@@ -28,7 +30,7 @@ class Part(NamedTuple):
     """The index of the question."""
 
 
-def parts_of(assignment: Assignment) -> list[Part]:
+def parts_of(assignment: Assignment) -> list[GradablePart]:
     """Leaves out the criterion that tests fill. A short text is a part if somebody left it unconfirmed."""
     if quiz := quizzes_of([assignment.number]).get(assignment.number):
         drafts = QuizAnswer.select(QuizAnswer.question).where(
@@ -36,16 +38,16 @@ def parts_of(assignment: Assignment) -> list[Part]:
         )
         unconfirmed = values(drafts.distinct()) if any(each.short_text for each in quiz.questions) else []
         return [
-            Part(essay_name(place), hundredths_of(question), question, place)
+            GradablePart(essay_name(place), hundredths_of(question), question, place)
             for place, question in enumerate(quiz.questions)
             if hundredths_of(question) and (question.essay or place in unconfirmed)
         ]
     autograder = autograder_of(assignment)
     tested = part_of(assignment, autograder.settings).place if autograder else None
-    return [Part(*each) for place, each in enumerate(maximums(assignment).items()) if place != tested]
+    return [GradablePart(*each) for place, each in enumerate(maximums(assignment).items()) if place != tested]
 
 
-def named_part(name: str, parts: list[Part]) -> Part:
+def named_part(name: str, parts: list[GradablePart]) -> GradablePart:
     """Accepts the name in any case, "3" or "q3" for a question, and "#2" for the second part. Raises LmsError
     INVALID_FIELD."""
     found = [part for part in parts if part.name == name]
@@ -64,7 +66,7 @@ def _folded(name: str) -> str:
     return fixed_unicode.casefold(name).replace(" ", "")
 
 
-def settled(part: Part, submissions: Collection[int]) -> set[int]:
+def settled(part: GradablePart, submissions: Collection[int]) -> set[int]:
     """Returns the submissions in which the part needs no grader: it is saved, or an essay without answer."""
     saved = GradedPart.select(GradedPart.submission).filter(
         part=part.name, maximum=part.maximum, in_grade=False

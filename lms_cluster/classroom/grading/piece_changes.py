@@ -14,7 +14,7 @@ from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.standing.sheets import (
     WHOLE,
-    Sheet,
+    GradingSheet,
     appended,
     part_for,
     split_feedback,
@@ -28,7 +28,7 @@ from protos.shared import fixed_unicode
 
 
 def change_piece(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
-    before = Sheet.of(piece.current.entries())
+    before = GradingSheet.of(piece.current.entries())
     _apply(data, piece, context)
     _keep_automatic_points(piece, before)
     check_size(piece, before)
@@ -66,7 +66,7 @@ def _apply(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
         del piece.current.marks[key]
 
 
-def _keep_automatic_points(piece: OpenPiece, before: Sheet) -> None:
+def _keep_automatic_points(piece: OpenPiece, before: GradingSheet) -> None:
     """The adjustment shrinks if a comment would otherwise take points from a quiz's other questions."""
     least = min(piece.start.automatic or 0, before.points(piece.start).earned)
     if piece.current.points(piece.start).earned < least and piece.current != piece.without_changes():
@@ -171,7 +171,7 @@ def _set_score(score: lms.RubricScore, piece: OpenPiece) -> None:
 
 
 def _set_adjustment(adjustment: int, piece: OpenPiece, context: ApplyContext) -> None:
-    marked = Sheet(piece.to_save().marks).points(piece.start)
+    marked = GradingSheet(piece.to_save().marks).points(piece.start)
     earned = piece.to_save().unadjusted(piece.start, piece.part) if piece.part else marked.earned
     lowest = (0 if piece.part else piece.start.automatic or 0) - earned
     if not lowest <= adjustment <= piece.maximum:
@@ -204,11 +204,11 @@ def _set_feedback(data: lms.NewClaim, piece: OpenPiece) -> None:
         piece.current.add_feedback(piece.part, text)
 
 
-def check_size(piece: OpenPiece, before: Sheet) -> None:
+def check_size(piece: OpenPiece, before: GradingSheet) -> None:
     """Counts all parts, so that the last one can be saved. A piece may always shrink. Raises LmsError
     INVALID_FIELD."""
 
-    def sizes(sheet: Sheet) -> tuple[int, int, int]:
+    def sizes(sheet: GradingSheet) -> tuple[int, int, int]:
         marks = sheet.all_marks()
         text = whole_feedback(lms.Grade(marks=marks, own_feedback=piece.feedback(sheet)))
         return len(marks), sum(len(each.places) for each in marks), len(text)

@@ -9,7 +9,7 @@ from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import require_newest_attempt
-from lms_cluster.classroom.grading.parts import Part, named_part, parts_of, settled
+from lms_cluster.classroom.grading.parts import GradablePart, named_part, parts_of, settled
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.submissions import claims
@@ -49,7 +49,7 @@ class Queue:
         chosen = next((each.sections for each in self._own if not each.skipped), "")
         self._choose(chosen.split(",") if chosen else [])
 
-    def waiting_for(self, part: Part) -> set[int]:
+    def waiting_for(self, part: GradablePart) -> set[int]:
         """Returns the pieces in which this part needs a grader."""
         done = settled(part, [number for members in self.ungraded.values() for number in members])
         return {piece for piece, members in self.ungraded.items() if done.isdisjoint(members)}

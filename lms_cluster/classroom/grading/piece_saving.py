@@ -12,7 +12,7 @@ from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_changes import check_size, checked_comment, put_mark
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
-from lms_cluster.classroom.standing.sheets import Sheet
+from lms_cluster.classroom.standing.sheets import GradingSheet
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -77,7 +77,7 @@ def require_shown_points(data: lms.NewPieceGrade, earned: int) -> None:
         raise lms_error("COMMENTS_CHANGED", points=points_text(earned))
 
 
-def _graders(piece: OpenPiece, sheet: Sheet, author: str) -> dict[str, str]:
+def _graders(piece: OpenPiece, sheet: GradingSheet, author: str) -> dict[str, str]:
     """Returns who has graded each saved part. It keeps its grader unless the author changes its points."""
     graders, start = {}, piece.start
     old, new = (
@@ -94,13 +94,13 @@ def _graders(piece: OpenPiece, sheet: Sheet, author: str) -> dict[str, str]:
     return graders
 
 
-def keeps_points(sheet: Sheet, piece: OpenPiece) -> bool:
+def keeps_points(sheet: GradingSheet, piece: OpenPiece) -> bool:
     old, new = piece.saved.points(piece.start), sheet.points(piece.start)
     is_same = (old.earned, old.scores) == (new.earned, new.scores)
     return piece.grade is not None and (is_same or piece.is_excused)
 
 
-def _points_of(sheet: Sheet, piece: OpenPiece) -> lms.NewGrade:
+def _points_of(sheet: GradingSheet, piece: OpenPiece) -> lms.NewGrade:
     """Leaves a criterion to the tests unless a grader has changed it. Raises LmsError NOT_TESTED."""
     if keeps_points(sheet, piece):
         return lms.NewGrade(feedback_only=True, keep_feedback=True)
@@ -154,7 +154,7 @@ def _check_typed(typed: lms.NewGrade, piece: OpenPiece) -> None:
 def _enter_typed(typed: lms.NewGrade, piece: OpenPiece, context: ApplyContext) -> None:
     """The marks stay, and the points that they do not explain become the adjustment."""
     _check_typed(typed, piece)
-    before = Sheet.of(piece.current.entries())
+    before = GradingSheet.of(piece.current.entries())
     scores = {} if piece.part else piece.current.points(piece.start).scores
     comment = comment_in(typed, lms.Piece(earned=piece.earned(), rubric=rubric_scores(scores)))
     most = {**piece.start.parts, "": piece.maximum}

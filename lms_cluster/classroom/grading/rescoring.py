@@ -33,7 +33,13 @@ from lms_cluster.classroom.standing.markings import Marking, markings, maximums,
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.recalculation import with_penalty
-from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, adjustment_entry, adjustment_in, part_for
+from lms_cluster.classroom.standing.sheets import (
+    WHOLE,
+    GradingSheet,
+    adjustment_entry,
+    adjustment_in,
+    part_for,
+)
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     counting_grades,
@@ -103,12 +109,12 @@ class Scale(NamedTuple):
             for each in (*entry.mark.comment.deductions, *entry.mark.comment.bonuses):
                 self.reprice(each)
 
-    def applied(self, sheet: Sheet, old: Start, new: Start) -> Sheet:
+    def applied(self, sheet: GradingSheet, old: Start, new: Start) -> GradingSheet:
         """A comment has one price for all work. An adjustment stays when the comments change, so only
         points that have one get one, and an attempt whose essays that price does not fit."""
         entries = sheet.entries()
         self.change(entries)
-        scaled, own = Sheet.of(entries), self
+        scaled, own = GradingSheet.of(entries), self
         if old.automatic is not None:  # A student may have drawn or answered only some of the essays.
             own = Scale(_with_sum(old.parts), _with_sum(new.parts), is_exact=self.is_exact)
         earned, parts = own._points(sheet, old, new)
@@ -123,7 +129,7 @@ class Scale(NamedTuple):
             scaled.fit(new, {}, nearest(earned))
         return scaled
 
-    def _points_before(self, sheet: Sheet, old: Start) -> tuple[Exact, Mapping[str, Exact]]:
+    def _points_before(self, sheet: GradingSheet, old: Start) -> tuple[Exact, Mapping[str, Exact]]:
         shown = sheet.points(old)
         if not self.is_exact:
             return shown.earned, shown.parts
@@ -131,7 +137,7 @@ class Scale(NamedTuple):
         is_typed = isinstance(sheet.adjustments.get(WHOLE), int)
         return shown.earned if is_typed else max(0, earned), parts
 
-    def _points(self, sheet: Sheet, old: Start, new: Start) -> tuple[Exact, dict[str, Exact]]:
+    def _points(self, sheet: GradingSheet, old: Start, new: Start) -> tuple[Exact, dict[str, Exact]]:
         """Returns the scaled points of the whole and of each part."""
         earned, before = self._points_before(sheet, old)
         lost = {name: most - before[name] for name, most in old.parts.items() if name in new.parts}
@@ -286,7 +292,7 @@ class Rescoring:
             entries.extend(self._followed(sheet, old, new, scale).entries())
         store_copies(copies)
 
-    def _followed(self, sheet: Sheet, old: Start, new: Start, scale: Scale) -> Sheet:
+    def _followed(self, sheet: GradingSheet, old: Start, new: Start, scale: Scale) -> GradingSheet:
         if self.method == lms.RESCORING_SCALE:
             return scale.applied(sheet, old, new)
         if self.method == lms.RESCORING_KEEP_DEDUCTIONS:
@@ -425,8 +431,8 @@ class Rescoring:
             earned = points.earned
         return stored._replace(grade=grade._replace(earned=earned)), scores
 
-    def _sheet(self, old: Marking, new: Start) -> Sheet:
-        grade, sheet = old.grade, Sheet({(WHOLE, mark.id): mark for mark in old.marks})
+    def _sheet(self, old: Marking, new: Start) -> GradingSheet:
+        grade, sheet = old.grade, GradingSheet({(WHOLE, mark.id): mark for mark in old.marks})
         adjustment = grade.earned - old.tally().earned
         for row in self._parts[grade.submission]:
             if row.in_grade and row.whole_adjustment == adjustment and row.part in new.parts:
@@ -489,14 +495,14 @@ class Rescoring:
         store_copies(changed)
 
 
-def _void(sheet: Sheet, essays: Mapping[str, int]) -> None:
+def _void(sheet: GradingSheet, essays: Mapping[str, int]) -> None:
     """The comments on an essay that has lost all its points become plain feedback."""
     for key, mark in list(sheet.marks.items()):
         if essay := part_for(mark.comment, key[0], essays):
             sheet.add_feedback(essay, sheet.marks.pop(key).comment.text)
 
 
-def _keep_deductions(sheet: Sheet, old: Start, new: Start) -> None:
+def _keep_deductions(sheet: GradingSheet, old: Start, new: Start) -> None:
     """An adjustment cannot give back what a comment no longer deducts. A typed 0 stays."""
     before, given = _deducted(sheet, old), sheet.points(old).parts
     zeros = {part: 0 for part, amount in sheet.adjustments.items() if amount < 0 and given.get(part) == 0}
@@ -505,7 +511,7 @@ def _keep_deductions(sheet: Sheet, old: Start, new: Start) -> None:
     sheet.fit(new, zeros)
 
 
-def _deducted(sheet: Sheet, start: Start) -> dict[str, int]:
+def _deducted(sheet: GradingSheet, start: Start) -> dict[str, int]:
     """Returns what the comments cost in each part, or in a whole that has no parts."""
     full, left = tally((), start), tally((mark.comment for mark in sheet.all_marks()), start)
     parts = {name: points - left.parts[name] for name, points in full.parts.items()}

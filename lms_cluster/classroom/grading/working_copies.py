@@ -10,7 +10,7 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.grading.comments import comment_messages
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
-from lms_cluster.classroom.standing.sheets import WHOLE, Sheet, joined_feedback, part_for
+from lms_cluster.classroom.standing.sheets import WHOLE, GradingSheet, joined_feedback, part_for
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SheetEntry, StoredSheets
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
@@ -64,7 +64,7 @@ def store_copies(copies: Mapping[int, StoredSheets | None]) -> None:
     insert_rows([ChosenComment.submission, ChosenComment.comment], sorted(chosen))
 
 
-def current_sheets(parts: Collection[str], *stored: Iterable[SheetEntry]) -> list[Sheet]:
+def current_sheets(parts: Collection[str], *stored: Iterable[SheetEntry]) -> list[GradingSheet]:
     """Returns the sheets with today's comments and parts. The words for a part that no longer exists go to
     the whole, and its adjustment ends."""
     sheets = [[SheetEntry.FromString(each.SerializeToString()) for each in entries] for entries in stored]
@@ -79,7 +79,7 @@ def current_sheets(parts: Collection[str], *stored: Iterable[SheetEntry]) -> lis
             each.part = part_for(each.mark.comment, each.part, parts)
         elif each.part not in (WHOLE, *parts):
             each.CopyFrom(SheetEntry(feedback=each.feedback and f"{each.part}: {each.feedback}"))
-    return [Sheet.of(each) for each in sheets]
+    return [GradingSheet.of(each) for each in sheets]
 
 
 def replace_comment(old: int, new: int | None) -> None:
@@ -114,7 +114,8 @@ def with_unsaved_changes(graded: Collection[int]) -> set[int]:
     return {
         number
         for number, copy in load_copies(graded).items()
-        if Sheet.of(copy.current) != Sheet.of(copy.saved if copy.HasField("grade_adjustment") else ())
+        if GradingSheet.of(copy.current)
+        != GradingSheet.of(copy.saved if copy.HasField("grade_adjustment") else ())
     }
 
 

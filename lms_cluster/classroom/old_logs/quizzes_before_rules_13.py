@@ -32,8 +32,8 @@ from lms_cluster.classroom.quizzes.closing import HOLD_ANSWERS, Fate, closed_for
 from lms_cluster.classroom.quizzes.drafts import delete_answers
 from lms_cluster.classroom.quizzes.quiz_grades import (
     IS_UNFINISHED,
+    AnswerSheet,
     Marker,
-    Sheet,
     finish,
     hold,
     notify_staff,
@@ -115,7 +115,7 @@ def _joined(
 ) -> lms.PostResponse:
     if number := ids.SUBMISSION.number(response.item.id):
         row = Submission.get_by_id(number)
-        sheet = Sheet(row.student_id, {}, Times(row.submitted_ms, row.received_ms, row.sent_ms))
+        sheet = AnswerSheet(row.student_id, {}, Times(row.submitted_ms, row.received_ms, row.sent_ms))
         _join_held_answers(assignment, quiz, {number: (sheet, row.attempt)}, context)
     return response
 
@@ -174,7 +174,7 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
 def _set_aside(
     assignment: Assignment,
     quiz: lms.NewQuiz,
-    attempts: Sequence[tuple[Sheet, int]],
+    attempts: Sequence[tuple[AnswerSheet, int]],
     discarded: set[str],
     context: ApplyContext,
 ) -> list[tuple[str, str]]:
@@ -198,7 +198,10 @@ def _set_aside(
 
 
 def _join_held_answers(
-    assignment: Assignment, quiz: lms.NewQuiz, ended: Mapping[int, tuple[Sheet, int]], context: ApplyContext
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    ended: Mapping[int, tuple[AnswerSheet, int]],
+    context: ApplyContext,
 ) -> set[int]:
     """Makes each attempt that has just ended wait as one submission with the answers that are held for it.
     The keys of `ended` are submissions. Returns those that have such answers."""
@@ -233,7 +236,7 @@ def _hold_copy(
     context: ApplyContext,
 ) -> None:
     drafts = tuple(row.question for row in rows if row.is_draft)
-    sheet = Sheet(
+    sheet = AnswerSheet(
         student, {row.question: row.given for row in rows}, times, drafts, delayed=delayed_places(rows)
     )
     (number,) = hold(assignment, quiz, [sheet], context)

@@ -27,7 +27,7 @@ from lms_cluster.classroom.quizzes.drafts import confirm_drafts, delete_answers,
 from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.open_questions import forget_open_question
-from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
+from lms_cluster.classroom.quizzes.quiz_grades import AnswerSheet, finish
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
 from lms_cluster.classroom.submissions.submissions import submission_item
 from lms_cluster.errors import lms_error
@@ -123,7 +123,9 @@ def finish_attempt(
 ) -> lms.PostResponse:
     """Finishes the author's attempt, which has no drafts. The response has its submission."""
     draw = draw_in(stored_draw(assignment, quiz, context.author.username, attempt))
-    sheet = Sheet(context.author.username, {row.question: row.given for row in answers}, times, draw=draw)
+    sheet = AnswerSheet(
+        context.author.username, {row.question: row.given for row in answers}, times, draw=draw
+    )
     (number,) = finish(assignment, quiz, [(sheet, attempt)], context)
     if context.version >= CHANGED_ANSWERS_VERSION:
         _mark_handed_in.run(True, number)

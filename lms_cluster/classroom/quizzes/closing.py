@@ -32,8 +32,8 @@ from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.quiz_grades import (
     IS_UNFINISHED,
     NEWEST_ATTEMPT,
+    AnswerSheet,
     Marker,
-    Sheet,
     finish,
     hold,
     notify_staff,
@@ -120,7 +120,7 @@ class Fate(Enum):
 
 def fate_of_repeat(
     assignment: Assignment,
-    sheet: Sheet,
+    sheet: AnswerSheet,
     parts: lms.EssayAttempt,
     before: tuple[StoredGrade | None, lms.EssayAttempt | None],
     penalties: Penalties,
@@ -195,7 +195,7 @@ def close_attempts(assignment: Assignment, students: Sequence[str], context: App
     essays = essay_attempts({each.number: assignment.number for each in newest.values()})
     finished, aside, draws = [], [], newest_draws(assignment, students)
     for student in students:
-        sheet = begun.get(student) or Sheet(student, {}, Times(started[student], started[student]))
+        sheet = begun.get(student) or AnswerSheet(student, {}, Times(started[student], started[student]))
         sheet = sheet._replace(draw=draws.get(student))
         earlier, fate = newest.get(student), Fate.COUNTS
         if student in not_begun and student not in started:

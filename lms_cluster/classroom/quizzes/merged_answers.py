@@ -14,7 +14,7 @@ from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.earlier_questions import as_shown, moved_request, stored_answer
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in
 from lms_cluster.classroom.quizzes.answer_times import Times
-from lms_cluster.classroom.quizzes.quiz_grades import Sheet
+from lms_cluster.classroom.quizzes.quiz_grades import AnswerSheet
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from lms_cluster.errors import lms_error
@@ -150,9 +150,9 @@ class Merged:
             rows.append(row._replace(revision=saved_as) if as_saved and len(parts) > 1 else row)
         return rows
 
-    def sheet(self, student: str, times: Times) -> Sheet:
+    def sheet(self, student: str, times: Times) -> AnswerSheet:
         rows = self.rows()
-        return Sheet(
+        return AnswerSheet(
             student,
             {row.question: row.answer or row.text for row in rows},
             times,

@@ -71,8 +71,8 @@ NEWEST_ATTEMPT = (
 _hand_in = CompiledStatement(QuizAnswer.update(submission=NEWEST_ATTEMPT).where(IS_UNFINISHED))
 
 
-class Sheet(NamedTuple):
-    """The answers of one attempt."""
+class AnswerSheet(NamedTuple):
+    """The answers of one student's attempt at a quiz, from which its submission and grade are made."""
 
     student: str
     answers: Mapping[int, str]
@@ -108,15 +108,15 @@ class Marker:
         self._points = cache(lambda place, answer: points_for(quiz.questions[place], answer, rules))
         self._line = cache(lambda place, *answer: answer_line(place, quiz.questions[place], *answer))
 
-    def total(self, sheet: Sheet) -> int:
+    def total(self, sheet: AnswerSheet) -> int:
         """Returns the automatic points of the attempt, in hundredths."""
         unconfirmed = sum(self._points(place, sheet.answers[place]) for place in sheet.drafts)
         return sum(starmap(self._points, sheet.answers.items())) - unconfirmed
 
-    def parts(self, sheet: Sheet) -> lms.EssayAttempt:
+    def parts(self, sheet: AnswerSheet) -> lms.EssayAttempt:
         return attempt_parts(self._quiz, sheet.answers, sheet.drafts, self.total(sheet), sheet.draw)
 
-    def text(self, sheet: Sheet) -> str:
+    def text(self, sheet: AnswerSheet) -> str:
         """Returns the text of the submission, with a line for each question."""
         lines, draw = {}, sheet.draw
         for at in places_of(self._quiz, draw):
@@ -129,7 +129,7 @@ class Marker:
         return "\n\n".join(["\n".join(lines.values()), *sheet.remarks])
 
 
-def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
+def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, AnswerSheet]:
     """Loads the answers as one sheet for each value of the column `by`, in its order. SQLite joins the
     answers."""
     given = QuizAnswer.answer.concat(QuizAnswer.text)
@@ -146,7 +146,7 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
     )
     rows = rows.where((QuizAnswer.assignment == assignment.number) & condition).group_by(by).order_by(by)
     return {
-        key: Sheet(
+        key: AnswerSheet(
             student,
             dict(zip(map(int, places.split(",")), answers.split(_SEPARATOR), strict=True)),
             Times(*times),
@@ -158,7 +158,10 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
 
 
 def finish(
-    assignment: Assignment, quiz: lms.NewQuiz, attempts: Sequence[tuple[Sheet, int]], context: ApplyContext
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    attempts: Sequence[tuple[AnswerSheet, int]],
+    context: ApplyContext,
 ) -> range:
     """Submits unfinished attempts at the time of their last answer, and releases the grades of those without
     an essay. `attempts` has at most one sheet per student, with its attempt number. Returns the numbers of
@@ -202,7 +205,9 @@ def notify_staff(submission: int, student: str, context: ApplyContext) -> None:
     context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
 
 
-def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], context: ApplyContext) -> range:
+def hold(
+    assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[AnswerSheet], context: ApplyContext
+) -> range:
     """Stores attempts that count only if an instructor accepts them. Returns their numbers."""
     marker = Marker(assignment, quiz)
     attempts = Submission.select(Submission.student, fn.MIN(Submission.attempt)).group_by(Submission.student)
@@ -266,7 +271,7 @@ def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
     if holds_scores(assignment, quiz, context.now_ms) or not (held := sorted(held_scores(assignment))):
         return set()
     sheets = sheets_of(assignment, among(QuizAnswer.submission, held), QuizAnswer.submission)
-    marker, blank = Marker(assignment, quiz), Sheet("", {}, Times(0, 0))
+    marker, blank = Marker(assignment, quiz), AnswerSheet("", {}, Times(0, 0))
     for_staff = set(values(HeldScore.select(HeldScore.submission).where(HeldScore.needs_staff)))
     grades, files = newest_grades(among(Submission.number, held)), parts_by_version(held, FeedbackFile.place)
     newest = {(number, each.version) for number, each in grades.items()}
@@ -410,7 +415,7 @@ def _with_essays_regraded(
 
 
 def _automatic_scoring(
-    assignment: Assignment, sheet: Sheet, penalties: Penalties, context: ApplyContext, earned: int
+    assignment: Assignment, sheet: AnswerSheet, penalties: Penalties, context: ApplyContext, earned: int
 ) -> Scoring:
     penalty = penalties.of(assignment, sheet.student, sheet.times.answered_ms, earned)
     return Scoring(earned, assignment.author_id, context.now_ms, *penalty)

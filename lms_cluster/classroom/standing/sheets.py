@@ -38,7 +38,10 @@ class Points(NamedTuple):
 
 
 @dataclass(slots=True)
-class Sheet:
+class GradingSheet:
+    """What graders have given one submission: comments, adjustments of points and feedback. Each belongs to a
+    part of the work, such as a criterion of the rubric."""
+
     marks: dict[tuple[str, str], lms.Mark] = field(default_factory=dict)
     """By part and id. Several parts can have the same comment without points. Sheets share these messages,
     so a change replaces one."""
@@ -47,7 +50,7 @@ class Sheet:
     feedback: dict[str, str] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, entries: Iterable[SheetEntry]) -> Sheet:
+    def of(cls, entries: Iterable[SheetEntry]) -> GradingSheet:
         sheet = cls()
         for each in entries:
             if each.HasField("mark"):
@@ -67,18 +70,18 @@ class Sheet:
         ]
 
     def scaled_entries(self) -> list[SheetEntry]:
-        return [each for each in Sheet(adjustments=self.adjustments).entries() if each.divisor]
+        return [each for each in GradingSheet(adjustments=self.adjustments).entries() if each.divisor]
 
-    def only(self, parts: Collection[str]) -> Sheet:
-        return Sheet.of(each for each in self.entries() if each.part in parts)
+    def only(self, parts: Collection[str]) -> GradingSheet:
+        return GradingSheet.of(each for each in self.entries() if each.part in parts)
 
-    def with_parts_of(self, other: Sheet, parts: Collection[str]) -> Sheet:
+    def with_parts_of(self, other: GradingSheet, parts: Collection[str]) -> GradingSheet:
         kept = [each for each in self.entries() if each.part not in parts]
-        return Sheet.of([*kept, *other.only(parts).entries()])
+        return GradingSheet.of([*kept, *other.only(parts).entries()])
 
     def all_marks(self) -> list[lms.Mark]:
         """Returns each mark once, with its places from all parts."""
-        return list(Sheet.of(SheetEntry(mark=mark) for mark in self.marks.values()).marks.values())
+        return list(GradingSheet.of(SheetEntry(mark=mark) for mark in self.marks.values()).marks.values())
 
     def adjust(self, part: str, change: Exact) -> None:
         if total := self.adjustments.pop(part, 0) + change:
@@ -119,14 +122,14 @@ class Sheet:
 
     def unadjusted(self, start: Start, part: str) -> int:
         """Returns the points that a part would show without its adjustment."""
-        return Sheet(self.marks, self.adjustments | {part: 0}).points(start).parts[part]
+        return GradingSheet(self.marks, self.adjustments | {part: 0}).points(start).parts[part]
 
     def adjustment_in_parts(self, start: Start) -> int:
         """Returns the share of `Points.adjustment` that the points of the parts already include."""
         points = self.points(start)
         if WHOLE not in self.adjustments:
             return points.adjustment
-        return sum(points.parts.values()) - sum(Sheet(self.marks).points(start).parts.values())
+        return sum(points.parts.values()) - sum(GradingSheet(self.marks).points(start).parts.values())
 
     def points(self, start: Start) -> Points:
         marked = tally(self._comments(), start)
@@ -266,10 +269,10 @@ def split_feedback(text: str, parts: Collection[str]) -> dict[str, str]:
     return feedback if joined_feedback(feedback, parts) == text else {WHOLE: text}
 
 
-def rebased(before: Sheet, after: Sheet, newest: Sheet) -> Sheet:
+def rebased(before: GradingSheet, after: GradingSheet, newest: GradingSheet) -> GradingSheet:
     """Applies a grader's changes from `before` to `after` to the newest sheet. Where both have new feedback,
     the result has both texts."""
-    sheet = Sheet.of(newest.entries())
+    sheet = GradingSheet.of(newest.entries())
     changed = {key: mark for key, mark in after.marks.items() if mark != before.marks.get(key)}
     outdated = {key[1] for key, mark in before.marks.items() if mark != after.marks.get(key)}
     # The sheet of a grade has the comments without points under the whole, so only the id finds them there.

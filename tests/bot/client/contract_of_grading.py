@@ -15,9 +15,9 @@ from bot.client import (
     GradeImportOutcome,
     ImportCounts,
     ImportedGrade,
+    ListSlice,
     LmsClient,
     LmsError,
-    Part,
     RubricScore,
     weights_change,
 )
@@ -160,7 +160,7 @@ class GradingContract:
         assert error.code == "FAILED_PRECONDITION"
         await client.as_user(grace).put_grade(fresh_id(), submission, 15, "", 0, release=True)
         regrade = (await client.as_user(ada).request_regrade(fresh_id(), assignment, "Page 2.")).item
-        assert regrade in (await client.as_user(grace).regrades_part(Part(0, 100), pending=True)).items
+        assert regrade in (await client.as_user(grace).regrades_part(ListSlice(0, 100), pending=True)).items
         answered = (
             await client.as_user(grace).reply_regrade(fresh_id(), regrade.id, "It stands.", True)
         ).item
@@ -171,7 +171,8 @@ class GradingContract:
         assert (await client.as_user(ada).regrade(regrade.id)) == answered
         assert answered.resolved
         assert regrade.id not in [
-            each.id for each in (await client.as_user(grace).regrades_part(Part(0, 100), pending=True)).items
+            each.id
+            for each in (await client.as_user(grace).regrades_part(ListSlice(0, 100), pending=True)).items
         ]
         assert (await refusal(client.as_user(linus).regrade(regrade.id))).code == "NOT_FOUND"
 

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 from tests.bot.telegram.protocol import (
     BOT,
     BotMessage,
-    Draft,
     Json,
+    MessageDraft,
     Refusal,
     checked_picture,
     formatted,
@@ -199,7 +199,7 @@ async def send_message_draft(server: BotApiServer, parameters: Json) -> bool:
     former = [draft for draft in server.drafts if (draft.chat, draft.id) == (chat, draft_id)]
     if former and now - former[-1].at > server.draft_seconds:
         server.drafts_lapsed += 1
-    server.drafts.append(Draft(chat, draft_id, text, entities, now))
+    server.drafts.append(MessageDraft(chat, draft_id, text, entities, now))
     return True
 
 

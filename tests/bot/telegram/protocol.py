@@ -40,7 +40,7 @@ def flood(seconds: int) -> Refusal:
 
 
 @dataclass(frozen=True, slots=True)
-class Draft:
+class MessageDraft:
     """What was shown of a message that is being written."""
 
     chat: int

@@ -19,7 +19,7 @@ from aiohttp.typedefs import Handler
 from tests.bot.telegram.delivery import Delivery
 from tests.bot.telegram.flood import FloodControl
 from tests.bot.telegram.methods import METHODS
-from tests.bot.telegram.protocol import BOT, BotMessage, Draft, Json, Refusal, parameters_of
+from tests.bot.telegram.protocol import BOT, BotMessage, Json, MessageDraft, Refusal, parameters_of
 
 TOKEN = "4242:AAtest_token_that_no_log_may_show"
 PATIENCE_SECONDS = 120.0
@@ -90,7 +90,7 @@ class BotApiServer:
         self.forums: set[int] = set()
         self.rights: set[int] = set()
         """Groups in which the bot is an administrator: it may pin and delete messages, and create topics."""
-        self.drafts: list[Draft] = []
+        self.drafts: list[MessageDraft] = []
         """Every draft shown, the oldest first."""
         self.draft_seconds = 30.0
         """How long a draft stays when it is not shown again."""

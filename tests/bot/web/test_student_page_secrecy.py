@@ -7,7 +7,7 @@ from uuid import uuid4
 
 import pytest
 
-from bot.client import Part
+from bot.client import ListSlice
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room
@@ -62,7 +62,7 @@ async def test_nothing_that_a_student_does_under_a_pseudonym_changes_what_staff_
     await as_ada.reply_in_thread(uuid4().hex, "Q4", "Thank you.")
 
     assert [await seen_of_ada(staff) for staff in (grace, tom)] == before
-    assert (await as_grace.named_threads("ada", Part(0, 10))).total == 1
+    assert (await as_grace.named_threads("ada", ListSlice(0, 10))).total == 1
 
 
 async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room) -> None:
@@ -89,6 +89,6 @@ async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room)
     }
     assert await threads_on_page(grace, "linus") == set()
     assert "refusal" in await linus.act("progress", {"item": "ada"})
-    assert (await (await course.of("linus")).named_threads("ada", Part(0, 10))).total == 0
+    assert (await (await course.of("linus")).named_threads("ada", ListSlice(0, 10))).total == 0
     await as_ada.delete_posts(uuid4().hex, "Q1")
     assert await threads_on_page(tom, "ada") == {"To the staff."}

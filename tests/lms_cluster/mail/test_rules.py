@@ -14,7 +14,7 @@ from lms_cluster.classroom.mail.outbox import HOUR_MS, REFUSED_DAYS, due_mails
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError
-from lms_cluster.mail.drafts import draft_of
+from lms_cluster.mail.composing import compose_mail
 from lms_cluster.mail.unseen import UnseenEvents
 from protos import lms_pb2 as lms
 from storage.state.models.mail import OwedMail
@@ -72,12 +72,12 @@ class Office:
         for mail in self.due():
             code = f"code-{len(self.course.log)}"
             with self.course.classroom.reading():
-                draft = draft_of(mail.number, code, CONFIG, self.course.now_ms)
-            if draft and draft.has_link:
+                composed = compose_mail(mail.number, code, CONFIG, self.course.now_ms)
+            if composed and composed.has_link:
                 self.course.accepted("", issue_mail_link={"number": mail.number, "code_sha256": token(code)})
                 self.codes.append(code)
-            if draft:
-                sent[mail.user_id] = Received([draft.recipient], draft.message)
+            if composed:
+                sent[mail.user_id] = Received([composed.recipient], composed.message)
             if records:
                 self.course.accepted("", record_mail={"number": mail.number})
         return sent

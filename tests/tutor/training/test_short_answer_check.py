@@ -8,7 +8,7 @@ import pytest
 
 from tests.tutor.conftest import COURSE
 from tutor.cancellation import Stop
-from tutor.draft_check import CHECK_FILE, MEASURES, Draft, load_check
+from tutor.draft_check import CHECK_FILE, MEASURES, CandidateAnswer, load_check
 from tutor.drafting import Evidence
 from tutor.pipeline import Pipeline
 from tutor.short_answer import ShortAnswers
@@ -22,9 +22,9 @@ class TwoDrafts(ShortAnswers):
 
     def drafts(
         self, question: str, evidence: Evidence, confidence: float, lead: float, stop: Stop
-    ) -> list[Draft]:
+    ) -> list[CandidateAnswer]:
         measures = dict.fromkeys(MEASURES, 0.5)
-        return [Draft("It is a counter.", measures), Draft("It is a clock.", measures)]
+        return [CandidateAnswer("It is a counter.", measures), CandidateAnswer("It is a clock.", measures)]
 
 
 def judged(file: Path, odds_of_right: float, odds_of_wrong: float) -> Path:
@@ -68,7 +68,8 @@ def test_the_check_uses_the_informative_measure(
     draft_check.fit_check(judged(tmp_path / "drafts.jsonl", 2.0, -2.0), tmp_path)
     check = load_check(tmp_path / CHECK_FILE)
     right, wrong = (
-        check.probability(Draft("", dict.fromkeys(MEASURES, 0.0) | {"found": odds})) for odds in (2.0, -2.0)
+        check.probability(CandidateAnswer("", dict.fromkeys(MEASURES, 0.0) | {"found": odds}))
+        for odds in (2.0, -2.0)
     )
     assert wrong < check.threshold <= right
 
@@ -79,7 +80,7 @@ def test_uninformative_features_show_no_draft(
     monkeypatch.setattr(draft_check, "PRECISION_MIN", 1.0)
     draft_check.fit_check(judged(tmp_path / "drafts.jsonl", 0.0, 0.0), tmp_path)
     check = load_check(tmp_path / CHECK_FILE)
-    assert check.probability(Draft("", dict.fromkeys(MEASURES, 0.0))) < check.threshold
+    assert check.probability(CandidateAnswer("", dict.fromkeys(MEASURES, 0.0))) < check.threshold
 
 
 def test_too_few_labelled_drafts_are_an_error(tmp_path: Path, draft_check: ModuleType) -> None:

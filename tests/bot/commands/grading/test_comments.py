@@ -13,11 +13,11 @@ import pytest_asyncio
 from bot.client import (
     AssignmentContent,
     AssignmentRules,
+    ListSlice,
     LmsClient,
     LmsError,
     MarkPlace,
     NewMaterial,
-    Part,
     PieceKey,
     QuizQuestion,
     RubricLine,
@@ -265,7 +265,7 @@ async def test_only_the_student_reads_a_question_about_a_deduction(course: Cours
             *await Released(reader).queries(words="steam"),
             *await reader.faq("steam"),
         ] == []
-    assert not (await grace.gaps_part(Part(0, 10))).items
+    assert not (await grace.gaps_part(ListSlice(0, 10))).items
 
 
 async def test_the_statistics_lead_to_the_work_with_a_deduction(course: Course) -> None:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.client import NewMaterial, Part
+from bot.client import ListSlice, NewMaterial
 from bot.client.long_work import long_work
 from bot.core.command import BadValue
 from bot.core.messages import Reply
@@ -36,7 +36,7 @@ async def test_stored_sheets_are_indexed_and_a_hit_opens_with_its_page(classroom
     classroom.start_indexing_sheets()
 
     async def is_indexed() -> bool:
-        return (await ada.lms.search("reeds", Part(0, 1))).total == 2
+        return (await ada.lms.search("reeds", ListSlice(0, 1))).total == 2
 
     await eventually(is_indexed)
     hits = await ada.run("materials", which="herons")

@@ -11,7 +11,7 @@ from threading import Event
 
 import pytest
 
-from bot.client import AssignmentRules, LmsClient, NewMaterial, Part
+from bot.client import AssignmentRules, ListSlice, LmsClient, NewMaterial
 from lms_cluster.tutor_client.client import QuestionRejected
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
@@ -99,7 +99,7 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         read = [await Released(alan).query(each.id) for each in await Released(alan).queries()]
         assert [each.id for each in read] == ["Q1", "Q5", "Q6"]
         assert "gummy" not in str(read)
-        assert not (await alan.gaps_part(Part(0, 10))).items
+        assert not (await alan.gaps_part(ListSlice(0, 10))).items
 
 
 async def test_a_message_about_feedback_is_no_request_to_study(tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
-from bot.client import AssignmentRules, NewMaterial, Part, Study, TutorPolicy
+from bot.client import AssignmentRules, ListSlice, NewMaterial, Study, TutorPolicy
 from tests.bot.commands.questions.test_conversations import instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
@@ -175,7 +175,7 @@ async def test_an_answer_from_the_opened_material_has_next_steps(
 async def test_a_belief_that_got_its_sentence_is_no_gap_in_the_materials(room: Conversations) -> None:
     for message in ("I don't understand", "so hydration is the weight of the water, right?"):
         await reply(room, f"/ask tutor {message}")
-    assert not (await (await instructor(room)).gaps_part(Part(0, 10))).items
+    assert not (await (await instructor(room)).gaps_part(ListSlice(0, 10))).items
 
 
 @pytest.mark.parametrize("before", ["/materials", "/materials M1"])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from bot.client import Part
+from bot.client import ListSlice
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 async def test_one_press_lets_the_administrator_teach(site) -> None:
     root = site.client.as_user((await site.client.login("root", PEOPLE["root"].password)).token)
-    for user in (await root.enabled_users("instructor", Part(0, 20))).items:
+    for user in (await root.enabled_users("instructor", ListSlice(0, 20))).items:
         await root.set_disabled(f"disable-{user.username}", user.username, disabled=True)
     tab = await site.open("root")
     bar = tab.page.get_by_role("navigation")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from bot.client import Part
+from bot.client import ListSlice
 from bot.client.long_work import long_work
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
@@ -35,7 +35,7 @@ async def test_a_hit_shows_its_passage_and_opens_at_its_page_or_post(site) -> No
         await grace.reply_in_thread(f"the-reply-{number}", thread, "One heron." if number == 9 else "A swan.")
 
     async def is_indexed() -> bool:
-        return (await grace.search("reeds", Part(0, 1))).total == 2
+        return (await grace.search("reeds", ListSlice(0, 1))).total == 2
 
     site.classroom.start_indexing_sheets()
     await eventually(is_indexed)

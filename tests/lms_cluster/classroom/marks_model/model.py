@@ -38,7 +38,7 @@ class Work:
 
 
 @dataclass
-class Sheet:
+class UnsavedGrading:
     """What graders have chosen for a piece that is not saved as a whole yet."""
 
     notes: frozenset[Note] = frozenset()
@@ -59,7 +59,7 @@ class Model:
     maximum: int
     best_attempt: bool
     works: dict[str, Work] = field(default_factory=dict)
-    sheets: dict[str, Sheet] = field(default_factory=dict)
+    sheets: dict[str, UnsavedGrading] = field(default_factory=dict)
     """By the id of the work. The members of a team share one."""
     released_words: set[tuple[str, str]] = field(default_factory=set)
     """Each student with every text that was ever released to them."""
@@ -73,7 +73,7 @@ class Model:
         scores = [max(0, most + of(name)) for name, most in self.rubric.items()]
         return max(0, sum(scores or [self.maximum]) + of(""))
 
-    def version(self, sheet: Sheet) -> Version:
+    def version(self, sheet: UnsavedGrading) -> Version:
         return Version(max(0, self.points(sheet.notes) + sheet.adjustment), sheet.notes, sheet.feedback)
 
     def replace(self, old: Note, new: Note | None) -> None:

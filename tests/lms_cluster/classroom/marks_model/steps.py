@@ -14,7 +14,7 @@ from typing import Any
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, DUE_MS, RUBRIC, comment, task
-from tests.lms_cluster.classroom.marks_model.model import Model, Note, Sheet, Version, Work
+from tests.lms_cluster.classroom.marks_model.model import Model, Note, UnsavedGrading, Version, Work
 from tests.lms_cluster.course import Course, at
 
 STUDENTS = ("ann", "bob", "cy")
@@ -126,7 +126,7 @@ class Run:
         """Marks the work or one of its parts. Work that is left unsaved is later finished as a whole."""
         model = self.model
         members = self.course.accepted("alan", claim={"submission_id": work.id}).piece.submission_ids
-        sheet = next((model.sheets[each] for each in members if each in model.sheets), Sheet())
+        sheet = next((model.sheets[each] for each in members if each in model.sheets), UnsavedGrading())
         sheet = replace(sheet, saved_parts=set(sheet.saved_parts))
         model.sheets |= dict.fromkeys(members, sheet)
         open_parts = [] if sheet.was_left else sorted(model.rubric.keys() - sheet.saved_parts)
@@ -147,7 +147,7 @@ class Run:
         """An excuse stays one, and a grade that is saved as it was stays released."""
         claim = {"submission_id": work.id, "reopen": True}
         self.course.accepted("alan", claim=claim | {"discard": True})
-        sheet = Sheet(old.notes, (old.points or 0) - self.model.points(old.notes), old.feedback)
+        sheet = UnsavedGrading(old.notes, (old.points or 0) - self.model.points(old.notes), old.feedback)
         piece = self._choose_some(sheet, claim)
         save = {"submission_id": work.id, "earned": piece.earned, "version": piece.version}
         self.course.accepted("alan", grade_piece=save)
@@ -159,13 +159,13 @@ class Run:
             assert self.model.works[id_].newest == old, "a teammate's own grade is replaced"
             self.model.works[id_].draft = new
 
-    def _choose_some(self, sheet: Sheet, claim: dict[str, Any]) -> lms.Piece:
+    def _choose_some(self, sheet: UnsavedGrading, claim: dict[str, Any]) -> lms.Piece:
         piece = self.course.accepted("alan", claim=claim).piece
         for _ in range(self.random.randint(1, 3)):
             piece = self.course.accepted("alan", claim=claim | self._choose(sheet, piece)).piece
         return piece
 
-    def _choose(self, sheet: Sheet, piece: lms.Piece) -> dict[str, Any]:
+    def _choose(self, sheet: UnsavedGrading, piece: lms.Piece) -> dict[str, Any]:
         """Changes the sheet, and returns that change as fields of NewClaim."""
         if not piece.part and not piece.excused and self._chance(0.15):
             sheet.adjustment = max(self.random.choice((-150, 0, 100)), -self.model.points(sheet.notes))

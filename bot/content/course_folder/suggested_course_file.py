@@ -1,6 +1,6 @@
-"""Drafts a course.toml for a folder that has weekly or numbered tasks or quizzes, and no course file.
+"""Suggests a course.toml for a folder that has weekly or numbered tasks or quizzes, and no course file.
 
-The draft is a guess from names, so it has no effect until the instructor puts it into the folder.
+The suggestion is a guess from names, so it has no effect until the instructor puts it into the folder.
 """
 
 from __future__ import annotations
@@ -34,7 +34,9 @@ _FIXED_FOLDER = re.compile(
 _QUIZ = any_of("quiz(?:zes)?|questions")
 
 
-class Draft:
+class SuggestedCourseFile:
+    """The assignments and quizzes that the file names of a folder suggest, as the text of a course.toml."""
+
     def __init__(self, folder: Folder) -> None:
         paths = [] if folder.course_file else [each for each in folder.files if not folder.is_auxiliary(each)]
         self._sites = generated_sites(paths)

@@ -16,13 +16,15 @@ from storage.state.models.mail import OwedMail
 
 
 @dataclass(frozen=True, slots=True)
-class Draft:
+class ComposedMail:
+    """A mail that is ready to be sent: the address, and the message with its headers."""
+
     recipient: str
     message: bytes
     has_link: bool
 
 
-def draft_of(number: int, link_code: str, config: MailConfig, now_ms: int) -> Draft | None:
+def compose_mail(number: int, link_code: str, config: MailConfig, now_ms: int) -> ComposedMail | None:
     """None if the mail is not owed, or nothing is left to say in it. Call it within a read."""
     mail: OwedMail | None = OwedMail.get_or_none(OwedMail.number == number)
     if mail is None or mail.is_given_up:
@@ -44,6 +46,6 @@ def draft_of(number: int, link_code: str, config: MailConfig, now_ms: int) -> Dr
     # The same on every node, so that mail programs recognize a mail that was sent twice.
     key = hashlib.sha256(f"{config.web_url} {number} {mail.created_ms}".encode()).hexdigest()[:32]
     parties = Party(config.course, config.sender), Party(user.display_name, user.email)
-    return Draft(
+    return ComposedMail(
         user.email, as_bytes(letter, *parties, key, datetime.fromtimestamp(now_ms / 1000, UTC)), has_link
     )
