@@ -13,7 +13,8 @@ import pytest
 from openpyxl.formatting.rule import FormulaRule
 from openpyxl.styles import Font
 
-from bot.adapters.web.viewer.jobs import Job, Place, convert
+from bot.adapters.web.viewer.conversion import convert
+from bot.adapters.web.viewer.jobs import Job, Place
 from bot.content.quiz_formats.markup import html_text
 from bot.content.quiz_formats.word import word_text
 from bot.content.reading.blocks import text_of

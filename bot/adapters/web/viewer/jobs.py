@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 
 from bot.client import Heading
 from bot.content.files.office_pages import NoPages
-from bot.core.i18n import set_language
 from documents.large_files import Content
 
 INSTRUCTIONS, TYPED = "instructions", "typed"
@@ -75,11 +74,3 @@ class Shown:
     def response(self, **fields: object) -> bytes:
         """Returns a JSON object with the fields and the view."""
         return b'%b,"view":%b}' % (json.dumps(fields)[:-1].encode(), self.view)
-
-
-def convert(language: str, job: Job) -> Shown:
-    """Runs in the worker. The server loads none of its libraries."""
-    from bot.adapters.web.viewer.formats import show  # noqa: PLC0415
-
-    set_language(language)
-    return show(job)

@@ -11,7 +11,8 @@ from hashlib import sha256
 
 from cachetools import LRUCache
 
-from bot.adapters.web.viewer.jobs import Job, Shown, convert
+from bot.adapters.web.viewer.conversion import convert
+from bot.adapters.web.viewer.jobs import Job, Shown
 from bot.content.files.office_pages import NoPages
 from bot.core.i18n import current_language
 from documents import worker
