@@ -100,7 +100,7 @@ async def sign_in_codes(administrator: LmsClient, role: str, count: int) -> list
     """Adds users with this role, and returns the codes of their links."""
     names = [f"{role}{number}" for number in range(count)]
     rows = [RosterRow(username=name, display_name=name.title(), role=role) for name in names]
-    await administrator.import_roster(uuid4().hex, rows, dry_run=False)
+    await administrator.import_roster(uuid4().hex, rows)
     return [link.code for link in (await administrator.make_links(uuid4().hex, names)).item]
 
 

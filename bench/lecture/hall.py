@@ -196,7 +196,7 @@ async def open_hall(
             )
             for each in students
         ]
-        await course.administrator.import_roster(request_id(), rows, dry_run=False)
+        await course.administrator.import_roster(request_id(), rows)
         if with_tutor:
             await wait_for_models(client)
         async with service.running(course, instructor, students, signed_in=signed_in) as bot:

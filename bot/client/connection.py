@@ -588,8 +588,8 @@ class Calls:
         self, request: lms_pb2.PostRequest, try_seconds: float | None = None
     ) -> lms_pb2.PostResponse:
         """Raises EffectsChanged if the write would do what the user has not agreed to."""
-        if self._previews or _is_dry_run(request):
-            response = await self._preview(request, try_seconds)
+        if self._previews:
+            response = await self._preview(_asking_for_report(request), try_seconds)
             report(_preview_in(response))
             return response
         if REHEARSING.get():
@@ -641,7 +641,7 @@ class Calls:
     async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
         """The whole response if the post has a preview, and otherwise only its effects."""
         request = _asking_for_effects(request)
-        request.preview = not _is_dry_run(request)
+        request.preview = True
         _forget_reads()
         return await self._send(request, try_seconds)
 
@@ -696,8 +696,13 @@ def receipt(response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
     return Receipt(item, response.index, response.term)
 
 
-def _is_dry_run(request: lms_pb2.PostRequest) -> bool:
-    return getattr(getattr(request, str(request.WhichOneof("data"))), "dry_run", False)
+def _asking_for_report(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
+    """Some posts, such as imports, report what they would change only if their own field asks for it."""
+    request = copy.deepcopy(request)
+    data = getattr(request, str(request.WhichOneof("data")))
+    if hasattr(data, "dry_run"):
+        data.dry_run = True
+    return request
 
 
 def _forget_reads() -> None:

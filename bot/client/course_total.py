@@ -26,12 +26,9 @@ class CourseTotalCalls(Calls):
         found = await self._list(GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter())
         return next((weights for weights in found if weights.groups), None)
 
-    async def set_grade_weights(
-        self, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[GradeWeights]:
-        """`change` comes from `weights_change`. With `dry_run`, nothing changes."""
+    async def set_grade_weights(self, request_id: str, change: str) -> Receipt[GradeWeights]:
+        """`change` comes from `weights_change`."""
         new = lms_pb2.NewGradeWeights.FromString(base64.b64decode(change))
-        new.dry_run = dry_run
         return await self._write(GradeWeights, request_id, new)
 
     async def proposed_totals(self, change: str | LetterScale) -> list[Progress]:

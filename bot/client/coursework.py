@@ -228,13 +228,10 @@ class CourseworkCalls(UploadCalls):
         field = "quiz" if new.HasField("quiz") else "assignment"
         return await self._write(Assignment, request_id, new, field)
 
-    async def change_assignment(
-        self, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[ChangedAssignment]:
-        """`change` comes from `assignment_change`. With `dry_run`, nothing changes. Raises LmsError ABORTED
-        if somebody else has changed the assignment since."""
+    async def change_assignment(self, request_id: str, change: str) -> Receipt[ChangedAssignment]:
+        """`change` comes from `assignment_change`. Raises LmsError ABORTED if somebody else has changed the
+        assignment since."""
         new = lms_pb2.NewAssignmentChange.FromString(base64.b64decode(change))
-        new.dry_run = dry_run
         response = await self._post(post_request(request_id, new))
         effects = from_message(AssignmentEffects, response.effects)
         return receipt(response, ChangedAssignment(item_of(Assignment, response.item), effects))

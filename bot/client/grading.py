@@ -225,28 +225,21 @@ class GradingCalls(Calls):
         return await self._write(Grade, request_id, new)
 
     async def import_grades(
-        self,
-        request_id: str,
-        grades: Sequence[ImportedGrade],
-        dry_run: bool,
-        *,
-        missing_work: bool = False,
+        self, request_id: str, grades: Sequence[ImportedGrade], *, missing_work: bool = False
     ) -> Receipt[GradeImportOutcome]:
         """Imports all grades as drafts, or none. With `missing_work`, raises LmsError ABORTED if a student
         still has time."""
         new = lms_pb2.NewGradeImport(
-            grades=map(_imported_grade, grades), dry_run=dry_run, missing_work=missing_work, keep_scores=True
+            grades=map(_imported_grade, grades), missing_work=missing_work, keep_scores=True
         )
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request))
 
     async def import_staged(
-        self, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False
+        self, request_id: str, staged: File, *, missing_work: bool = False
     ) -> Receipt[GradeImportOutcome]:
         """Imports all grades of `staged`, the uploaded result of `staged_import`, or none."""
-        new = lms_pb2.NewGradeImport(
-            staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work, keep_scores=True
-        )
+        new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, missing_work=missing_work, keep_scores=True)
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request, STAGED_SECONDS))
 

@@ -21,12 +21,10 @@ class MailedInvitations:
 
 class MailCalls(Calls):
     async def mail_invitations(
-        self, request_id: str, usernames: Sequence[str], language: str, *, dry_run: bool = False
+        self, request_id: str, usernames: Sequence[str], language: str
     ) -> MailedInvitations:
         """Without usernames, for everybody who cannot sign in and has no invitation yet."""
-        new = lms_pb2.NewMailInvitations(
-            usernames=usernames, newcomers=not usernames, language=language, dry_run=dry_run
-        )
+        new = lms_pb2.NewMailInvitations(usernames=usernames, newcomers=not usernames, language=language)
         response = await self._post(post_request(request_id, new))
         skipped = tuple(from_message(User, item.user) for item in response.items)
         return MailedInvitations(response.added, response.unchanged, skipped)

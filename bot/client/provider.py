@@ -33,8 +33,8 @@ class Reconnection:
 
 
 class ProviderCalls(Calls):
-    async def reconnect(self, request_id: str, *, dry_run: bool = False) -> Reconnection:
-        response = await self._post(post_request(request_id, lms_pb2.NewReconnection(dry_run=dry_run)))
+    async def reconnect(self, request_id: str) -> Reconnection:
+        response = await self._post(post_request(request_id, lms_pb2.NewReconnection()))
         left_out = tuple(from_message(User, item.user) for item in response.items)
         return Reconnection(response.changed, response.unchanged, left_out)
 

@@ -21,11 +21,9 @@ class SyllabusCalls(Calls):
         found = await self._list(CourseRules, lms_pb2.KIND_COURSE_RULES, lms_pb2.Filter(), limit=1)
         return found[0]
 
-    async def set_course_rules(
-        self, request_id: str, *, dry_run: bool = False, **parts: object
-    ) -> Receipt[ChangedRules]:
+    async def set_course_rules(self, request_id: str, **parts: object) -> Receipt[ChangedRules]:
         """`parts` are fields of CourseRules. An empty one is removed, and a missing one stays as it is."""
-        new = message_with(lms_pb2.NewCourseRules, dry_run=dry_run, **parts)
+        new = message_with(lms_pb2.NewCourseRules, **parts)
         response = await self._post(post_request(request_id, new))
         effects = from_message(AssignmentEffects, response.effects)
         return receipt(response, ChangedRules(item_of(CourseRules, response.item), effects))

@@ -34,9 +34,8 @@ class TeamRatingCalls(Calls):
 
     async def planned_rating_grades(self, request_id: str, new: lms_pb2.NewRatingGrades) -> RatingGrades:
         """Changes nothing."""
-        request = post_request(request_id, new)
-        request.rating_grades.dry_run = True
-        return from_message(RatingGrades, (await self._post(request)).rating_grades)
+        response = await self.previewing._post(post_request(request_id, new))
+        return from_message(RatingGrades, response.rating_grades)
 
     async def grade_ratings(self, request_id: str, new: lms_pb2.NewRatingGrades) -> Receipt[int]:
         """Returns the number of students with a new draft."""

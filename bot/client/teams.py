@@ -48,12 +48,9 @@ class TeamCalls(Calls):
         """Leaves the team, or declines its invitation."""
         return await self._write(Team, request_id, lms_pb2.NewTeamMembership(team_id=team_id, leave=True))
 
-    async def set_teams(
-        self, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[tuple[Team, ...]]:
-        """`change` comes from `team_change`. With `dry_run`, nothing changes."""
+    async def set_teams(self, request_id: str, change: str) -> Receipt[tuple[Team, ...]]:
+        """`change` comes from `team_change`."""
         new = lms_pb2.NewTeams.FromString(base64.b64decode(change))
-        new.dry_run = dry_run
         response = await self._post(post_request(request_id, new))
         teams = tuple(item_of(Team, item) for item in response.items)
         return receipt(response, teams)

@@ -46,14 +46,13 @@ class TermCalls(Calls):
         """Lists the terms, the oldest first. The list is empty until the second term starts."""
         return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter())
 
-    async def start_term(self, request_id: str, new: str, *, dry_run: bool = False) -> Receipt[StartedTerm]:
-        """`new` comes from `new_term` or from a dry run, in which nothing changes. Raises LmsError ABORTED if
-        a term has started since."""
+    async def start_term(self, request_id: str, new: str) -> Receipt[StartedTerm]:
+        """`new` comes from `new_term` or from a preview. Raises LmsError ABORTED if a term has started
+        since."""
         request = lms_pb2.NewTerm.FromString(base64.b64decode(new))
-        request.dry_run = dry_run
         response = await self._post(post_request(request_id, request))
         effects = from_message(TermEffects, response.term_effects)
-        request.dry_run, request.move_weeks = False, 0
+        request.move_weeks = 0
         request.assignments.extend(each.dates for each in response.term_effects.copies)
         request.later_dates.extend(response.term_effects.later_dates)
         started = StartedTerm(item_of(Term, response.item), effects, to_text(request))

@@ -172,12 +172,11 @@ class UserCalls(Calls):
         return await self._write(User, request_id, new)
 
     async def import_roster(
-        self, request_id: str, rows: Sequence[RosterRow], dry_run: bool, renames: Iterable[Sequence[str]] = ()
+        self, request_id: str, rows: Sequence[RosterRow], renames: Iterable[Sequence[str]] = ()
     ) -> Receipt[ImportCounts]:
         """Imports all rows or none. `renames`: pairs of an old and a new user name, changed first."""
         new = lms_pb2.NewRoster(
             rows=[to_message(lms_pb2.RosterRow, row) for row in rows],
-            dry_run=dry_run,
             renames=[lms_pb2.NewName(username=old, new_username=new) for old, new in renames],
         )
         response = await self._post(post_request(request_id, new))

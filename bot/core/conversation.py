@@ -152,7 +152,7 @@ class ChatConversation:
         """When a notification was sent meanwhile, unless a card has followed it."""
         self.line_below = ""
         """Added to the next reply."""
-        self.dry_run = False
+        self.draws_card = False
         self.on_reply: dict[str, str] = {}
         """Reply.on_reply by the id of the message that was sent, and Reply.next_message as NEXT_MESSAGE."""
         self.unfinished: dict[tuple[str, ...], Reply] = {}
@@ -249,7 +249,7 @@ class ChatConversation:
 
     @property
     def request_id(self) -> str:
-        if self.dry_run:
+        if self.draws_card:
             return secrets.token_hex(16)
         return self.running.request_id if self.running is not None else ""
 
@@ -498,7 +498,7 @@ class ChatConversation:
 
     def again(self, label: AnyText, prepared: str) -> Button:
         dialog = steps.with_prepared(self._running, prepared)
-        if self.dry_run:  # the button is on a card, which it answers
+        if self.draws_card:  # the button is on a card, which it answers
             return self.instead_button(label, self._running, dialog)
         return self.repeat_button(label, dialog)
 

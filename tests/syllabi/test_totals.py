@@ -113,7 +113,7 @@ async def test_totals_grades_passes_and_admissions_agree(name: str, tmp_path: Pa
         for number, title in enumerate(scheme.points, 1):
             cells = {row["student"]: row[title] for row in students if row[title] or "resit" not in title}
             grades = [_grade(student, f"A{number}", cell) for student, cell in cells.items()]
-            await lms.import_grades(f"the-grades-of-{title}", grades, dry_run=False)
+            await lms.import_grades(f"the-grades-of-{title}", grades)
         found = {row.username: row for row in (await lms.select_students(Selection())).rows}
     differences = []
     for row in students:

@@ -101,7 +101,7 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
     root, grace = [client.as_user(await sign_in(client, username)) for username in ("root", "grace")]
     rows = [RosterRow(username=student, display_name=student, role="student") for student in students]
     with long_work():
-        await root.import_roster("the-roster", rows, dry_run=False)
+        await root.import_roster("the-roster", rows)
         leader = await asyncio.to_thread(cluster.wait_for_leader)
         followers = [cluster.node(node) for node in cluster.nodes if node != leader]
         try:

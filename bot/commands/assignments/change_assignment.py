@@ -15,6 +15,7 @@ from bot.client import (
     Assignment,
     AssignmentContent,
     ChangedAssignment,
+    LmsClient,
     LmsError,
     Receipt,
     Rescoring,
@@ -300,7 +301,7 @@ def _group_option(calendar: Calendar) -> Arg:
     title=N_("Assignment settings"),
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
-    receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")
+    receipt = await send_change(chat, chat.lms, values[PREPARED], "value" if values["field"] else "")
     assignment = receipt.item.assignment
     return saved_card(
         receipt,
@@ -353,20 +354,21 @@ async def try_change(
     chat: Chat, change: str, method: Rescoring | None, argument: str
 ) -> tuple[str, ChangedAssignment]:
     """Returns the request with the method that its card names for graded work, and what it would do."""
+    lms = chat.lms.previewing
     try:
-        changed = (await send_change(chat, with_rescoring(change, method), argument)).item
+        changed = (await send_change(chat, lms, with_rescoring(change, method), argument)).item
     except (BadArgument, BadArguments):
         if chat.incoming.may_be_program:
             raise
         # If the points that were given exceed the new maximum, the card offers to scale them.
-        changed = (await send_change(chat, with_rescoring(change, Rescoring.SCALE), argument)).item
+        changed = (await send_change(chat, lms, with_rescoring(change, Rescoring.SCALE), argument)).item
     return with_rescoring(change, changed.effects.rescoring), changed
 
 
-async def send_change(chat: Chat, change: str, argument: str) -> Receipt[ChangedAssignment]:
+async def send_change(chat: Chat, lms: LmsClient, change: str, argument: str) -> Receipt[ChangedAssignment]:
     """`argument` is asked for again if the nodes find the change invalid. Default: the option concerned."""
     try:
-        return await chat.lms.change_assignment(chat.request_id, change, dry_run=chat.dry_run)
+        return await lms.change_assignment(chat.request_id, change)
     except LmsError as error:
         if error.code != "INVALID_ARGUMENT" or not error.violations:
             raise

@@ -86,7 +86,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{chat.calendar.now():%Y-%m}"))),
         weeks,
     )
-    receipt = await chat.lms.start_term(chat.request_id, request, dry_run=chat.dry_run)
+    receipt = await chat.lms.previewing.start_term(chat.request_id, request)
     reply = card(
         _("Start the term {name}?", name=values["term"]),
         *unless_zero(
@@ -130,7 +130,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
     title=N_("New term"),
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
-    receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)
+    receipt = await chat.lms.start_term(chat.request_id, values[PREPARED])
     chat.show_term(0, "")
     roster = [menu_button("importusers")] if Role.ADMINISTRATOR in chat.roles else []
     return saved_card(

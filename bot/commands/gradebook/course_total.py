@@ -19,6 +19,7 @@ from bot.client import (
     GradeGroup,
     GradeWeights,
     GroupTotal,
+    LmsClient,
     LmsError,
     Progress,
     Receipt,
@@ -216,7 +217,7 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
         reply = card(_("Remove the course total?"), *removed, _("The students are notified.")).dangerous
         return Card(reply, weights_change([]))
     change = await _change(chat, values)
-    weights = (await _send_weights(chat, change)).item
+    weights = (await _send_weights(chat, chat.lms.previewing, change)).item
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
     notice = _("The students are notified.")
@@ -311,7 +312,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
 async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
     if values["groups"] is None and values["rules"] is None:
         return await show_weights(chat)
-    receipt = await _send_weights(chat, values[PREPARED])
+    receipt = await _send_weights(chat, chat.lms, values[PREPARED])
     weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
     headline = _("Saved the course total") if weights.groups else _("Removed the course total")
     saved = saved_card(receipt, headline, *describe_weights(weights), buttons=[gradebook])
@@ -331,9 +332,9 @@ async def show_weights(chat: Chat) -> Reply:
     )
 
 
-async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
+async def _send_weights(chat: Chat, lms: LmsClient, change: str) -> Receipt[GradeWeights]:
     try:
-        return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)
+        return await lms.set_grade_weights(chat.request_id, change)
     except LmsError as error:
         argument = "rules" if any("rules" in field for field in error.violations) else "groups"
         with asking_again(argument, by_row=True):

@@ -23,7 +23,7 @@ from bot.client import (
     User,
 )
 from bot.commands.gradebook import new_columns, router
-from bot.commands.gradebook.grade_requests import dry_run, import_all
+from bot.commands.gradebook.grade_requests import import_all, preview_all
 from bot.commands.gradebook.import_penalties import (
     PenaltyQuestion,
     deduct_option,
@@ -244,7 +244,7 @@ async def check_sheet(
     reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
     skipped = [reason for reason in reasons if reason is not None]
     differing = [each for each, reason in zip(changed_rows, reasons, strict=True) if reason is None]
-    result = await _dry_run(chat, found.grades, differing)
+    result = await _preview_changes(chat, found.grades, differing)
     reasons_shown = [
         *([_("Skipped, because the file is out of date:")] if skipped else []),
         *phrases.first_lines(skipped, CHANGES_SHOWN),
@@ -354,14 +354,14 @@ async def _gradebook_for(chat: Chat, sheet: ImportedTable, columns: Mapping[str,
     return with_grades(book, grades)
 
 
-async def _dry_run(
+async def _preview_changes(
     chat: Chat, found: Sequence[FoundGrade], differing: Sequence[Change]
 ) -> GradeImportOutcome:
-    """The result of a dry run. Raises BadSheet with all errors."""
+    """What importing the differing rows would change. Raises BadSheet with all errors."""
     rows = [each.chosen.row(found) for each in differing]
     lines = [each.found.line for each in differing]
     try:
-        return await dry_run(chat, rows, lines)
+        return await preview_all(chat, rows, lines)
     except BadSheet as invalid:
         by_line = {each.found.line: each for each in differing}
         raise BadSheet(

@@ -29,7 +29,7 @@ REQUESTS_UNANNOUNCED = 3
 """More requests take so long that the user gets a message first."""
 
 
-async def dry_run(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence[int]) -> GradeImportOutcome:
+async def preview_all(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence[int]) -> GradeImportOutcome:
     """What an import would change. `lines` are the line numbers of the rows.
 
     Raises BadSheet with the errors of all requests, otherwise LmsError or BadFiles.
@@ -51,7 +51,7 @@ async def dry_run(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence[int
     for places in requests:
         sent = [rows[place] for place in places]
         try:
-            receipt = await chat.lms.import_grades(chat.request_id, sent, dry_run=True)
+            receipt = await chat.lms.previewing.import_grades(chat.request_id, sent)
         except LmsError as error:
             found = row_problems(error, [lines[place] for place in places])
             if not found:
@@ -71,7 +71,7 @@ async def import_all(
     """Imports all rows as drafts, or none. Raises LmsError."""
     requests = len(list(_requests(rows)))
     if requests == 1:
-        return await chat.lms.import_grades(chat.request_id, rows, dry_run=False, missing_work=missing_work)
+        return await chat.lms.import_grades(chat.request_id, rows, missing_work=missing_work)
     if requests > REQUESTS_UNANNOUNCED:
         await chat.send(card(_("Importing {count} grades. This can take a minute.", count=len(rows))))
     staged = await stage(chat, rows, {})

@@ -6,7 +6,6 @@ from __future__ import annotations
 import asyncio
 import json
 import mimetypes
-import secrets
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import partial
@@ -194,8 +193,8 @@ async def _import(
     """Uploads the files that the classroom does not have yet. Then one request imports everything."""
     described = {id_: [_as_file(file) for file in files] for id_, (_name, files) in feedback.items()}
     staged = await stage(chat, grades, described)
-    dry_run = await chat.lms.import_staged(secrets.token_hex(16), staged, dry_run=True)
-    wanted = set(dry_run.item.missing_files)
+    previewed = await chat.lms.previewing.import_staged(chat.request_id, staged)
+    wanted = set(previewed.item.missing_files)
     missing = {
         file.sha256: (name, file)
         for name, files in feedback.values()

@@ -68,6 +68,7 @@ from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply, Weight
 from bot.core.previews.effects import remember, with_digest
+from bot.core.previews.rehearsal import REHEARSING
 from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
 from bot.replies.grade_lines import (
@@ -227,7 +228,7 @@ class VersionArgument:
         if error.code != "ABORTED":
             return error
         # A script's "yes" to the card of a sentence must not replace the grade of a colleague or a team.
-        needs_own_answer = chat.dry_run and chat.incoming.may_be_program
+        needs_own_answer = REHEARSING.get() and chat.incoming.may_be_program
         if team := await self._team(chat, work):
             return error if needs_own_answer else BadArgument(self.name, describe_grades(team))
         current = await self.grade(chat, work)
@@ -301,8 +302,8 @@ _CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
 
 
 async def _attachments(chat: Chat, values: WithFiles) -> Sequence[File]:
-    """A preview has none, because the nodes would miss the files before they report a conflict."""
-    return () if chat.dry_run else await upload_files(chat, values["files"])
+    """A rehearsal has none, because the nodes would miss the files before they report a conflict."""
+    return () if REHEARSING.get() else await upload_files(chat, values["files"])
 
 
 async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:

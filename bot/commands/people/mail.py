@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import MailedInvitations
+from bot.client import LmsClient, MailedInvitations
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
 from bot.core import phrases
@@ -22,13 +22,13 @@ class MailInviteArgs(TypedDict):
     who: tuple[str, ...]
 
 
-async def _invite(chat: Chat, values: MailInviteArgs, *, dry_run: bool) -> MailedInvitations:
+async def _invite(chat: Chat, lms: LmsClient, values: MailInviteArgs) -> MailedInvitations:
     usernames = () if values["who"] == (NEWCOMERS,) else values["who"]
-    return await chat.lms.mail_invitations(chat.request_id, usernames, current_language(), dry_run=dry_run)
+    return await lms.mail_invitations(chat.request_id, usernames, current_language())
 
 
 async def preview_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
-    mailed = await _invite(chat, values, dry_run=True)
+    mailed = await _invite(chat, chat.lms.previewing, values)
     if not mailed.count:
         everybody = _("Everyone can already sign in, or has an invitation. To send one again, name the user.")
         raise BadValue(lines(*_skipped(mailed)).plain or everybody)
@@ -52,7 +52,7 @@ async def preview_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
     label=N_("Invite by e-mail"),
 )
 async def mail_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
-    mailed = await _invite(chat, values, dry_run=False)
+    mailed = await _invite(chat, chat.lms, values)
     return card(
         ngettext("{count} invitation is being sent", "{count} invitations are being sent", mailed.count),
         _("If the mail server refuses one, /status shows for whom."),

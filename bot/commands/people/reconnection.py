@@ -16,7 +16,7 @@ from protos.limits import RECONNECTION_DAYS
 
 
 async def preview_reconnection(chat: Chat, values: object) -> Reply:
-    planned = await chat.lms.reconnect(chat.request_id, dry_run=True)
+    planned = await chat.lms.previewing.reconnect(chat.request_id)
     left_out: list[Content] = [
         _("These people sign in with a password or a link, and then press Connect in /whoami:"),
         Listing(account_rows(planned.first_left_out)),

@@ -10,7 +10,7 @@ from dataclasses import replace
 from bot.arguments.people import user_label
 from bot.arguments.sections import listed
 from bot.chat import Chat
-from bot.client import ImportCounts, LmsError, Receipt, User
+from bot.client import ImportCounts, LmsClient, LmsError, Receipt, User
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.content.tables.columns import parse_columns, unknown_column
@@ -101,7 +101,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
     renames = find_renames(roster, users)
     names = [(each.user.username, each.row.username) for each in renames]
     roster = await _with_stored_names(chat, await _with_roles(chat, roster, names), names)
-    counts = (await _import(chat, roster, names)).item
+    counts = (await _import(chat, chat.lms.previewing, roster, names)).item
     if not counts.added and not counts.changed:
         nothing = ngettext(
             "Nothing to import: the user is up to date.",
@@ -171,7 +171,7 @@ async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
     renames = json.loads(values.get(PREPARED) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     roster = await _with_stored_names(chat, roster, renames)
-    receipt = await _import(chat, roster, renames)
+    receipt = await _import(chat, chat.lms, roster, renames)
     ways_in = [menu_button("invite").primary, *newcomer_buttons(chat)]
     return saved_card(
         receipt,
@@ -218,12 +218,10 @@ async def _with_stored_names(chat: Chat, roster: Roster, renames: Renames) -> Ro
     return replace(roster, rows=rows)
 
 
-async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[ImportCounts]:
+async def _import(chat: Chat, lms: LmsClient, roster: Roster, renames: Renames) -> Receipt[ImportCounts]:
     """Raises BadSheet for errors in single rows, else LmsError."""
     try:
-        return await chat.lms.import_roster(
-            chat.request_id, roster.rows, dry_run=chat.dry_run, renames=renames
-        )
+        return await lms.import_roster(chat.request_id, roster.rows, renames)
     except LmsError as error:
         problems = row_problems(error, roster.lines, roster.id_column)
         if not problems:

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import Annotated, ClassVar
-from uuid import uuid4
 
 from bot import arguments
 from bot.arguments.weeks import parse_week_id
@@ -221,7 +220,7 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
             group = chosen.name
             said = [*describe_new(chat, after, plan, group), *chosen.notes]
         else:
-            effects = (await _change(chat, request, after, dry_run=True)).effects
+            effects = (await _preview_change(chat, request, after)).effects
             said = [f"{before.title} → {after.title}"] if before.title != after.title else []
             said += describe_correction(before, after, effects, chat.calendar)
             method = effects.rescoring
@@ -249,24 +248,37 @@ async def save_edits(chat: Chat, request: QuizEdits) -> WhichQuiz:
         raise BadValue(reader.problems[0].text)
     if plan:
         return WhichQuiz((await publish(chat, after, plan, request.group)).item.id)
-    await _change(chat, request, after, dry_run=False)
+    with _refusals_explained():
+        await chat.lms.change_assignment(chat.request_id, await _change(chat, request, after))
     return WhichQuiz(request.assignment)
 
 
-async def _change(chat: Chat, request: QuizEdits, after: Quiz, *, dry_run: bool) -> ChangedAssignment:
+async def _change(chat: Chat, request: QuizEdits, after: Quiz) -> str:
     assignment = await chat.lms.assignment(request.assignment or "")
     assignment = replace(assignment, title=after.title, version=request.version)
     change = change_request(assignment, after, sets_settings=request.sets_settings)
-    change = with_rescoring(change, request.rescoring)
+    return with_rescoring(change, request.rescoring)
+
+
+async def _preview_change(chat: Chat, request: QuizEdits, after: Quiz) -> ChangedAssignment:
+    lms, change = chat.lms.previewing, await _change(chat, request, after)
+    with _refusals_explained():
+        try:
+            return (await lms.change_assignment(chat.request_id, change)).item
+        except LmsError as error:
+            if "points" not in error.violations or request.rescoring is not None:
+                raise
+        # If the points that were given exceed the new maximum, the preview offers to scale them.
+        return (await lms.change_assignment(chat.request_id, with_rescoring(change, Rescoring.SCALE))).item
+
+
+@contextmanager
+def _refusals_explained() -> Iterator[None]:
     try:
-        request_id = uuid4().hex if dry_run else chat.request_id
-        return (await chat.lms.change_assignment(request_id, change, dry_run=dry_run)).item
+        yield
     except LmsError as error:
         if error.reason == "ASSIGNMENT_CHANGED":
             raise BadValue(str(error.message)) from error
-        if dry_run and "points" in error.violations and request.rescoring is None:
-            # If the points that were given exceed the new maximum, the preview offers to scale them.
-            return await _change(chat, replace(request, rescoring=Rescoring.SCALE), after, dry_run=dry_run)
         if why := error.violations.get("quiz"):
             raise BadValue(_("The quiz {why}.", why=why)) from error
         raise

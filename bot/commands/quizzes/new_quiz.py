@@ -382,7 +382,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     title=N_("Quiz questions"),
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
-    receipt = await send_change(chat, values[PREPARED], "questions")
+    receipt = await send_change(chat, chat.lms, values[PREPARED], "questions")
     quiz = receipt.item.assignment
     return saved_card(
         receipt,

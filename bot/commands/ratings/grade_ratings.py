@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from uuid import uuid4
 
 from bot import arguments
 from bot.chat import Chat
@@ -175,7 +174,7 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     ratings, request = await _read(chat, values)
     back = menu_button("ratings", ratings.id)
     if values.get(PREPARED) == _NO_DRAFTS:
-        plan = await chat.lms.planned_rating_grades(uuid4().hex, request)
+        plan = await chat.lms.planned_rating_grades(chat.request_id, request)
         grade = [menu_button("pending", ratings.id).primary] if plan.ungraded else []
         is_done = ratings.column_id if request.column_points else ratings.is_multiplied
         headline = _("The ratings change no further grade.") if is_done else _("The ratings change no grade.")

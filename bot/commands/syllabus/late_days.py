@@ -69,7 +69,8 @@ async def preview(chat: Chat, values: LateDaysArgs) -> Reply | None:
         for name in LATE_WORK.table.without("days").given(values):
             raise BadValue(_("{option}= is the same for all students.", option=name))
         return await _preview_extra(chat, values["student"], int(values["days"] or 0))
-    before, changed = await LATE_WORK.current(chat), (await set_rules(chat, LATE_WORK, values)).item
+    before = await LATE_WORK.current(chat)
+    changed = (await set_rules(chat, chat.lms.previewing, LATE_WORK, values)).item
     budget = changed.rules.late_days
     others = _BESIDES_BUDGET.changes(before, changed.rules, chat.calendar)
     rows = [Row(change) for change in others]
@@ -119,7 +120,7 @@ async def late_days(chat: Chat, values: LateDaysArgs) -> Reply:
         extra = int(values["days"] or 0)
         granted = await chat.lms.grant_late_days(chat.request_id, values["student"], extra)
         return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
-    receipt = await set_rules(chat, LATE_WORK, values)
+    receipt = await set_rules(chat, chat.lms, LATE_WORK, values)
     budget, headline = receipt.item.rules.late_days, _("Saved the rules for late work")
     if _changes_budget(values):
         headline = budget_lines(budget)[0] if budget.days else _("Removed the free late days")

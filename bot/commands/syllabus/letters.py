@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot.arguments import number_scales
 from bot.arguments.letter_scales import EXAMPLE, scale_in_use, scale_lines, scale_title
 from bot.chat import Chat
-from bot.client import ChangedRules, LmsError, Receipt
+from bot.client import ChangedRules, LmsClient, LmsError, Receipt
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
@@ -34,7 +34,7 @@ class LettersArgs(TypedDict):
 async def preview(chat: Chat, values: LettersArgs) -> Reply | None:
     if not LETTERS.table.given(values):
         return None
-    rules = (await _set_scale(chat, values)).item.rules
+    rules = (await _set_scale(chat, chat.lms.previewing, values)).item.rules
     scale = rules.letters
     if rules.number_grades:
         raise BadValue(_("This course has number grades. /scale changes or removes them."))
@@ -76,7 +76,7 @@ def _standard_scale(chat: Chat, values: object) -> list[Button]:
 async def letters(chat: Chat, values: LettersArgs) -> Reply:
     if not LETTERS.table.given(values):
         return await _show(chat, LETTERS)
-    receipt = await _set_scale(chat, values)
+    receipt = await _set_scale(chat, chat.lms, values)
     if not receipt.item.rules.letters.letters:
         return saved_card(receipt, _("Removed the letter grades"), buttons=[_next_step(chat)])
     return saved_card(
@@ -84,9 +84,9 @@ async def letters(chat: Chat, values: LettersArgs) -> Reply:
     )
 
 
-async def _set_scale(chat: Chat, values: LettersArgs) -> Receipt[ChangedRules]:
+async def _set_scale(chat: Chat, lms: LmsClient, values: LettersArgs) -> Receipt[ChangedRules]:
     try:
-        return await set_rules(chat, LETTERS, values)
+        return await set_rules(chat, lms, LETTERS, values)
     except LmsError as error:
         with asking_again("passmark" if [*error.violations] == ["pass_mark"] else "scale"):
             raise
@@ -99,7 +99,7 @@ class ScaleArgs(TypedDict):
 async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
     if not NUMBERS.table.given(values):
         return None
-    rules = (await _set_numbers(chat, values)).item.rules
+    rules = (await _set_numbers(chat, chat.lms.previewing, values)).item.rules
     if rules.letters.letters:
         raise BadValue(_("This course has letter grades. /letters changes or removes them."))
     if rules.number_grades is None:
@@ -127,16 +127,16 @@ async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
 async def number_grades(chat: Chat, values: ScaleArgs) -> Reply:
     if not NUMBERS.table.given(values):
         return await _show(chat, NUMBERS)
-    receipt = await _set_numbers(chat, values)
+    receipt = await _set_numbers(chat, chat.lms, values)
     if receipt.item.rules.number_grades is None:
         return saved_card(receipt, _("Removed the number grades"), buttons=[_next_step(chat)])
     notes = await _needs_total(chat, has_numbers=True)
     return saved_card(receipt, _("Saved the number grades"), *notes, buttons=[_next_step(chat)])
 
 
-async def _set_numbers(chat: Chat, values: ScaleArgs) -> Receipt[ChangedRules]:
+async def _set_numbers(chat: Chat, lms: LmsClient, values: ScaleArgs) -> Receipt[ChangedRules]:
     with asking_again("numbers"):
-        return await set_rules(chat, NUMBERS, values)
+        return await set_rules(chat, lms, NUMBERS, values)
 
 
 async def _show(chat: Chat, asked: SettingGroup) -> Reply:

@@ -28,7 +28,7 @@ async def _preview(chat: Chat, values: RegradeWindowArgs) -> Reply | None:
         return None
     return card(
         _("Change the regrade window?"),
-        *_lines(chat, (await set_rules(chat, REGRADES, values)).item.rules),
+        *_lines(chat, (await set_rules(chat, chat.lms.previewing, REGRADES, values)).item.rules),
         _("This also applies to grades that are already released. Open requests stay open."),
     )
 
@@ -49,7 +49,7 @@ async def regrade_window(chat: Chat, values: RegradeWindowArgs) -> Reply:
     if not REGRADES.table.given(values):
         buttons += change_buttons(chat, REGRADES)
         return card(*_lines(chat, await chat.lms.course_rules()), buttons=buttons)
-    receipt = await set_rules(chat, REGRADES, values)
+    receipt = await set_rules(chat, chat.lms, REGRADES, values)
     return saved_card(receipt, *_lines(chat, receipt.item.rules), buttons=buttons)
 
 

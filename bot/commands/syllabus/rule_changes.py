@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.chat import Chat
-from bot.client import ChangedRules, Receipt
+from bot.client import ChangedRules, LmsClient, Receipt
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Role
@@ -18,8 +18,10 @@ def refuse_student(chat: Chat, group: SettingGroup) -> None:
         raise BadValue(_("Only instructors can change this. {command} shows it.", command=command))
 
 
-async def set_rules(chat: Chat, group: SettingGroup, words: Mapping[str, object]) -> Receipt[ChangedRules]:
-    """Settings that are not given keep their values. For a card, it only previews the write."""
+async def set_rules(
+    chat: Chat, lms: LmsClient, group: SettingGroup, words: Mapping[str, object]
+) -> Receipt[ChangedRules]:
+    """Settings that are not given keep their values."""
     refuse_student(chat, group)
     parts = await group.new_parts(chat, words)
-    return await chat.lms.set_course_rules(chat.request_id, dry_run=chat.dry_run, **parts)
+    return await lms.set_course_rules(chat.request_id, **parts)

@@ -16,7 +16,7 @@ from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, ListSlice, Receipt, Team, TeamMember, team_change
+from bot.client import PAGE_SIZE, Assignment, ListSlice, LmsClient, Receipt, Team, TeamMember, team_change
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -256,7 +256,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     teams, team_max = await _read_teams(chat, values, sheet)
     team_max = values["size"] or team_max
     prepared = team_change(assignment.id, teams, team_max)
-    changed = (await _send_teams(chat, values, prepared)).item
+    changed = (await _send_teams(chat, chat.lms.previewing, values, prepared)).item
     title = assignment.label
     buttons: list[Button] = []
     if teams or team_max is None:
@@ -358,7 +358,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
     label=N_("Set teams"),
 )
 async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
-    receipt = await _send_teams(chat, values, values[PREPARED])
+    receipt = await _send_teams(chat, chat.lms, values, values[PREPARED])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
@@ -369,9 +369,11 @@ async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     )
 
 
-async def _send_teams(chat: Chat, values: SetTeamsArgs, change: str) -> Receipt[tuple[Team, ...]]:
+async def _send_teams(
+    chat: Chat, lms: LmsClient, values: SetTeamsArgs, change: str
+) -> Receipt[tuple[Team, ...]]:
     with asking_again("teams" if values["all"] is None else "all"):
-        return await chat.lms.set_teams(chat.request_id, change, dry_run=chat.dry_run)
+        return await lms.set_teams(chat.request_id, change)
 
 
 async def _read_teams(

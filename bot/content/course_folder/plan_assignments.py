@@ -347,7 +347,7 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
         if changed != ["files"]:
             await upload_pictures(lms, after.questions, new.pictures)
             request = _request(old, after.with_settings_of(before, ["files"]), changed)
-            effects = (await lms.change_assignment(request_id, request, dry_run=True)).item.effects
+            effects = (await lms.previewing.change_assignment(request_id, request)).item.effects
             regraded = ngettext("{count} grade changes.", "{count} grades change.", effects.quiz_grades)
             found += [*describe_effects(effects), *([regraded] if effects.quiz_grades else [])]
         return found

@@ -137,11 +137,6 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
-    def dry_run(self) -> bool:
-        """True while the card is drawn."""
-        ...
-
-    @property
     def recent(self) -> Recent:
         """What this message can refer to."""
         ...

@@ -82,7 +82,7 @@ class Cards:
         self._secrets = secrets
 
     async def draw(self, command: Command, dialog: Dialog, refusal: Refusal | None = None) -> Drawn:
-        drawn = await self._dry_run(command, dialog)
+        drawn = await self._draw_unsaved(command, dialog)
         preview = explained = Preview.sum_of(drawn.previews)
         if (
             refusal
@@ -119,7 +119,7 @@ class Cards:
         is_script = self._conversation.incoming.may_be_program
         if is_script and not (answered.intent and answered.on_yes):
             return None
-        drawn = await self._dry_run(command, replace(answered, asks_about_effects=True, effects=0))
+        drawn = await self._draw_unsaved(command, replace(answered, asks_about_effects=True, effects=0))
         # A script that answers the question has not agreed to a warning.
         if drawn.rejected or (is_script and drawn.is_own):
             return None
@@ -164,13 +164,13 @@ class Cards:
         # Without `effects`, the whole card is shown.
         return await self.draw(command, replace(draft, effects=None))
 
-    async def _dry_run(self, command: Command, dialog: Dialog) -> Drawn:
-        self._conversation.dry_run = True
+    async def _draw_unsaved(self, command: Command, dialog: Dialog) -> Drawn:
+        self._conversation.draws_card = True
         try:
             with using(CONSENT, Consent(refused_request=steps.refused_request(dialog))):
                 return await self._with_previews(command, dialog)
         finally:
-            self._conversation.dry_run = False
+            self._conversation.draws_card = False
 
     async def _with_previews(self, command: Command, dialog: Dialog) -> Drawn:
         drawn = await self._own_card(command, dialog)

@@ -19,7 +19,7 @@ REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 
 _READING = frozenset(
     {"lms", "client", "calendar", "registry", "incoming", "request_id", "settings", "ways", "expected"}
-    | {"token", "username", "role", "roles", "signed_in", "began_plainly", "dry_run", "has_history"}
+    | {"token", "username", "role", "roles", "signed_in", "began_plainly", "has_history"}
     | {"hides_names", "streams_files"}
 )
 

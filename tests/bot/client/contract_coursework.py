@@ -94,7 +94,7 @@ class CourseworkContract:
         content = AssignmentContent("Leaders", "Draw.", 30, due, made.rules)
         change, request_id = assignment_change(made.id, made.version, content), fresh_id()
         assert (
-            await client.as_user(grace).change_assignment(fresh_id(), change, dry_run=True)
+            await client.as_user(grace).previewing.change_assignment(fresh_id(), change)
         ).item.effects.notified
         assert (await client.as_user(ada).assignment(made.id)).title == "Clocks"
         first = await client.as_user(grace).change_assignment(request_id, change)

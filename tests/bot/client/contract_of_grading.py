@@ -136,21 +136,21 @@ class GradingContract:
         assignment, submission = await handed_in(client)
         grace = await sign_in(client, "grace")
         rows = [ImportedGrade(assignment, "ada", 0, earned=1_500)]
-        tried = await client.as_user(grace).import_grades(fresh_id(), rows, dry_run=True)
+        tried = await client.as_user(grace).previewing.import_grades(fresh_id(), rows)
         assert tried.item == GradeImportOutcome(
             ImportCounts(1, 0, 0),
             (GradeChange(row=0, points=15, late_percent=0, deducted_hundredths=0, new_feedback=False),),
         )
         assert (await refusal(client.as_user(grace).grade(submission))).code == "NOT_FOUND"
-        taken = await client.as_user(grace).import_grades(fresh_id(), rows, dry_run=False)
+        taken = await client.as_user(grace).import_grades(fresh_id(), rows)
         assert taken.item == GradeImportOutcome(tried.item.counts, ())
         grade = await client.as_user(grace).grade(submission)
         assert (grade.points, grade.released) == (15, False)
         again = [ImportedGrade(assignment, "ada", 1, score_hundredths=1_500)]
         assert (
-            await client.as_user(grace).import_grades(fresh_id(), again, dry_run=True)
+            await client.as_user(grace).previewing.import_grades(fresh_id(), again)
         ).item.counts.unchanged == 1
-        error = await refusal(client.as_user(grace).import_grades(fresh_id(), [*rows, *rows], dry_run=False))
+        error = await refusal(client.as_user(grace).import_grades(fresh_id(), [*rows, *rows]))
         assert set(error.violations) == {"grades[1]"}
 
     async def test_a_regrade_is_asked_for_answered_and_resolved(self, client: LmsClient) -> None:

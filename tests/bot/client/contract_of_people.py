@@ -108,14 +108,14 @@ class PeopleContract:
             RosterRow(username=name, display_name="Row One", role="student", sourced_id=number),
             RosterRow(username="ada", display_name="Ada", role="student"),
         ]
-        tried = await client.as_user(root).import_roster(fresh_id(), rows, dry_run=True)
+        tried = await client.as_user(root).previewing.import_roster(fresh_id(), rows)
         assert tried.item == ImportCounts(added=1, changed=0, unchanged=1)
         assert (await refusal(client.as_user(root).user(name))).reason == "NO_SUCH_ITEM"
-        await client.as_user(root).import_roster(fresh_id(), rows, dry_run=False)
+        await client.as_user(root).import_roster(fresh_id(), rows)
         user = await client.as_user(root).user(name)
         assert (user.display_name, user.role, user.sourced_id) == ("Row One", "student", number)
         wrong = [RosterRow(username="ada", display_name="Ada", role="instructor")]
-        refused = await refusal(client.as_user(root).import_roster(fresh_id(), wrong, dry_run=True))
+        refused = await refusal(client.as_user(root).previewing.import_roster(fresh_id(), wrong))
         assert descriptions(refused) == {"rows[0].role": "ada is a student; a role is not changed"}
 
     async def test_people_are_found_by_words(self, client: LmsClient) -> None:

@@ -41,7 +41,7 @@ class Chat:
         self.pages_read: dict[str, int] = {}
         self._username = ""
         self.join_token = ""
-        self.dry_run = False
+        self._draws_card = False
         self.converted = None
         self.has_history = self.streams_files = self.follows_links = self.shrinks_pictures = False
         self.began_plainly = False
@@ -71,7 +71,7 @@ class Chat:
 
     @property
     def request_id(self) -> str:
-        return secrets.token_hex(16) if self.dry_run else self._request_id
+        return secrets.token_hex(16) if self._draws_card else self._request_id
 
     @property
     def token(self) -> str:
@@ -202,12 +202,12 @@ class Chat:
         """The command's `confirm`, called as the core calls it."""
 
         async def confirm(values: Mapping[str, Any]) -> Reply | Card | NoCard | None:
-            self.dry_run = True
+            self._draws_card = True
             try:
                 async with self._errors_as_shown():
                     card = await self.command(name).confirm(self, self._complete(name, values))
             finally:
-                self.dry_run = False
+                self._draws_card = False
             if isinstance(card, Card):
                 return replace(card, reply=await self.shown(card.reply))
             return await self.shown(card) if isinstance(card, Reply) else card

@@ -38,7 +38,7 @@ async def test_all_exports_have_one_order(chat: Callable[[str], Awaitable[Chat]]
         RosterRow(username=key, display_name=name, role="student")
         for key, name in (NAMES | newcomers).items()
     ]
-    await root.lms.import_roster(uuid4().hex, roster, dry_run=False)
+    await root.lms.import_roster(uuid4().hex, roster)
     await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
     for number, student in enumerate(sorted(NAMES), 1):
         await (await chat(student)).run("submit", assignment="A1", text="Ticks.")

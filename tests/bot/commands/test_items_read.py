@@ -40,7 +40,7 @@ async def grace(classroom: SoloClassroom, client: LmsClient, chat: Chats, clock:
     for name, token in tokens.items():
         await client.as_user(token).submit(f"handed-in-{name}", "A1", f"Ticks of {name}.", ())
     grades = [ImportedGrade("A1", name, version=0, earned=700) for name in ("ada", "linus", *OTHERS)]
-    await client.as_user(grace.token).import_grades("grades-for-all", grades, dry_run=False)
+    await client.as_user(grace.token).import_grades("grades-for-all", grades)
     await grace.run("release", item="A1")
     for name, token in tokens.items():
         await client.as_user(token).request_regrade(f"regrade-{name}", "A1", "See page 2.")
@@ -124,7 +124,6 @@ async def test_a_row_finds_its_student_by_any_name(
     await client.as_user(root.token).import_roster(
         "with-school-id",
         [RosterRow(username="ada", display_name="Ada", role="student", sourced_id="1815")],
-        False,
     )
     await client.as_user(root.token).rename("new-username", "ada", "lovelace")
     await confirmed(grace, "importgrades", file=("grades.csv", table))

@@ -33,7 +33,7 @@ async def grace(chat: Chats, clock: Clock) -> Chat:
         RosterRow(username=username, display_name=name, role="student", sections=("B",))
         for username, name in NAMES.items()
     ]
-    await (await chat("root")).lms.import_roster("the-roster", rows, dry_run=False)
+    await (await chat("root")).lms.import_roster("the-roster", rows)
     grace = await chat("grace")
     for title in ("Clocks", "Logs"):
         await grace.run("newassignment", title=title, points=10, due=clock() + timedelta(days=1))
@@ -100,7 +100,7 @@ async def test_teams_are_ordered_by_family_name(grace: Chat, chat: Chats) -> Non
         RosterRow(username=name.lower(), display_name=f"Kim {name}", role="student")
         for name in ("Young", "Xu", "Abel", "Wu")
     ]
-    await (await chat("root")).lms.import_roster("more-students", rows, dry_run=False)
+    await (await chat("root")).lms.import_roster("more-students", rows)
     shown = await grace.preview("setteams")({"assignment": "A2", "teams": "young xu, wu abel", "file": ()})
     await grace.run("setteams", assignment="A2", **{PREPARED: shown.prepared})
     for values in ({}, {"assignment": "A2"}, {"search": "kim"}):

@@ -43,7 +43,7 @@ async def grace(chat: Callable[[str], Awaitable[Chat]]) -> Chat:
     rows = [
         RosterRow(username=name, display_name=name, role="student", sections=("Monday lab",)) for name in LAB
     ]
-    await (await chat("root")).lms.import_roster("the-roster", rows, dry_run=False)
+    await (await chat("root")).lms.import_roster("the-roster", rows)
     grace = await chat("grace")
     await grace.run("newassignment", title="Clocks", points=10, due=grace.calendar.now() + timedelta(days=1))
     for name in ("ada", *LAB):

@@ -413,7 +413,7 @@ async def test_a_button_holds_500_students_and_a_reply_returns_to_its_thread(
     root, linus = [classroom.client.as_user(classroom.open_session(name)) for name in ("root", "linus")]
     names = [f"Student Number{number:03}" for number in range(497)]
     rows = [RosterRow(username=f"student{name[-3:]}", display_name=name, role="student") for name in names]
-    await root.import_roster("the-roster", rows, dry_run=False)
+    await root.import_roster("the-roster", rows)
     grace = Person(server, 2001)
     assignment = await set_assignment(grace)
     await enter(ada, "ada")

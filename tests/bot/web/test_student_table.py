@@ -54,7 +54,7 @@ async def give_points(course: Course, version: int = 0, **points: int) -> None:
         ImportedGrade("A1", student, version=version, earned=100 * earned, recorded=True)
         for student, earned in points.items()
     ]
-    await (await course.of("grace")).import_grades(uuid4().hex, grades, dry_run=False)
+    await (await course.of("grace")).import_grades(uuid4().hex, grades)
 
 
 @pytest.fixture
@@ -120,7 +120,7 @@ async def test_what_users_have_written_stays_text_in_an_export(room) -> None:
     course, grace = Course(room.classroom.client), await room.open("grace")
     names = {"007": "=1+1", "1e5": "+1", "1-2": "@SUM(A1)"}
     roster = [RosterRow(username=user, display_name=name, role="student") for user, name in names.items()]
-    await (await course.of("root")).import_roster(uuid4().hex, roster, dry_run=False)
+    await (await course.of("root")).import_roster(uuid4().hex, roster)
     await (await course.of("grace")).add_assignment(uuid4().hex, "=A1", "Add.", 20, in_days(7))
     reply = await grace.say("/exportstudents assignment=A1")
     rows = workbook_rows(await grace.download(reply["files"][0]))

@@ -94,7 +94,7 @@ async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
         await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
         root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
-        await root.import_roster("import of ann", [row], dry_run=False)
+        await root.import_roster("import of ann", [row])
         server.confirms.clear()
         await root.mail_invitations("invitation of ann", ["ann"], "en")
         await server.next_mail()
@@ -111,7 +111,7 @@ async def test_a_first_password_needs_a_new_link_if_the_owner_can_request_one(se
         await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
         root = client.as_user(classroom.open_session("root"))
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
-        await root.import_roster("import of ann", [row], dry_run=False)
+        await root.import_roster("import of ann", [row])
         await root.mail_invitations("invitation of ann", ["ann"], "en")
         code = link_in(await server.next_mail()).partition("=")[2]
         ann = client.as_user((await client.login_by_link(code)).token)
@@ -127,7 +127,7 @@ async def test_visitors_write_to_the_log_only_for_a_link_that_is_mailed(server: 
         await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
         root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
-        await root.import_roster("import of ann", [row], dry_run=False)
+        await root.import_roster("import of ann", [row])
         for chat, address in enumerate(["nobody@example.org", "ann@example.org"] * 2 * MAILED_LINKS_MAX):
             await classroom.client.mail_sign_in_link(address, "en", str(chat))
         assert 1 <= classroom.kinds["request_mail_link"] <= MAILED_LINKS_MAX

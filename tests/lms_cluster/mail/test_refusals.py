@@ -63,7 +63,7 @@ async def inviting(server: MailServer) -> AsyncIterator[Office]:
             RosterRow(username=name, display_name=name.title(), role="student", email=f"{name}@example.org")
             for name in CLASS
         ]
-        await root.import_roster("import of the class", rows, dry_run=False)
+        await root.import_roster("import of the class", rows)
         yield Office(classroom, root)
 
 

@@ -80,7 +80,7 @@ async def test_whoever_gets_no_link_because_there_are_too_many_is_not_forgotten(
             RosterRow(username=f"s{first + n}", display_name="Student", role="student", sourced_id="")
             for n in range(1_000)
         ]
-        await client.as_user(root.token).import_roster(f"roster-from-{first}", rows, dry_run=False)
+        await client.as_user(root.token).import_roster(f"roster-from-{first}", rows)
     await client.as_user(root.token).set_disabled("disable-the-last", "s1999", True)
     made = await root.run("linkcode", who=("newcomers",))
     assert "Repeat the command for the others." in made.text.plain

@@ -41,7 +41,7 @@ async def test_the_next_page_stays_in_a_section_whose_name_fits_no_button(chat: 
         RosterRow(username=f"st{number}", display_name="Pat", role="student", sections=(LONG,))
         for number in range(9)
     ]
-    await root.lms.import_roster("the-roster", rows, dry_run=False)
+    await root.lms.import_roster("the-roster", rows)
     first = await root.run("users", section="montag")
     assert first.buttons[-1][-1].data == f"users:section={handle(LONG)}:page=2"
     second = await root.run("users", section=handle(LONG), page=2)

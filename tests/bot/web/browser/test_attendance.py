@@ -20,7 +20,7 @@ async def test_the_ticks_of_a_large_class_outlast_an_outage_a_reload_and_a_colle
     rows = [
         RosterRow(username=f"z{at:03}", display_name=f"Zoë Z{at:03}", role="student") for at in range(210)
     ]
-    await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows, dry_run=False)
+    await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows)
     grace, alan = await site.open("grace", **PHONE), await site.other("alan")
     await grace.button("Take attendance").click()
     boxes, status = grace.page.locator(".checklist input"), grace.page.locator(".checklist-bar p")

@@ -24,7 +24,7 @@ async def test_eight_assignments_need_two_cards(browser, tmp_path) -> None:
             rules = AssignmentRules(cutoff=in_days(5) if number == 9 else None)
             await staff.add_assignment(uuid4().hex, f"Sheet {number}", "Go.", 10, in_days(-1), rules)
             grade = ImportedGrade(f"A{number}", "ada", version=0, earned=700, recorded=True)
-            await staff.import_grades(uuid4().hex, [grade], dry_run=False)
+            await staff.import_grades(uuid4().hex, [grade])
         behind = timedelta()
         site = Site(browser, classroom, tmp_path)
         async with site.visitors:

@@ -192,7 +192,7 @@ async def test_a_typed_score_respects_a_colleague_and_can_go_to_the_team(site) -
 async def test_a_large_class_is_read_near_the_screen_and_an_edit_outlasts_an_outage(site) -> None:
     await Course(site.client).assign()
     rows = [RosterRow(username=f"z{at:03}", display_name=f"Z{at:03}", role="student") for at in range(150)]
-    await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows, dry_run=False)
+    await (await Course(site.client).of("root")).import_roster(uuid4().hex, rows)
     grace = await open_grid(site)
     await paste(grace, "5\n" * 152)
     await expect(grace.view).to_contain_text("Saved: 152 scores")
@@ -243,7 +243,6 @@ async def test_a_long_total_keeps_its_first_digit_while_the_import_is_open(site)
             ImportedGrade(id_, "ada", version=0, earned=earned, recorded=True)
             for id_, earned in (("A1", 99_988), ("A2", 2_000))
         ],
-        dry_run=False,
     )
     grace = await open_grid(site)
     await grace.view.get_by_role("button", name="Import").click()

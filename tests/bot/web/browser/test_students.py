@@ -29,7 +29,7 @@ async def test_staff_filter_sort_tick_and_write_to_some_of_500_students(site) ->
     course = Course(site.client)
     await course.assign()
     rows = [RosterRow(username=f"z{at:03}", display_name=f"Z{at:03}", role="student") for at in range(497)]
-    await (await course.of("root")).import_roster(uuid4().hex, rows, dry_run=False)
+    await (await course.of("root")).import_roster(uuid4().hex, rows)
     await give_points(course, ada=19, edsger=9, linus=4, z001=7, z002=11)
     grace = await site.open("grace", viewport={"width": 1366, "height": 768})
     filters = grace.view.locator(".filter-bar")

@@ -179,7 +179,7 @@ async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
         for at in range(497)
     ]
     root = site.client.as_user(site.classroom.open_session("root"))
-    await root.import_roster("the-roster", rows, dry_run=False)
+    await root.import_roster("the-roster", rows)
     grace = await site.open("grace", **PHONE)
     await grace.say("/outstanding A1", "500 students")
     await grace.press("Grant an extension", "Show all 500")
