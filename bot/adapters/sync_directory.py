@@ -27,7 +27,7 @@ from bot.content.course_folder.report import all_lines, describe, describe_outco
 from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.summary import about_notebooks, about_start, summarize
 from bot.content.files.sent_archives import pieces_of
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.dates import Calendar
 from bot.core.files.file_content import content_at

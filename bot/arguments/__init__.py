@@ -11,7 +11,8 @@ from typing import Any, Literal, TypeVar
 
 from bot.client import Assignment, Material, Recipient
 from bot.core import phrases
-from bot.core.command import Arg, BadFiles, BadValue, Choice, Choices, NotThisArgument, Option
+from bot.core.bad_values import BadFiles, BadValue, NotThisArgument
+from bot.core.declarations.args import Arg, Choice, Choices, Option
 from bot.core.declarations.inputs import Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People

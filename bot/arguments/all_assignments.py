@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from bot.core.command import Choice
+from bot.core.declarations.args import Choice
 from bot.core.i18n import _
 from bot.core.messages import Button
 

@@ -12,8 +12,8 @@ from bot.arguments.named_lists import named_items
 from bot.chat import Chat
 from bot.client import Access, Assignment, AssignmentRules, RubricLine
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import FactPair
-from bot.core.command import BadValue
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.inputs import Column, Kind, Rows
 from bot.core.errors import unless_failed

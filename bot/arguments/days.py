@@ -7,8 +7,8 @@ from datetime import date, datetime, timedelta
 
 from babel.dates import format_date
 
-from bot.core.command import Arg
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg
 from bot.core.i18n import N_, _, current_language
 
 TODAY, TOMORROW, WEEKEND = "today", "tomorrow", "this weekend"

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from urllib.parse import parse_qsl, urlencode
 
-from bot.core.command import BadValue, ButtonOption
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import ButtonOption
 from bot.core.phrases import not_a_choice
 
 FURTHER_ROWS_MAX = 10

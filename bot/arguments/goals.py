@@ -9,7 +9,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.arguments.number_scales import numbers_summary
 from bot.client import LetterScale
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared.numbers import parse_percent
 

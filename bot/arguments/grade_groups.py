@@ -11,7 +11,7 @@ from bot.arguments.named_lists import named_items
 from bot.arguments.titles import with_ids
 from bot.client import Assignment, GradeGroup
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.parsing.parser import quote

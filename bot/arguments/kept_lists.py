@@ -11,7 +11,7 @@ from hashlib import sha256
 
 from cachetools import LRUCache
 
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared.text_caches import clear_after_erasures
 

@@ -9,7 +9,7 @@ from itertools import pairwise
 
 from bot import arguments
 from bot.client import LatePolicy, LateStep
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, ngettext, percentage
 from protos.limits import LATE_INTERVAL_SECONDS_MAX, LATE_STEPS_MAX

@@ -16,8 +16,8 @@ from bot.client import (
     LetterScale,
 )
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Table
-from bot.core.command import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, percentage
 from bot.core.parsing.parser import quote

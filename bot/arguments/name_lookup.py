@@ -16,8 +16,11 @@ from bot.arguments.titles import items_called, items_of
 from bot.chat import Chat
 from bot.client import Assignment, Material, User
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Command
+from bot.core.bad_values import BadValue
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import NameQuestion, People, UnclearName
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX

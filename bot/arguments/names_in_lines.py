@@ -17,7 +17,8 @@ from bot.arguments.titles import QUOTED, items_called, with_titles
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.core import references
-from bot.core.command import Arg, Choice, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import People, UnclearName
 from bot.core.messages import Reply
 from bot.core.parsing import parser

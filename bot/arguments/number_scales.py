@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot import arguments
 from bot.client import NumberScale
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, percentage
 from bot.core.phrases import format_points, plain_points, shorten

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.client import Assignment
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.phrases import format_points
 from protos.shared.pass_marks import DEFAULT_PASS_PERCENT, passes

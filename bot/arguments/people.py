@@ -10,7 +10,8 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsClient, RosterRow, User
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, too_many_words
+from bot.core.bad_values import BadValue, too_many_words
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Column, Kind
 from bot.core.declarations.naming import People
 from bot.core.errors import ignoring

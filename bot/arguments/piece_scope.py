@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from bot.client import Assignment, PieceKey
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dialogs.answers import OLD_BUTTON
 from bot.core.i18n import _
 

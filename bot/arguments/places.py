@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from bot.client import File, MarkPlace, Submission
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from documents.libreoffice.sources import can_have_pages
 

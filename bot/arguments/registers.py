@@ -8,7 +8,8 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Register
 from bot.core import phrases
-from bot.core.command import BadValue, Choice, Option
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _
 from protos.limits import REGISTER_CHARACTERS_MAX

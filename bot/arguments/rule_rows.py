@@ -22,7 +22,7 @@ from bot.arguments.total_rules import (
     with_limit,
 )
 from bot.client import Replaced, RuleKind, RuleWork, TotalRule
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import ROW_NAME, Cells, Column, Kind, Rows
 from bot.core.i18n import N_, LazyText, _
 from bot.core.phrases import item_label, plain_points

@@ -12,9 +12,11 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import User
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Search
-from bot.core.command import BadValue, Card, Option
 from bot.core.context import SECTIONS
+from bot.core.declarations.args import Option
+from bot.core.declarations.confirmation import Card
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role

@@ -15,7 +15,8 @@ from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
 from bot.client import BehindLimits, Bounds, CellState, MinimumState, Selection, StudentList
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Option
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People

@@ -11,7 +11,7 @@ from typing import Generic, TypeVar
 
 from bot.chat import Chat
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
-from bot.core.command import PREPARED, Prepared
+from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join

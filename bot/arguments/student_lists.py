@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from bot.arguments import people
 from bot.chat import Chat
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from bot import arguments
 from bot.arguments.named_lists import QUOTED_NAME
 from bot.client import Assignment, GradeGroup, Replaced, RuleKind, RuleWork, TotalRule
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.parsing.parser import quote
 from bot.core.phrases import plain_points, shorten

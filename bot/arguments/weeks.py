@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, Material
 from bot.client.weeks import week_id
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.parsing.date_phrases import END_OF_DAY, read_date
 from bot.core.phrases import shorten

@@ -12,7 +12,7 @@ from bot.client import connection
 from bot.client.connection import NO_QUORUM, TOO_MANY_UPLOADS, RunningUpload
 from bot.client.downloads import DownloadCalls
 from bot.client.values import File
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.errors import LmsError
 from bot.core.files.file_content import BLOCK_BYTES, SMALL_BYTES_MAX, collected, digest_of, part_of

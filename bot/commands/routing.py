@@ -13,20 +13,12 @@ from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
 from bot.core.chat_state import Dialog
-from bot.core.command import (
-    Amend,
-    Arg,
-    ButtonOption,
-    Command,
-    Confirm,
-    Declared,
-    Present,
-    RecipientName,
-    Run,
-    Subject,
-)
+from bot.core.command import Command, Present, Run
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Action, Adapt, Perform
+from bot.core.declarations.args import Arg, ButtonOption, Declared
+from bot.core.declarations.confirmation import Amend, Confirm
+from bot.core.declarations.listeners import RecipientName, Subject
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import LazyText
 from bot.core.messages import (

@@ -25,9 +25,10 @@ from bot.core.chat_state import (
     Settings,
     set_locale,
 )
-from bot.core.command import Arg, Command
+from bot.core.command import Command
 from bot.core.context import MADE_AT
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import NameQuestion
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Services

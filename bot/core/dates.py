@@ -11,8 +11,9 @@ from zoneinfo import ZoneInfo
 
 from babel.dates import get_day_names, get_month_names
 
+from bot.core.bad_values import BadValue
 from bot.core.blocks import When
-from bot.core.command import Arg, BadValue
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.i18n import LazyText, _, current_language, knows_browser_zone, ngettext, time_zone
 from bot.core.parsing.date_phrases import (

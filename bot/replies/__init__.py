@@ -13,8 +13,9 @@ from bot.chat import Chat
 from bot.client import File, ListSlice, LmsError, Receipt, Window
 from bot.client.uploads import described
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Search, row_buttons
-from bot.core.command import Arg, BadValue, ButtonOption, Option
+from bot.core.declarations.args import Arg, ButtonOption, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.errors import ignoring
 from bot.core.files.file_content import spooled

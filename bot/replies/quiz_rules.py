@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.chat import Chat
 from bot.client import Tutoring
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.chat import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_EXTEND, STAFF
 from bot.core.context import PAST_TERM
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, MAY_EXTEND, STAFF
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.core.richtext import Block, Content, Text, plain

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.chat import Chat
 from bot.client import BehindLimits, Selection
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.replies import button

@@ -13,8 +13,9 @@ from typing import Any
 from bot.arguments.total_groups import find_group, likely_group, open_groups
 from bot.chat import Chat
 from bot.client import current_term
-from bot.core.command import MAY_ASSIGN, Arg, Choice, Choices
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg, Choice, Choices
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button

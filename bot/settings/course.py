@@ -16,9 +16,9 @@ from bot.client import (
     Tutoring,
     TutorPolicy,
 )
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, MAY_ASSIGN
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, MAY_ASSIGN
 from bot.core.i18n import N_
 from bot.settings import course_kinds, kinds
 from bot.settings.groups import SettingGroup, Source

@@ -8,7 +8,7 @@ from bot import arguments
 from bot.arguments.letter_scales import LETTER_ROWS, parse_scale, scale_text
 from bot.arguments.number_scales import NUMBER_ROW, numbers_summary, numbers_text, parse_numbers
 from bot.client import ForumMode, Letter, LetterScale, TutorPolicy
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, words_in_all_languages

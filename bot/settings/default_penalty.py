@@ -11,8 +11,8 @@ from dataclasses import replace
 from bot.arguments import late_penalties
 from bot.chat import Chat
 from bot.client import AssignmentContent, LatePolicy, LmsClient, current_term
-from bot.core.command import Arg
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.setting import NONE
 

@@ -10,8 +10,10 @@ from typing import Any
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsClient, Receipt, current_term
-from bot.core.command import CHANGE, Arg, BadValue, Choice, Present
+from bot.core.bad_values import BadValue
+from bot.core.command import Present
 from bot.core.dates import Calendar
+from bot.core.declarations.args import CHANGE, Arg, Choice
 from bot.core.declarations.inputs import Kind
 from bot.core.i18n import LazyText, _
 from bot.core.messages import Role

@@ -9,8 +9,8 @@ from typing import Any, TypeVar
 from bot import arguments
 from bot.arguments.weeks import Weeks
 from bot.core.blocks import FactPair
-from bot.core.command import Arg, Option
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Kind
 from bot.core.i18n import LazyText, _
 from bot.settings.kinds import DateKind, FileDates, ValueKind

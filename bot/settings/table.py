@@ -11,8 +11,8 @@ from typing import Any
 from bot import arguments
 from bot.arguments.weeks import Weeks
 from bot.core.blocks import FactPair
-from bot.core.command import Arg
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.core.i18n import AnyText, _
 from bot.settings.setting import Record, Setting
 

@@ -21,9 +21,10 @@ from bot.adapters.web.texts import page_texts
 from bot.client import LmsClient
 from bot.commands.chat.help import usage
 from bot.commands.registry import build_registry
-from bot.core.command import EVERYONE, GROUP, SIGNED_IN, Command
+from bot.core.command import Command
 from bot.core.dates import Calendar
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE, GROUP, SIGNED_IN
 from bot.core.i18n import DOMAIN, LOCALE
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import PERMISSIONS, Role

@@ -14,8 +14,8 @@ from bot.adapters.web.action_data import fields_of
 from bot.adapters.web.texts import PAGE
 from bot.commands.routing import actions
 from bot.core.blocks import Blocks
-from bot.core.command import Choice
 from bot.core.declarations.actions import Action
+from bot.core.declarations.args import Choice
 from bot.core.i18n import LazyText
 from bot.core.messages import Button
 from bot.core.richtext import Text

@@ -10,8 +10,10 @@ from bot.chat import Chat
 from bot.core import phrases
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, ButtonOption, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, ButtonOption
 from bot.core.declarations.inputs import Kind
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.dialog import FOLLOW_UP, values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

@@ -7,7 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense

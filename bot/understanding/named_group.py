@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from bot.arguments.total_groups import groups_called, nouns_of
 from bot.core.chat_state import Dialog
-from bot.core.command import MAY_ASSIGN
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.i18n import _
 from bot.settings.setting import NONE

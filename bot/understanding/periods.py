@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import BadValue
 from bot.core.dialogs import dialog as steps
 from bot.understanding.course import read_course
 from bot.understanding.intents import Template

@@ -12,9 +12,9 @@ from weakref import WeakKeyDictionary
 from bot.arguments.titles import id_of
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
-from bot.core.command import STUDENTS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
+from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role

@@ -41,7 +41,7 @@ from bot.client import (
     assignment_change,
     weights_change,
 )
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.errors import ignoring
 from demo import programming
 from protos.lms_pb2 import NewPoll, NewPollChange, NewVote

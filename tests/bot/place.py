@@ -9,10 +9,13 @@ from pathlib import Path
 from typing import Any
 
 from bot.adapters.transcript import shown
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Session
-from bot.core.command import EVERYONE, GROUP, Arg, BadValue, Choice, Command
+from bot.core.command import Command
 from bot.core.context import FIRST_SENT
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE, GROUP
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError

@@ -12,8 +12,9 @@ import pytest
 
 from bot.adapters.console.input import complete_directive
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Arg, Choice, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Conversation
 from bot.core.dispatch import completion

@@ -15,8 +15,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.core.chat_state import ChatState
-from bot.core.command import EVERYONE, Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import QUEUE_MAX, Engine
 from bot.core.i18n import N_

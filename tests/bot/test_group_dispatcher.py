@@ -11,8 +11,10 @@ from typing import Any
 import pytest
 
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import GROUP, INSTRUCTORS, Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import GROUP, INSTRUCTORS
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError

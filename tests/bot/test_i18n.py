@@ -18,8 +18,8 @@ import bot
 from bot import arguments
 from bot.arguments import total_rules
 from bot.client import Recipient
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
-from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.registry import Registry
 from bot.core.errors import LmsError

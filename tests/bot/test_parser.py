@@ -7,7 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot import arguments
-from bot.core.command import Arg, BadValue, NotThisArgument
+from bot.core.bad_values import BadValue, NotThisArgument
+from bot.core.declarations.args import Arg
 from bot.core.i18n import N_
 from bot.core.messages import FileRef
 from bot.core.parsing import parser

@@ -7,7 +7,10 @@ from typing import Any
 
 import pytest
 
-from bot.core.command import PREPARED, Arg, BadValue, Card, Command, Part
+from bot.core.bad_values import BadValue
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
@@ -35,7 +38,7 @@ async def grading(chatting: Chatting) -> Chatting:
     classroom = chatting.classroom
     moved = iter(("one", "two", "three"))
 
-    async def next_line(conversation: Conversation, values: Mapping[str, Any]) -> Part | None:
+    async def next_line(conversation: Conversation, values: Mapping[str, Any]) -> PartQuestion | None:
         if classroom.failures:
             raise classroom.failures.pop(0)
         given: tuple[int, ...] = values["scores"] or ()
@@ -47,7 +50,7 @@ async def grading(chatting: Chatting) -> Chatting:
                 raise BadValue("That is too much.")
             return ",".join([*map(str, given), answer])
 
-        return Part(f"How much for {LINES[len(given)]}?", keep)
+        return PartQuestion(f"How much for {LINES[len(given)]}?", keep)
 
     async def score(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return classroom.act(conversation, f"score {values['scores']}")

@@ -10,8 +10,9 @@ from typing import Any
 import pytest
 
 from bot.core import retries
-from bot.core.command import EVERYONE, Command
+from bot.core.command import Command
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError

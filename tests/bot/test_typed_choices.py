@@ -8,7 +8,9 @@ from typing import Any
 
 import pytest
 
-from bot.core.command import Arg, BadValue, Choice, Command, NotThisArgument
+from bot.core.bad_values import BadValue, NotThisArgument
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.i18n import N_

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.arguments.kept_lists import KeptLists
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from protos.shared.text_caches import clear_text_caches
 from tests.cards.course import mid_term
 

@@ -16,7 +16,7 @@ from bot.content.course_folder.folder import read_archive
 from bot.content.quiz_formats.quiz_files import read_quiz_file
 from bot.content.tables import csv_files, workbooks
 from bot.content.tables.roster_files import read_roster
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from documents import worker
 from documents.archives import Archive, ArchiveError
 from documents.errors import CannotCheck, ExtractionError

@@ -6,7 +6,9 @@ from collections.abc import Callable, Mapping, Sequence
 from random import Random
 from typing import Any
 
-from bot.core.command import Arg, BadValue, Command
+from bot.core.bad_values import BadValue
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Conversation
 from bot.core.errors import LmsError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import count
 from random import Random
 
-from bot.core.command import NOT_SIGNED_IN
+from bot.core.declarations.roles import NOT_SIGNED_IN
 from bot.core.parsing import parser
 from tests.bot.telegram.protocol import BOT, Json, chat_json
 from tests.fuzz import sheets

@@ -11,8 +11,9 @@ import pytest
 from bot.adapters.console import output as console
 from bot.adapters.telegram import api_calls as telegram
 from bot.client import LmsClient
-from bot.core.command import EVERYONE, Command
+from bot.core.command import Command
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
 from bot.core.errors import LmsError
 from bot.core.messages import Button, Incoming, OutgoingFile, Reply

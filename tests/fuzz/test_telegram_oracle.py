@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 
 from bot.adapters.telegram import api_calls, incoming, pieces
-from bot.core.command import EVERYONE, Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
 from bot.core.errors import LmsError
 from bot.core.i18n import N_

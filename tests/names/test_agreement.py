@@ -14,7 +14,8 @@ import pytest
 from bot import arguments
 from bot.arguments import people
 from bot.arguments.name_lookup import item_letter
-from bot.core.command import Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.messages import Role
 from bot.replies import card
 from protos.shared.name_search import Fit

@@ -33,8 +33,9 @@ from bot.content.tables import csv_files, workbooks
 from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
 from bot.content.tables.grade_files import read_grades
 from bot.content.tables.roster_files import read_roster
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.core.messages import OutgoingFile
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments

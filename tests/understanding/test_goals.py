@@ -7,7 +7,7 @@ import pytest
 from bot.arguments.goals import read_goal
 from bot.arguments.letter_scales import parse_scale
 from bot.client import LetterScale
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.understanding.course import Course
 from tests.understanding.measure import MISREAD
 

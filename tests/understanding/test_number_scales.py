@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.arguments.number_scales import is_number_scale, numbers_text, parse_numbers
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.understanding.course import Course
 
 SCALE = "From 1 (worst) to 10 (best), in steps of 0.1. The pass mark is 5.5."

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_typ
 
 from bot.adapters.web.drawing import camel_case
 from bot.client.types import VALUES
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
 

@@ -38,7 +38,8 @@ from bot.adapters.web.visitors import (
 from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
 from bot.core.chat_state import ChatState
-from bot.core.command import AMEND, INSTRUCTORS
+from bot.core.declarations.confirmation import AMEND
+from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.dialogs.access import signs_in
 from bot.core.dispatch.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language

@@ -13,7 +13,7 @@ from types import UnionType
 from typing import Any
 
 from bot.core.blocks import Attached, Blocks, InPanel, Rearranged
-from bot.core.command import Choice
+from bot.core.declarations.args import Choice
 from bot.core.i18n import LazyText
 from bot.core.messages import Button, Reply, Weight
 from bot.core.references import plain_titles

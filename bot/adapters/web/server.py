@@ -46,7 +46,7 @@ from bot.adapters.web.visitors import (
 )
 from bot.client import LmsError
 from bot.config import ConfigError
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _, set_language, set_time_zone
 from protos.shared.web_addresses import is_loopback
 

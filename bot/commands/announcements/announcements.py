@@ -15,9 +15,11 @@ from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS, Arg, BadValue, ButtonOption
 from bot.core.context import SECTIONS
+from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.roles import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import quote

@@ -17,8 +17,8 @@ from bot.commands.materials.overview import material_row
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.command import STAFF, STUDENTS
 from bot.core.dates import elapsed
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, Text, quote

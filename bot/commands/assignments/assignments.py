@@ -21,10 +21,12 @@ from bot.commands.routing import menu_button
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.content.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
-from bot.core.command import GROUP, MAY_EXTEND, SIGNED_IN, Arg, BadValue, Choice, Option
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import GROUP, MAY_EXTEND, SIGNED_IN
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Role

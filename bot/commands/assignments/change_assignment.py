@@ -45,20 +45,12 @@ from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.hidden_parts import removed_from_assignment
-from bot.core.command import (
-    MAY_ASSIGN,
-    PREPARED,
-    Arg,
-    BadFiles,
-    BadValue,
-    Card,
-    Choice,
-    OptionalFiles,
-    Part,
-    Prepared,
-    Present,
-)
+from bot.core.bad_values import BadFiles, BadValue
+from bot.core.command import Present
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg, Choice, OptionalFiles, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _, unless_zero
 from bot.core.messages import FileRef, Reply
@@ -210,13 +202,13 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
     return Present(words | ({"nofiles": ""} if rules.files else {}), given)
 
 
-async def _ask_for_value(chat: Chat, values: ChangeAssignmentArgs) -> Part | None:
+async def _ask_for_value(chat: Chat, values: ChangeAssignmentArgs) -> PartQuestion | None:
     field = values["field"]
     if field is None or values["value"] is not None:
         return None
     if field == "files":
-        return Part(_("What do you want to do with its files?"), str, whole=True)
-    return Part(ASSIGNMENT_SETTINGS[field].change_option(chat.calendar).prompt, str, whole=True)
+        return PartQuestion(_("What do you want to do with its files?"), str, whole=True)
+    return PartQuestion(ASSIGNMENT_SETTINGS[field].change_option(chat.calendar).prompt, str, whole=True)
 
 
 async def _field_of_files(chat: Chat, values: ChangeAssignmentArgs) -> str | None:

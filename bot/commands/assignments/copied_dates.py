@@ -9,8 +9,8 @@ from functools import partial
 from bot.arguments.assignment_rules import opens_later
 from bot.chat import Chat
 from bot.client import Assignment, AssignmentRules, SectionDue
-from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _
 from protos.shared.dates import moved, moved_cutoff
 

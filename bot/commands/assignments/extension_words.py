@@ -12,8 +12,9 @@ from bot.arguments.people import student_name
 from bot.chat import Chat
 from bot.commands.assignments.assignments import active_extensions, assignment_choices, find_assignment
 from bot.commands.assignments.section_dates import section_called
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 

@@ -38,10 +38,12 @@ from bot.commands.assignments.section_dates import (
     section_called,
 )
 from bot.core import phrases
-from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part
+from bot.core.bad_values import BadValue
 from bot.core.dates import continues_date
+from bot.core.declarations.args import Arg, Choice, PartQuestion
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -258,7 +260,7 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     )
 
 
-async def _new_due_date(chat: Chat, values: AllowAttemptArgs) -> Part | None:
+async def _new_due_date(chat: Chat, values: AllowAttemptArgs) -> PartQuestion | None:
     """Asks for a date if the work would be late or refused."""
     if values["due"] is not None:
         return None
@@ -266,7 +268,7 @@ async def _new_due_date(chat: Chat, values: AllowAttemptArgs) -> Part | None:
     if assignment.can_hand_in or assignment.rules.on_paper or not assignment.past_due:
         return None
     student = await student_name(chat, values["student"])
-    return Part(
+    return PartQuestion(
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
             assignment=assignment.label,

@@ -33,19 +33,12 @@ from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import doubts_about_copy, doubts_about_new
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
-from bot.core.command import (
-    MAY_ASSIGN,
-    PREPARED,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Card,
-    Choice,
-    OptionalFiles,
-    Prepared,
-)
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg, ButtonOption, Choice, OptionalFiles
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, FileRef, Reply

@@ -10,7 +10,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import column_button
 from bot.commands.assignments.staff_tasks import drafts_of, regrade_tasks
 from bot.commands.assignments.student_view import preview_button
-from bot.core.command import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
+from bot.core.declarations.roles import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button

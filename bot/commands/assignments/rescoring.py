@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NotRequired, TypedDict
 
 from bot.client import AssignmentEffects, Rescoring
-from bot.core.command import AMENDMENTS, amendment_button
+from bot.core.declarations.confirmation import AMENDMENTS, amendment_button
 from bot.core.i18n import N_
 from bot.core.messages import Button
 

@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, ListSlice, Submission, Window
-from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button

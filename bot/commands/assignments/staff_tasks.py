@@ -13,8 +13,8 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_RELEASE
 from bot.core.context import SECTIONS
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button

@@ -13,8 +13,8 @@ from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.content.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import in_panel
-from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines

@@ -7,8 +7,9 @@ from dataclasses import dataclass
 
 from bot.chat import Chat
 from bot.commands.assignments import router
-from bot.core.command import SIGNED_IN, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, code, link

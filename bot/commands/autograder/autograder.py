@@ -32,18 +32,11 @@ from bot.content.autograder.overview import (
 )
 from bot.content.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
 from bot.core import phrases
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing
-from bot.core.command import (
-    MAY_ASSIGN,
-    Arg,
-    BadFiles,
-    BadValue,
-    ButtonOption,
-    Choice,
-    Option,
-    OptionalFiles,
-    Present,
-)
+from bot.core.command import Present
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero

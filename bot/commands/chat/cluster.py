@@ -12,8 +12,10 @@ from bot.client.node_versions import RELEASE_MIN, RULES_VERSION_MIN
 from bot.commands.chat import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
-from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import ADMINISTRATORS, EVERYONE
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage, unless_zero
 from bot.core.messages import Button, Reply, Role

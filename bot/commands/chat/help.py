@@ -14,8 +14,12 @@ from bot.commands.chat.session import first_steps
 from bot.commands.routing import menu_button
 from bot.commands.topics import TOPICS
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts, rearranged
-from bot.core.command import (
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import (
     ADMINISTRATORS,
     ASSISTANTS,
     EVERYONE,
@@ -24,13 +28,7 @@ from bot.core.command import (
     NOT_SIGNED_IN,
     STAFF,
     STUDENTS,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Choice,
-    Command,
 )
-from bot.core.declarations.registry import Registry
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Reply, Role
 from bot.core.richtext import Content, Text, bold, code, link, plain

@@ -7,7 +7,9 @@ from typing import TypedDict
 from bot.chat import Chat
 from bot.commands.chat import router
 from bot.commands.routing import menu_button
-from bot.core.command import NOT_SIGNED_IN, Arg, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import NOT_SIGNED_IN
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Reply
 from bot.replies import card

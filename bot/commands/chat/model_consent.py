@@ -7,7 +7,8 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import ModelServer, TutorPolicy
 from bot.commands.routing import menu_button
-from bot.core.command import BadValue, ButtonOption, Option
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import ButtonOption, Option
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.replies import button, card, saved_card

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import User
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.sign_in_ways import TELEGRAM_URL
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply

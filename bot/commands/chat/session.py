@@ -19,21 +19,19 @@ from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.routing import menu_button
 from bot.core import chat_state, phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import (
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import (
     ADMINISTRATORS,
     ASSISTANTS,
     EVERYONE,
     GROUP,
     INSTRUCTORS,
     NOT_SIGNED_IN,
-    PREPARED,
     SIGNED_IN,
     STUDENTS,
-    Arg,
-    BadValue,
-    Card,
-    Prepared,
 )
 from bot.core.dispatch.prompts import words_of_call
 from bot.core.errors import BadArgument

@@ -16,11 +16,14 @@ from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
-from bot.core.command import ADMINISTRATORS, EVERYONE, STAFF, Arg, BadValue, ButtonOption, Option, Present
+from bot.core.command import Present
+from bot.core.declarations.args import Arg, ButtonOption, Option
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS, EVERYONE, STAFF
 from bot.core.i18n import (
     LANGUAGES,
     N_,

@@ -9,8 +9,10 @@ from bot.client import Tutoring, TutorPolicy
 from bot.commands.chat import router
 from bot.commands.chat.model_consent import CONSENT, EXPLAIN, consent_card, save_consent, switch_buttons
 from bot.commands.routing import menu_button
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import SIGNED_IN, BadValue, Present
+from bot.core.command import Present
+from bot.core.declarations.roles import SIGNED_IN
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content

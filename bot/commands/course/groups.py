@@ -9,8 +9,9 @@ from bot.client import LmsError
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Session
-from bot.core.command import INSTRUCTORS, BadValue
+from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.errors import NotSignedIn, ignoring
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Opens, Reply, Role

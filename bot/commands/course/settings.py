@@ -15,8 +15,9 @@ from bot.commands.course import router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import ADMINISTRATORS, MAY_END_TERM, STAFF, Arg
 from bot.core.context import PAST_TERM
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import ADMINISTRATORS, MAY_END_TERM, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.chat import Chat
 from bot.commands.chat.session import first_steps
 from bot.commands.course import router
-from bot.core.command import ADMINISTRATORS
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import card, saved_card

@@ -20,20 +20,14 @@ from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.content.course_folder.names import is_named_as_solution
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import (
-    ADMINISTRATORS,
-    MAY_END_TERM,
-    PREPARED,
-    SIGNED_IN,
-    Arg,
-    BadValue,
-    Card,
-    Prepared,
-)
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS, MAY_END_TERM, SIGNED_IN
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply, Role

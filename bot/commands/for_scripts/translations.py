@@ -8,7 +8,8 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.replaceable import HasRegistry, Replaceable
 from bot.core.messages import Reply

@@ -30,10 +30,14 @@ from bot.client import (
 from bot.commands.gradebook import router
 from bot.commands.gradebook.open_work import not_counted, not_counted_for, with_open_work
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Table, facts
-from bot.core.command import CHANGE, MAY_ASSIGN, PREPARED, BadValue, Card, Option, Prepared, Present
+from bot.core.command import Present
+from bot.core.declarations.args import CHANGE, Option
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, asking_again, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply

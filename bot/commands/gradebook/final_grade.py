@@ -14,11 +14,14 @@ from bot.client import CourseTotal, Event, FinalGrade
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import progress_of
 from bot.commands.routing import Notice, menu_button
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Present
+from bot.core.command import Present
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

@@ -49,9 +49,12 @@ from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.late_scores import Deduct, late_scores, to_deduct
 from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import MAY_ASSIGN, PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, with_formulas
@@ -87,7 +90,7 @@ class ImportGradesArgs(Prepared):
     deduct: Deduct | None
 
 
-async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> Part | None:
+async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> PartQuestion | None:
     columns = values["columns"] or {}
     if NEW in columns and POINTS not in columns:
         with suppress(BadValue):  # the card reports it

@@ -18,7 +18,7 @@ from bot.client import (
     staged_import,
 )
 from bot.content.tables.csv_files import BadSheet, Problem, row_problems
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import _
 from bot.replies import card
 from protos.limits import GRADES_MAX, STAGED_GRADES_MAX

@@ -38,9 +38,11 @@ from bot.content.tables.gradebook import (
 )
 from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import MAY_ASSIGN, STAFF, Arg, BadValue, ButtonOption
 from bot.core.context import SECTIONS
+from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLink, Reply
 from bot.core.richtext import Content, lines, plain

@@ -13,7 +13,7 @@ from bot.content.tables.gradebook import Gradebook
 from bot.content.tables.late_scores import Deduct, LateScores
 from bot.core import phrases
 from bot.core.blocks import BULLET
-from bot.core.command import Arg, Choice, Option, Part
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.i18n import N_, _
 
 SCORES_SHOWN = 5
@@ -24,13 +24,13 @@ parse_deduct = translated({Deduct.NEW: N_("yes"), Deduct.NONE: N_("no"), Deduct.
 
 
 class PenaltyQuestion(NamedTuple):
-    part: Part | None = None
+    part: PartQuestion | None = None
     choices: Sequence[Choice] = ()
 
 
 def deduct_option(ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
     @wraps(ask)
-    async def parts(chat: Chat, values: Values) -> Part | None:
+    async def parts(chat: Chat, values: Values) -> PartQuestion | None:
         return (await ask(chat, values)).part
 
     @wraps(ask)
@@ -52,7 +52,7 @@ def question_about(late: LateScores, book: Gradebook) -> PenaltyQuestion:
         labels |= {Deduct.NEW: _("Deduct from new points"), Deduct.ALL: _("Deduct from all")}
     if not late.new:
         del labels[Deduct.NEW]
-    part = Part("\n".join(lines), lambda answer: parse_deduct(answer).value, whole=True)
+    part = PartQuestion("\n".join(lines), lambda answer: parse_deduct(answer).value, whole=True)
     return PenaltyQuestion(part, [Choice(each.value, label) for each, label in labels.items()])
 
 

@@ -13,15 +13,17 @@ from bot.client import AssignmentRules
 from bot.client.long_work import long_work
 from bot.content.tables.grade_columns import NEW, POINTS
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import BadValue, Card, Part
+from bot.core.declarations.args import PartQuestion
+from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.replies import card, saved_card, total_group
 from protos.limits import POINTS_MAX
 
 
-def ask_for_points(titles: Sequence[str], chosen: str) -> Part:
+def ask_for_points(titles: Sequence[str], chosen: str) -> PartQuestion:
     """`chosen` names the columns, as the user did."""
 
     def keep(answer: str) -> str:
@@ -35,7 +37,7 @@ def ask_for_points(titles: Sequence[str], chosen: str) -> Part:
         len(titles),
         titles=", ".join(map(phrases.shorten, titles)),
     )
-    return Part(question, keep)
+    return PartQuestion(question, keep)
 
 
 async def preview(chat: Chat, titles: Sequence[str], points: str) -> Card:

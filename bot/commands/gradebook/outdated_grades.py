@@ -9,8 +9,8 @@ from bot.chat import Chat
 from bot.client import Event
 from bot.commands.gradebook import router
 from bot.commands.routing import Notice
-from bot.core.command import INSTRUCTORS
 from bot.core.dates import Calendar
+from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.previews.effects import CONSENT

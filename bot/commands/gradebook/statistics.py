@@ -23,7 +23,8 @@ from bot.commands.gradebook.grader_statistics import (
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Facts, facts
-from bot.core.command import MAY_RELEASE, STAFF, Option
+from bot.core.declarations.args import Option
+from bot.core.declarations.roles import MAY_RELEASE, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card

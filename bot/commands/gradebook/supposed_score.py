@@ -10,7 +10,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Progress, TotalPart
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.richtext import Content

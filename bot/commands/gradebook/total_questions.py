@@ -31,8 +31,9 @@ from bot.commands.gradebook.supposed_score import (
 )
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Table, Tone
-from bot.core.command import BadValue, Option, Part
+from bot.core.declarations.args import Option, PartQuestion
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -66,7 +67,7 @@ def _is_about_goal(values: TotalArgs) -> bool:
     return bool(values["about"] == _NEEDED or values["goal"] or (values["on"] and not values["score"]))
 
 
-async def _ask_for_goal(chat: Chat, values: TotalArgs) -> Part | None:
+async def _ask_for_goal(chat: Chat, values: TotalArgs) -> PartQuestion | None:
     if values["goal"] or not _is_about_goal(values) or await chat.lms.grade_weights() is None:
         return None
     scale = scale_in_use(await chat.lms.course_rules())
@@ -77,7 +78,7 @@ async def _ask_for_goal(chat: Chat, values: TotalArgs) -> Part | None:
     else:
         question = _("Which course total do you aim for? Type a percentage, such as 80%.")
     best = await best_total(chat) if chat.role is Role.STUDENT and values["on"] in {None, ALL} else ""
-    return Part(f"{question} {best}".strip(), str, whole=True)
+    return PartQuestion(f"{question} {best}".strip(), str, whole=True)
 
 
 TOTAL_ARGS = (

@@ -16,9 +16,10 @@ from bot.commands.gradebook.open_work import BUTTONS_MAX, missing_work_buttons, 
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grading import missing_test_runs, release_buttons
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import BadValue, Card
 from bot.core.context import using
+from bot.core.declarations.confirmation import Card
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply

@@ -12,7 +12,9 @@ from bot.chat import Chat
 from bot.client import Assignment, Comment, Deduction
 from bot.commands.assignments.assignments import find_assignment
 from bot.core import phrases
-from bot.core.command import PREPARED, Arg, BadValue, Choice, Option, Part, Prepared
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.dialogs.questions import CHOICES_MAX
@@ -89,12 +91,12 @@ def _comment_arg(name: _Naming, prompt: LazyText) -> Arg:
             raise BadValue(_("There is no comment to choose from."))
         return [Choice(each.id, comment_label(each)) for each in found[:CHOICES_MAX]]
 
-    async def question(chat: Chat, values: DeductionsArgs) -> Part | None:
+    async def question(chat: Chat, values: DeductionsArgs) -> PartQuestion | None:
         if _has_had_card(values):
             return None
         if not (typed := values[name]):
             is_needed = is_change(values) if name == "comment" else values["change"] == name
-            return Part(prompt, str, whole=True) if is_needed else None
+            return PartQuestion(prompt, str, whole=True) if is_needed else None
         count, words = len(await comments_called(chat, values, name)), phrases.shorten(typed)
         if count == 1:
             return None
@@ -102,7 +104,7 @@ def _comment_arg(name: _Naming, prompt: LazyText) -> Arg:
             why = _("Several comments match “{words}”.", words=words)
         else:
             why = _("No comment matches “{words}”.", words=words)
-        return Part(f"{why} {prompt}", str, whole=True)
+        return PartQuestion(f"{why} {prompt}", str, whole=True)
 
     parse = arguments.bounded(COMMENT_CHARACTERS_MAX)
     return Option(
@@ -214,18 +216,22 @@ async def _points_choices(chat: Chat, values: DeductionsArgs) -> list[Choice]:
     return [Choice(f"#{at}", phrases.shorten(label)) for at, label in enumerate(meanings)]
 
 
-async def _points_question(chat: Chat, values: DeductionsArgs) -> Part | None:
+async def _points_question(chat: Chat, values: DeductionsArgs) -> PartQuestion | None:
     if _has_had_card(values) or not values["comment"]:
         return None
     if not values["points"]:
-        return Part(POINTS.prompt, str, whole=True) if values["change"] == "points" else None
+        return PartQuestion(POINTS.prompt, str, whole=True) if values["change"] == "points" else None
     question, meanings = await _doubt(chat, values)
     chosen = {f"#{at}": words for at, words in enumerate(meanings.values())} | meanings
-    return Part(question, lambda answer: chosen.get(answer, answer), whole=True) if question else None
+    return PartQuestion(question, lambda answer: chosen.get(answer, answer), whole=True) if question else None
 
 
-async def _text_question(chat: Chat, values: DeductionsArgs) -> Part | None:
-    return Part(TEXT.prompt, str, whole=True) if values["change"] == "text" and not values["text"] else None
+async def _text_question(chat: Chat, values: DeductionsArgs) -> PartQuestion | None:
+    return (
+        PartQuestion(TEXT.prompt, str, whole=True)
+        if values["change"] == "text" and not values["text"]
+        else None
+    )
 
 
 COMMENT = replace(_comment_arg("comment", N_("Which comment? Type some of its words.")), names_item=True)

@@ -26,8 +26,12 @@ from bot.commands.grading.comment_input import (
 )
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, ButtonOption, Card, Present
+from bot.core.command import Present
+from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.confirmation import PREPARED, Card
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import quote

@@ -14,7 +14,9 @@ from bot.client.values import GridCell, ScoreEdit
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
 from bot.commands.grading import router
 from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, BadValue, Card, Prepared
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import bold

@@ -35,8 +35,11 @@ from bot.content.submission_archives.returned_feedback import (
 )
 from bot.content.submission_archives.submission_folders import Work
 from bot.content.tables.late_scores import Deduct
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Row
-from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Prepared
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply
 from bot.core.phrases import and_more

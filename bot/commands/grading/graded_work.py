@@ -20,7 +20,9 @@ from bot.chat import Chat
 from bot.client import Grade, ListSlice, Submission
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
-from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice, Choices, PartQuestion
+from bot.core.declarations.listeners import Subject
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _
 from protos.shared.person_names import people_called
@@ -122,7 +124,7 @@ async def _count_ungraded(chat: Chat, values: WorkSoFar) -> int:
     return count
 
 
-async def _next_question(chat: Chat, values: WorkSoFar) -> Part | None:
+async def _next_question(chat: Chat, values: WorkSoFar) -> PartQuestion | None:
     work = values["submission"]
     if not needs_student(work):
         return None
@@ -137,7 +139,7 @@ async def _next_question(chat: Chat, values: WorkSoFar) -> Part | None:
             raise unknown_student(names, answer)
         return f"{work} {answer}"
 
-    return Part(_("Which student?"), keep)
+    return PartQuestion(_("Which student?"), keep)
 
 
 def needs_student(work: str | None) -> str:

@@ -19,8 +19,11 @@ from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice, with_item
+from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.listeners import with_item
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role

@@ -50,19 +50,10 @@ from bot.commands.submissions.submissions import (
 from bot.content.autograder.overview import release_warnings
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import (
-    MAY_RELEASE,
-    STAFF,
-    Arg,
-    BadFiles,
-    BadValue,
-    ButtonOption,
-    Choice,
-    Choices,
-    OptionalFiles,
-    WithFiles,
-)
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Choices, OptionalFiles, WithFiles
+from bot.core.declarations.roles import MAY_RELEASE, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero

@@ -25,8 +25,11 @@ from bot.commands.grading.all_assignments import ARE_DRAFTS, give_zeros, joined_
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, Card, Choice, Prepared
+from bot.core.declarations.args import Choice
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched

@@ -6,8 +6,9 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Grade, Mark, TutorPolicy
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import BadValue, ButtonOption
+from bot.core.declarations.args import ButtonOption
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote

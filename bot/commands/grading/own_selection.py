@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.selection import CONDITIONS, ORDERS, Limit, score_condition
 from bot.client import Grade
-from bot.core.command import Option
+from bot.core.declarations.args import Option
 from bot.core.i18n import N_, _, ngettext
 
 _QUESTIONS = {"below": N_("Below which score? Points, a percentage, or full.")}

@@ -30,8 +30,11 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.content.autograder.overview import shown_tests_lines
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import MAY_RELEASE, PREPARED, Arg, BadValue, Card, Choice, Prepared
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews, report

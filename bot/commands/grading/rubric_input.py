@@ -15,7 +15,8 @@ from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, R
 from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Part
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, PartQuestion
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, decimal
@@ -214,7 +215,7 @@ def _scores_continue(so_far: str, word: str) -> bool:
     return not score or _BEGINS_WITH_POINTS.match(score) is not None or ":" in score
 
 
-def one_number_or_two(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part | None:
+def one_number_or_two(marks: Marks | None, rubric: Sequence[RubricLine]) -> PartQuestion | None:
     """The question what "8,5" means if there are two criteria."""
     if marks is None or marks.one_number is None or len(rubric) != 2 or marks.one_number % 25:
         return None
@@ -228,7 +229,7 @@ def one_number_or_two(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part
             raise BadValue(_("“{word}” can mean both.", word=phrases.shorten(answer)))
         return " ".join(answer.replace(",", " ").split())
 
-    return Part(
+    return PartQuestion(
         _(
             "Is this {total} points in all, or {first} for {criterion} and {second} for {other}? "
             "Type {total}, or {first} {second}.",
@@ -243,7 +244,7 @@ def one_number_or_two(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part
     )
 
 
-def next_criterion(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part | None:
+def next_criterion(marks: Marks | None, rubric: Sequence[RubricLine]) -> PartQuestion | None:
     """The question for the next criterion of the rubric; None if there is none to ask for."""
     given: tuple[tuple[str, int], ...] = () if marks is None else marks.scores
     by_name = any(criterion for criterion, _ in given)
@@ -269,7 +270,7 @@ def next_criterion(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part | 
             f"{_as_typed(score, 100 * line.points)}," for score, line in zip(scores, rubric, strict=False)
         )
 
-    return Part(
+    return PartQuestion(
         _(
             "{criterion}: how many points, 0 to {points_max}? ({number} of {count})",
             criterion=line.criterion,
@@ -286,7 +287,7 @@ def _graded_by_hand(assignment: Assignment) -> tuple[RubricLine, ...]:
     return tuple(line for line in assignment.rules.rubric if line.criterion != assignment.test_criterion)
 
 
-def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> Part | None:
+def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> PartQuestion | None:
     """The question for the next criterion that the tests do not fill. The answers are kept by name."""
     rubric = _graded_by_hand(assignment)
     given = marks.scores if marks else ()
@@ -308,7 +309,7 @@ def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> Part | No
             for line, (_name, points) in zip(rubric, marks.scores, strict=False)
         )
 
-    return Part(question.prompt, keep, is_text=leaves_points_alone)
+    return PartQuestion(question.prompt, keep, is_text=leaves_points_alone)
 
 
 def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[RubricScore, ...]]:
@@ -465,7 +466,7 @@ class PointsSoFar(TypedDict):
     points: Marks | None
 
 
-async def _next_question(chat: Chat, values: PointsSoFar) -> Part | None:
+async def _next_question(chat: Chat, values: PointsSoFar) -> PartQuestion | None:
     given = values["points"]
     if given is not None and given.points is not None and not given.rest:
         return None
@@ -473,7 +474,7 @@ async def _next_question(chat: Chat, values: PointsSoFar) -> Part | None:
     rubric = assignment.rules.rubric
     if given is None and not rubric:
         prompt = await _how_many_points(chat, values["submission"], assignment)
-        return Part(prompt, parse_points, whole=True, is_text=leaves_points_alone)
+        return PartQuestion(prompt, parse_points, whole=True, is_text=leaves_points_alone)
     if question := one_number_or_two(given, rubric):
         return question
     is_by_name = given is None or (given.scores and given.scores[0][0])

@@ -10,8 +10,9 @@ from bot.chat import Chat
 from bot.client import Division, User
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Table
-from bot.core.command import BadValue, Option
+from bot.core.declarations.args import Option
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply

@@ -13,8 +13,9 @@ from bot.commands.grading.grades import FEEDBACK_SHOWN
 from bot.commands.submissions.submissions import earlier_excuses, grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import BadValue, Choice
+from bot.core.declarations.args import Choice
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from bot.core.messages import Button

@@ -32,7 +32,9 @@ from bot.commands.grading_queue.requests import (
 )
 from bot.commands.grading_queue.work import Work, current_piece, open_part
 from bot.core import phrases
-from bot.core.command import PREPARED, BadValue, ButtonOption, Prepared
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import _
 from bot.core.messages import Reply

@@ -14,7 +14,8 @@ from bot.commands.grading_queue.outcomes import Outcome, ShownPiece, other_work
 from bot.commands.grading_queue.piece_cards import describe
 from bot.commands.grading_queue.requests import Pile, Wording
 from bot.core import phrases
-from bot.core.command import STAFF, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from protos.limits import GRADERS_MAX
 

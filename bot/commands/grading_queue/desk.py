@@ -29,8 +29,9 @@ from bot.commands.grading_queue.work import Work, marks_of, open_part, previous_
 from bot.content.autograder import runs
 from bot.content.files.covered_names import paper_of
 from bot.content.quiz_formats.pictures import for_page
-from bot.core.command import MAY_RELEASE, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.previews.effects import CONSENT
 from bot.core.richtext import lines, quote, with_formulas
 from bot.replies.disabled_students import REPLY_NOT_READ

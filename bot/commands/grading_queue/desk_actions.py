@@ -13,8 +13,8 @@ from bot.commands.grading_queue.desk_block import DeskChoice, DeskResult
 from bot.commands.grading_queue.hidden_names import without_names
 from bot.commands.grading_queue.outcomes import Outcome, PriceQuestion, other_work, same_work
 from bot.commands.grading_queue.work import Work, work_at
-from bot.core.command import STAFF
 from bot.core.declarations.actions import ActionRefused
+from bot.core.declarations.roles import STAFF
 
 Request = TypeVar("Request", bound=requests.PieceRequest)
 

@@ -15,7 +15,7 @@ from bot.client import MarkPlace, Submission
 from bot.commands.grading.team_grades import team_grades
 from bot.content.files.covered_names import covered_paper, paper_of
 from bot.core import phrases, references
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies.mark_lines import place_text
 

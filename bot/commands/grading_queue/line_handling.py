@@ -24,7 +24,8 @@ from bot.commands.grading_queue.typed_lines import (
 )
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, open_part
 from bot.core import phrases
-from bot.core.command import BadValue, MayBeAnswer
+from bot.core.bad_values import BadValue
+from bot.core.declarations.listeners import MayBeAnswer
 from bot.core.declarations.understanding import Sense
 from bot.core.dialogs.answers import OLD_BUTTON
 from bot.core.dispatch.prompts import may_be_unseen

@@ -30,7 +30,7 @@ from bot.commands.grading_queue.work import Work, current_piece
 from bot.content.files.previews import by_path, own_work_in
 from bot.content.files.stored_content import stored_content
 from bot.core import phrases
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.replies.mark_lines import amounts
 

@@ -13,7 +13,7 @@ from bot.commands.grading_queue.piece_cards import offered_comments
 from bot.commands.grading_queue.requests import Decision, DeleteComment, RewordComment, Wording, WriteComment
 from bot.commands.grading_queue.work import Work, current_piece
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.dialogs.cards import EFFECTS_SHOWN
 from bot.core.i18n import _, ngettext

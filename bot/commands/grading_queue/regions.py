@@ -10,7 +10,7 @@ from bot.arguments import item_id
 from bot.chat import Chat
 from bot.client import MarkPlace, Regions
 from bot.commands.grading_queue import router
-from bot.core.command import STAFF
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.replies import button

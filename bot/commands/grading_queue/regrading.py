@@ -16,8 +16,9 @@ from bot.commands.grading_queue.saving import is_as_expected
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points_of
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import _

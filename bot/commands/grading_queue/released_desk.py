@@ -16,7 +16,7 @@ from bot.commands.grading_queue.desk import desk_of
 from bot.commands.grading_queue.outcomes import OUTAGES, NoPiece, Outcome, PriceQuestion, ShownPiece
 from bot.commands.grading_queue.work import Work, pile_button, previous_call
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.richtext import plain

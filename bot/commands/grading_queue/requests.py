@@ -11,7 +11,7 @@ from typing import Annotated, Literal
 from bot import arguments
 from bot.client import Comment, Deduction, MarkPlace, PieceKey
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.replies.mark_lines import amounts
 
 PLACES_MAX = 10

@@ -21,7 +21,7 @@ from bot.commands.grading.rubric_input import (
     split_by_rubric,
 )
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.parsing.grader_words import DEDUCTION
 from bot.core.parsing.parser import BadLine, split_answer

@@ -27,9 +27,12 @@ from bot.commands.invitations.requests import (
     require_request,
     waiting_requests,
 )
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Prepared
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import bold, lines

@@ -14,9 +14,11 @@ from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files
 from bot.core.blocks import facts
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present
+from bot.core.command import Present
 from bot.core.dates import date_arg
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join

@@ -10,7 +10,8 @@ from bot.client import LmsError, User
 from bot.commands.chat.session import first_steps, signed_in, waiting_card
 from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button
-from bot.core.command import NOT_SIGNED_IN, STUDENTS, Arg
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import NOT_SIGNED_IN, STUDENTS
 from bot.core.declarations.sign_in_ways import SignInWays
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _

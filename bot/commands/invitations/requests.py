@@ -12,8 +12,9 @@ from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, ASSISTANTS, BadValue
+from bot.core.declarations.roles import ADMINISTRATORS, ASSISTANTS
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply

@@ -20,7 +20,7 @@ from bot.content.files.caption_names import (
     recordings_for,
 )
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.settings.materials import content_of

@@ -48,17 +48,12 @@ from bot.content.reading.blocks import Block, missing_files, text_of
 from bot.content.reading.display import Display, material_document, published_materials
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, facts, in_panel
-from bot.core.command import (
-    GROUP,
-    MAY_PUBLISH,
-    SIGNED_IN,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Prepared,
-)
+from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.confirmation import Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import GROUP, MAY_PUBLISH, SIGNED_IN
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, FileRef, OutgoingFile, Reply, Role

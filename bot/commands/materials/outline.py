@@ -13,8 +13,8 @@ from bot.client import Assignment, Material, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.materials.overview import Group, groups_of, material_row
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Row, Tone
-from bot.core.command import BadValue
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button

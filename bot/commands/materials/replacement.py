@@ -25,7 +25,7 @@ from bot.content.course_folder.names import is_named_as_solution
 from bot.content.files.caption_names import distance, is_captions
 from bot.content.reading.display import published_materials
 from bot.core import phrases
-from bot.core.command import Choice, Option, Part
+from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
@@ -103,7 +103,7 @@ async def _content(chat: Chat, file: File, captions: File | None, values: Upload
     return MATERIAL_SETTINGS.with_values(Publication(content), values).content
 
 
-async def _question(chat: Chat, values: UploadArgs) -> Part | None:
+async def _question(chat: Chat, values: UploadArgs) -> PartQuestion | None:
     """Asks whether the upload replaces a material, if one has its file name or title."""
     if values["replaces"] is not None or values["at"] or len(main_files(values["file"])) > 1:
         return None
@@ -111,11 +111,11 @@ async def _question(chat: Chat, values: UploadArgs) -> Part | None:
     if not found:
         return None
     if all(_gets_captions(each, values) for each in found):
-        return Part(_("Which recording are these captions for?"), keep=str)
+        return PartQuestion(_("Which recording are these captions for?"), keep=str)
     if len(found) == 1:
         label = phrases.item_label(found[0].id, found[0].title)
-        return Part(_("Does this replace {material}?", material=label), keep=str)
-    return Part(_("Does this replace one of these materials?"), keep=str)
+        return PartQuestion(_("Does this replace {material}?", material=label), keep=str)
+    return PartQuestion(_("Does this replace one of these materials?"), keep=str)
 
 
 async def _choices(chat: Chat, values: UploadArgs) -> list[Choice]:

@@ -17,8 +17,9 @@ from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.display import material_document
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, Arg
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote

@@ -16,7 +16,7 @@ from bot.commands.materials.overview import search_field
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import Prepared
+from bot.core.declarations.confirmation import Prepared
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote

@@ -29,7 +29,7 @@ from bot.content.course_folder.sent_files import (
     doubts_between_materials,
 )
 from bot.core.blocks import Listing
-from bot.core.command import Card, NoCard
+from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Text, bold, lines

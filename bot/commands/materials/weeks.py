@@ -18,25 +18,15 @@ from bot.commands.materials.overview import LONG_PAGE_ITEMS
 from bot.commands.materials.week_files import Addition, add_files, files_button, preview_files
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, row_buttons
-from bot.core.command import (
-    MAY_PUBLISH,
-    PREPARED,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Card,
-    Choice,
-    NoCard,
-    Option,
-    OptionalFiles,
-    Part,
-    Prepared,
-    Present,
-)
+from bot.core.command import Present
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import lines
@@ -146,11 +136,11 @@ def _when_arg(calendar: Calendar) -> Arg:
     def canonical(value: str | datetime) -> str:
         return value if isinstance(value, str) else calendar.canonical(value)
 
-    async def question(chat: Chat, values: PublishArgs) -> Part | None:
+    async def question(chat: Chat, values: PublishArgs) -> PartQuestion | None:
         """A page gets the form instead."""
         if values["when"] or chat.incoming.draws_blocks:
             return None
-        return Part(prompt, keep=lambda words: canonical(parse(words)), whole=True)
+        return PartQuestion(prompt, keep=lambda words: canonical(parse(words)), whole=True)
 
     prompt = N_("When is it published? Type a date, now, or no for not yet.")
     return replace(

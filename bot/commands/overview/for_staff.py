@@ -15,10 +15,10 @@ from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_ANNOUNCE
 from bot.core.context import SECTIONS
 from bot.core.dates import elapsed
 from bot.core.declarations.overview import Place, Screen
+from bot.core.declarations.roles import MAY_ANNOUNCE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import plain

@@ -10,8 +10,9 @@ from bot.chat import Chat
 from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import editable_review, who_reads
 from bot.commands.peer_review.scores import criteria_of
-from bot.core.command import STUDENTS, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
+from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.phrases import plain_points
 from bot.core.previews.effects import CONSENT

@@ -18,7 +18,7 @@ from bot.commands.peer_review.scores import out_of, review_body
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, FactPair, Listing, Row, Tone, facts
-from bot.core.command import STAFF, STUDENTS
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content

@@ -12,8 +12,10 @@ from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.peer_review import router
 from bot.commands.peer_review.scores import criteria_of, name_of, out_of, read_score
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, facts
-from bot.core.command import STUDENTS, Arg, BadValue, Choice, Part
+from bot.core.declarations.args import Arg, Choice, PartQuestion
+from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote
@@ -141,7 +143,7 @@ async def _assignment_of(chat: Chat, review_id: str) -> Assignment:
     return await chat.lms.assignment((await chat.lms.peer_review(review_id)).assignment_id)
 
 
-async def _next_criterion(chat: Chat, values: ReviewSoFar) -> Part | None:
+async def _next_criterion(chat: Chat, values: ReviewSoFar) -> PartQuestion | None:
     assignment, so_far = await _assignment_of(chat, values["review"]), values["points"] or ""
     if not (missing := criteria_of(assignment)[len(_numbers(so_far)) :]):
         return None
@@ -152,8 +154,8 @@ async def _next_criterion(chat: Chat, values: ReviewSoFar) -> Part | None:
 
     most = phrases.format_points(missing[0].maximum)
     if not missing[0].criterion:
-        return Part(_("How many points do you give, from 0 to {most}?", most=most), keep)
-    return Part(
+        return PartQuestion(_("How many points do you give, from 0 to {most}?", most=most), keep)
+    return PartQuestion(
         _("{criterion}: how many points, from 0 to {most}?", criterion=missing[0].criterion, most=most), keep
     )
 

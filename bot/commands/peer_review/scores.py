@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.client import Assignment, PeerReview, ReviewScore
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import format_points
 from bot.core.richtext import Text, lines, quote

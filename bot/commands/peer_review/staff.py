@@ -14,8 +14,10 @@ from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import reviewed_assignments
 from bot.commands.peer_review.scores import out_of
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
-from bot.core.command import MAY_ASSIGN, STAFF, Arg, BadValue, Choice
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content

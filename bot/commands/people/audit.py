@@ -13,10 +13,12 @@ from bot.client import Audit
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, Search
-from bot.core.command import ADMINISTRATORS, Arg, BadValue
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import Content

@@ -9,7 +9,7 @@ from typing import Literal
 from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.commands.people import router
-from bot.core.command import ADMINISTRATORS, STAFF
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.messages import Role
 from protos.shared.name_order import by_family_name
 

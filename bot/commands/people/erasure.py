@@ -12,8 +12,11 @@ from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, PREPARED, BadValue, Card, Option, Prepared
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Option
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
 from bot.core.messages import Reply, Role
 from bot.replies import card, saved_card

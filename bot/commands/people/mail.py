@@ -9,8 +9,9 @@ from bot.client import LmsClient, MailedInvitations
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, BadValue
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, current_language, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Content, lines

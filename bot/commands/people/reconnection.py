@@ -6,7 +6,7 @@ from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Content

@@ -9,9 +9,11 @@ from bot.arguments.people import USER, require_user, user_label
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import ADMINISTRATORS, Arg, BadValue
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card

@@ -29,19 +29,12 @@ from bot.content.tables.roster_identities import (
 from bot.content.tables.roster_names import CHOICES as NAME_CHOICES
 from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts
-from bot.core.command import (
-    ADMINISTRATORS,
-    PREPARED,
-    Arg,
-    BadValue,
-    Card,
-    Choice,
-    Option,
-    Part,
-    Prepared,
-)
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply, Role
 from bot.core.richtext import Content
@@ -63,7 +56,7 @@ class ImportUsersArgs(Prepared):
     columns: Mapping[str, str] | None
 
 
-async def _next_column(chat: Chat, values: ImportUsersArgs) -> Part | None:
+async def _next_column(chat: Chat, values: ImportUsersArgs) -> PartQuestion | None:
     unknown = await _unknown_column(chat, values)
     if unknown is None:
         return None
@@ -76,7 +69,7 @@ async def _next_column(chat: Chat, values: ImportUsersArgs) -> Part | None:
             raise BadValue(unknown_column(answer, unknown.candidates))
         return f"{chosen}{unknown.meaning}: {name}"
 
-    return Part(unknown.question, keep)
+    return PartQuestion(unknown.question, keep)
 
 
 async def _column_choices(chat: Chat, values: ImportUsersArgs) -> list[Choice]:

@@ -14,8 +14,11 @@ from bot.client import LinkCode, LmsError, Receipt, User
 from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
-from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Prepared
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text

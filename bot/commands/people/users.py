@@ -13,9 +13,11 @@ from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply

@@ -8,7 +8,7 @@ from bot.commands.places.views import PlaceRequest, PlaceView, details, has_more
 from bot.commands.polls.attendance import of_lecture, of_student, of_term
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
-from bot.core.command import STAFF, STUDENTS
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import _
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Role

@@ -22,8 +22,8 @@ from bot.commands.places.views import PlaceRequest, PlaceView, card_view, detail
 from bot.commands.questions.thread_lists import threads_about
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import MAY_ASSIGN, MAY_PUBLISH, SIGNED_IN
 from bot.core.context import PAST_TERM
+from bot.core.declarations.roles import MAY_ASSIGN, MAY_PUBLISH, SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.richtext import lines

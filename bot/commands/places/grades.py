@@ -17,7 +17,7 @@ from bot.commands.places.views import (
 )
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
-from bot.core.command import STUDENTS
+from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.richtext import bold
 from bot.replies import PAGE_ITEMS, button

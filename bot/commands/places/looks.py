@@ -8,9 +8,9 @@ from bot.arguments import is_item_id
 from bot.commands.grading.grades import counting_grades
 from bot.commands.overview.source import ITEM_ARGS
 from bot.commands.places import router
-from bot.core.command import STUDENTS
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import unless_failed
 
 

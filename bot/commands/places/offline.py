@@ -9,8 +9,8 @@ from datetime import datetime
 from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.commands.places import router
-from bot.core.command import SIGNED_IN
 from bot.core.context import PAST_TERM, using
+from bot.core.declarations.roles import SIGNED_IN
 from bot.core.messages import Role
 from documents.addresses import recording_type
 

@@ -23,7 +23,7 @@ from bot.commands.routing import menu_button
 from bot.commands.students.progress import own_progress, student_card, student_row
 from bot.commands.students.record import record_of
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
+from bot.core.declarations.roles import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import bold

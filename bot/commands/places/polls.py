@@ -23,7 +23,7 @@ from bot.commands.routing import menu_button
 from bot.content.polls import PollPreview, poll_view, vote_count
 from bot.content.quiz_formats.markdown import formatted
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from bot.core.richtext import join
 from bot.replies import button

@@ -5,8 +5,8 @@ from __future__ import annotations
 from bot.chat import Chat
 from bot.client import BrowserSubscription, PushState
 from bot.commands.places import router
-from bot.core.command import SIGNED_IN
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import SIGNED_IN
 
 
 @router.query("push_state", SIGNED_IN)

@@ -6,7 +6,7 @@ from bot.chat import Chat
 from bot.commands.peer_review.lists import listings, review_list
 from bot.commands.places import router
 from bot.commands.places.views import PlaceRequest, PlaceView, details, has_more, name_term
-from bot.core.command import STAFF, STUDENTS
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.replies import PAGE_ITEMS

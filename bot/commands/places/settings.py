@@ -6,7 +6,7 @@ from bot.chat import Chat
 from bot.commands.course.settings import limits_of_role, other_buttons, setting_lists
 from bot.commands.places import router
 from bot.commands.places.views import PlaceRequest, PlaceView, details
-from bot.core.command import ADMINISTRATORS, STAFF
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import _
 
 

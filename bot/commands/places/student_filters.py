@@ -18,8 +18,9 @@ from bot.chat import Chat
 from bot.client import Selection
 from bot.commands.places import router
 from bot.core import phrases
-from bot.core.command import STAFF, Choice
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.args import Choice
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import _
 

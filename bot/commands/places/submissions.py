@@ -27,8 +27,8 @@ from bot.commands.questions.personal import comment_button
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import own_with_title, submission_card, submission_list
 from bot.content.files.office_pages import convert_ahead
-from bot.core.command import STAFF, STUDENTS
 from bot.core.context import PAST_TERM
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.files.converted_files import AHEAD_MAX
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role

@@ -29,11 +29,13 @@ from bot.commands.questions.thread_steps import (
 )
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.unfiltered_files import hidden_in_attachments
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Blocks, Row
 from bot.core.chat_state import INVITED_REPLY
-from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Choice
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.args import Choice
+from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role

@@ -10,8 +10,9 @@ from bot.commands.gradebook.supposed_score import Score, described_score, parse_
 from bot.commands.places import router
 from bot.commands.places.views import details
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Blocks
-from bot.core.command import STUDENTS, BadValue
+from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import BadArgument
 from bot.core.i18n import _
 from bot.core.richtext import bold

@@ -10,9 +10,10 @@ from bot.chat import Chat
 from bot.client.coursework import assignment_change
 from bot.commands.materials.outline import read_outline, set_week_title, store_guessed_weeks
 from bot.commands.places import router
-from bot.core.command import MAY_PUBLISH, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import _
 from bot.core.previews.effects import CONSENT
 from bot.settings.materials import content_of

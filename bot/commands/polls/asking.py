@@ -18,8 +18,10 @@ from bot.commands.polls.choices import without_choices
 from bot.commands.polls.fields import CHOICES, PREPARED_ID, PREPARED_LETTER, QUESTION, Asked
 from bot.commands.routing import menu_button
 from bot.content.quiz_formats.display import question_title
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

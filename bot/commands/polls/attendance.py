@@ -14,9 +14,11 @@ from bot.client import Attendee, Lecture, Presence, Register
 from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import coming_excuses
 from bot.commands.routing import menu_button
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption
+from bot.core.declarations.args import Arg, ButtonOption
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button, Reply, Role

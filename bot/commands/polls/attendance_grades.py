@@ -18,8 +18,10 @@ from bot.arguments.registers import (
 from bot.chat import Chat
 from bot.client import AttendanceColumn, Register
 from bot.commands.polls import router
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import MAY_ASSIGN, Arg, BadValue, Option
+from bot.core.declarations.args import Arg, Option
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
 from bot.core.phrases import item_label

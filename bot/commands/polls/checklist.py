@@ -13,8 +13,8 @@ from bot.client import Attendee, Lecture, Presence, Receipt
 from bot.client.polls import presence_value
 from bot.commands.polls import router
 from bot.core import phrases
-from bot.core.command import STAFF
 from bot.core.declarations.actions import ActionRefused
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from bot.replies.people_lists import in_name_order
 from protos import lms_pb2 as lms

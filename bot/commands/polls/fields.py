@@ -9,7 +9,8 @@ from typing import TypedDict
 from bot import arguments
 from bot.chat import Chat
 from bot.commands.polls.choices import choices_inside, parse_choices, split_sentence, typed_choices
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Cells, Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _

@@ -21,7 +21,9 @@ from bot.content.quiz_formats.display import (
 )
 from bot.content.quiz_formats.pictures import picture_files
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Text, bold, join, lines, spoiler

@@ -14,7 +14,10 @@ from bot.commands.polls.fields import CHOICES, PREPARED_ID, QUESTION
 from bot.commands.routing import menu_button
 from bot.content.polls import with_choices
 from bot.content.quiz_formats.display import question_title
-from bot.core.command import STAFF, Arg, BadValue, Choice, Present
+from bot.core.bad_values import BadValue
+from bot.core.command import Present
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

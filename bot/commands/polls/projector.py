@@ -19,7 +19,7 @@ from bot.commands.polls.choices import parse_choices, split_sentence
 from bot.commands.polls.fields import PREPARED_ID
 from bot.commands.polls.voting import POLL_ID
 from bot.content.polls import PollView, poll_view, shown_until
-from bot.core.command import STAFF
+from bot.core.declarations.roles import STAFF
 from protos import lms_pb2 as lms
 
 

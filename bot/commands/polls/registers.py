@@ -19,8 +19,10 @@ from bot.client import Register
 from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, facts
-from bot.core.command import MAY_ASSIGN, Choice, Option, Present
+from bot.core.command import Present
+from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply

@@ -21,11 +21,13 @@ from bot.commands.polls.advance_excuses import save_excuses
 from bot.commands.polls.attendance import PRESENCE_WORDS, meeting_name, turnout
 from bot.commands.polls.checklist import LECTURE_ID, Tick, conflict_note, save_ticks, status_of
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Choice, Option
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply

@@ -16,9 +16,11 @@ from bot.commands.routing import Notice
 from bot.content.polls import PollView, poll_text, poll_view, shown_bars, shown_until, vote_count
 from bot.content.quiz_formats.display import choice_buttons, excerpt
 from bot.content.quiz_formats.pictures import picture_files
-from bot.core.command import SIGNED_IN, STUDENTS, BadValue, ButtonOption, Option
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.args import ButtonOption, Option
+from bot.core.declarations.roles import SIGNED_IN, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role

@@ -17,9 +17,11 @@ from bot.commands.assignments.assignments import assignment_card, find_assignmen
 from bot.commands.questions import router
 from bot.commands.questions.study_replies import outline_lines, study_line
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import GROUP, SIGNED_IN
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role, Unfinished

@@ -43,18 +43,10 @@ from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
 from bot.content.files.photos import upload_anonymously
 from bot.content.study.requests import StudyQuestion
-from bot.core.command import (
-    GROUP,
-    PREPARED,
-    STUDENTS,
-    Arg,
-    BadValue,
-    Card,
-    Choice,
-    NoCard,
-    NotThisArgument,
-    Prepared,
-)
+from bot.core.bad_values import BadValue, NotThisArgument
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply, Role, StreamedReply, Topic

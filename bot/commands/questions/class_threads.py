@@ -42,21 +42,10 @@ from bot.commands.questions.threads import (
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously
 from bot.content.files.unfiltered_files import hidden_in_attachments
-from bot.core.command import (
-    INSTRUCTORS,
-    PREPARED,
-    STAFF,
-    STUDENTS,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Card,
-    Choice,
-    NoCard,
-    Option,
-    Part,
-    Prepared,
-)
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
@@ -229,11 +218,11 @@ class ThreadArgs(TypedDict):
     text: str | None
 
 
-async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> Part | None:
+async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> PartQuestion | None:
     if values["step"] is not ThreadStep.EDIT or values["text"] is not None:
         return None
     old = _post_of(await chat.lms.thread(values["question"]), values["post"]).text
-    return Part(_("The text is:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
+    return PartQuestion(_("The text is:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
 
 
 async def _latest(chat: Chat, values: object) -> list[Choice]:

@@ -7,7 +7,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.chat import Chat
 from bot.commands.questions import router
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote

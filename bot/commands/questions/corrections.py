@@ -17,18 +17,11 @@ from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
 from bot.commands.questions.threads import class_thread, signed_post
 from bot.core import phrases
-from bot.core.command import (
-    PREPARED,
-    STAFF,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Card,
-    Choice,
-    Part,
-    Prepared,
-)
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, ButtonOption, Choice, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
@@ -92,20 +85,20 @@ class EditSoFar(TypedDict):
     text: str | None
 
 
-async def _ask_for_text(chat: Chat, values: EditSoFar) -> Part | None:
+async def _ask_for_text(chat: Chat, values: EditSoFar) -> PartQuestion | None:
     if values["text"] is not None or values["item"] is None:
         return None
     now = await _published(chat, values["item"], values["answer"])
     return _asking_for_correction(now.text)
 
 
-def _asking_for_correction(text: str) -> Part:
+def _asking_for_correction(text: str) -> PartQuestion:
     prompt = _(
         "The text is:\n{text}\n\nWhat is the correct text? To replace only a part of it, type for "
         "example: 10:15 -> 11:15",
         text=text,
     )
-    return Part(prompt, str, whole=True)
+    return PartQuestion(prompt, str, whole=True)
 
 
 async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
@@ -212,7 +205,7 @@ class RephraseSoFar(TypedDict):
     text: str | None
 
 
-async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
+async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion | None:
     if values["text"] is not None or values["question"] is None:
         return None
     if before := await _text_in_entry(chat, values["question"], values["part"]):
@@ -223,7 +216,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
         "for example: Ben -> my partner",
         text=query.public_text,
     )
-    return Part(prompt, str, whole=True)
+    return PartQuestion(prompt, str, whole=True)
 
 
 @router.command(

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.chat import Chat
 from bot.client import LmsError, Query, Rating
 from bot.commands.questions.suggestions import before_handover
-from bot.core.command import Card
+from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Text, plain, quote

@@ -15,7 +15,8 @@ from bot.commands.questions.threads import class_thread, entry_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
-from bot.core.command import GROUP, SIGNED_IN, Prepared
+from bot.core.declarations.confirmation import Prepared
+from bot.core.declarations.roles import GROUP, SIGNED_IN
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text

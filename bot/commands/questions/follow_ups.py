@@ -36,8 +36,12 @@ from bot.commands.questions.suggestions import before_handover
 from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.listeners import with_item
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply

@@ -15,17 +15,11 @@ from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.questions.threads import withdraw_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import (
-    PREPARED,
-    STAFF,
-    Arg,
-    BadValue,
-    Card,
-    Choice,
-    Part,
-    Prepared,
-)
+from bot.core.declarations.args import Arg, Choice, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
@@ -121,18 +115,18 @@ class AnswerGapSoFar(TypedDict):
     faq: str | None
 
 
-async def _ask_for_wording(chat: Chat, values: AnswerGapSoFar) -> Part | None:
+async def _ask_for_wording(chat: Chat, values: AnswerGapSoFar) -> PartQuestion | None:
     if values["faq"] is not None or values["question"] is None:
         return None
     first = (await _gap(chat, values["question"])).examples[0]
     if first.private:
-        return Part(f"{_ONLY_PRIVATE} {_('How should it read?')}", str, whole=True)
+        return PartQuestion(f"{_ONLY_PRIVATE} {_('How should it read?')}", str, whole=True)
     prompt = _(
         "The tutor learns your answer from the FAQ. The question there would be:\n{text}\n\nKeep it, or "
         "type a better one.",
         text=first.text,
     )
-    return Part(prompt, str, whole=True)
+    return PartQuestion(prompt, str, whole=True)
 
 
 async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:

@@ -37,19 +37,12 @@ from bot.commands.questions.threads import (
 from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
-from bot.core.command import (
-    ADMINISTRATORS,
-    PREPARED,
-    STAFF,
-    Arg,
-    BadValue,
-    Card,
-    Choice,
-    NoCard,
-    Prepared,
-    with_item,
-)
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.listeners import with_item
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply

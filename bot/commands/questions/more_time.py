@@ -16,10 +16,13 @@ from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
 from bot.core import phrases
+from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import facts
-from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, with_item
 from bot.core.dates import Calendar, continues_date, elapsed
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.listeners import with_item
+from bot.core.declarations.roles import STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext

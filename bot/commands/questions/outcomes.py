@@ -30,8 +30,12 @@ from bot.commands.questions.questions import (
 from bot.commands.questions.thread_lists import as_choices, closed_word, label_of
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.listeners import with_item
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _

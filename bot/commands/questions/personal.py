@@ -13,7 +13,8 @@ from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
 from bot.core import phrases
-from bot.core.command import STUDENTS, Arg, ButtonOption
+from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import quote

@@ -21,7 +21,9 @@ from bot.commands.questions.thread_lists import (
 )
 from bot.commands.questions.threads import thread_card
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, NotThisArgument, Option
+from bot.core.bad_values import NotThisArgument
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _

@@ -24,7 +24,7 @@ from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES, list
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import Choice
+from bot.core.declarations.args import Choice
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, read_page, searched

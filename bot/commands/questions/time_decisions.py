@@ -24,8 +24,11 @@ from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.questions.thread_lists import as_choices
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import NoCard
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply

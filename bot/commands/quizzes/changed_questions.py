@@ -10,7 +10,7 @@ from bot.client import Assignment, Quiz, QuizAnswer
 from bot.content.quiz_formats.display import excerpt
 from bot.content.quiz_formats.matching import parse_matches
 from bot.content.quiz_formats.typed_answers import parse_answer_number, without_backticks
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.limits import QUIZ_CHOICES_MAX
 

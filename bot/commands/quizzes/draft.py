@@ -21,7 +21,9 @@ from bot.content.practice.statements import GAP, REFERS_BACK, SENTENCE_END
 from bot.content.practice.terms import TOO_GENERAL
 from bot.content.quiz_formats.quiz_text import source
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies import card

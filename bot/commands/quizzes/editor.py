@@ -38,7 +38,8 @@ from bot.content.quiz_formats.edited import EditedPicture, EditedQuestion, edite
 from bot.content.quiz_formats.groups import describe_groups, group_name, more_than, problem_of, too_many
 from bot.content.quiz_formats.pictures import Pictures, described, upload_pictures
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import _
 from bot.core.messages import MB, FileUnavailable
 from bot.core.previews.effects import Preview, collecting_previews

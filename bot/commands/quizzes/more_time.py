@@ -16,10 +16,12 @@ from bot.commands.quizzes.quiz_clock import exact_duration
 from bot.commands.quizzes.writers import writers_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_EXTEND, Arg, BadValue, ButtonOption, Choice
+from bot.core.declarations.args import Arg, ButtonOption, Choice
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card

@@ -49,24 +49,15 @@ from bot.content.quiz_formats.groups import describe_groups, group_name
 from bot.content.quiz_formats.pictures import Pictures, upload_pictures
 from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
-from bot.core.command import (
-    MAY_ASSIGN,
-    PREPARED,
-    Arg,
-    BadFiles,
-    BadValue,
-    Card,
-    Choice,
-    Option,
-    OptionalFiles,
-    Part,
-    Prepared,
-    Present,
-)
+from bot.core.command import Present
 from bot.core.dates import Calendar
+from bot.core.declarations.args import Arg, Choice, Option, OptionalFiles, PartQuestion
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.messages import FileRef, FileUnavailable, Reply
@@ -335,13 +326,13 @@ async def _present(chat: Chat, values: ChangeQuizArgs) -> Present:
     return Present({"questions": source(quiz.questions, quiz.groups), "files": "", **settings})
 
 
-async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
+async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> PartQuestion | None:
     """Asks for the new questions, and shows the current ones to copy."""
     if values["questions"] or values["files"] or _has_settings(values):
         return None
     quiz = await chat.lms.quiz(values["assignment"])
     prompt = _("Copy the questions, correct them, and send all of them again, as text or as a file:")
-    return Part(f"{prompt}\n\n{source(quiz.questions, quiz.groups)}", _checked_text, whole=True)
+    return PartQuestion(f"{prompt}\n\n{source(quiz.questions, quiz.groups)}", _checked_text, whole=True)
 
 
 @router.command(

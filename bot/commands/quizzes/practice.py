@@ -20,8 +20,8 @@ from bot.content.practice.rounds import Scope, next_round
 from bot.content.quiz_formats import display
 from bot.content.quiz_formats.pictures import picture_files
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Practice
-from bot.core.command import BadValue
 from bot.core.declarations.understanding import PracticeWish, Sense
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply

@@ -31,18 +31,12 @@ from bot.commands.quizzes.saving import (
     was_masked,
 )
 from bot.core import phrases
-from bot.core.command import (
-    PREPARED,
-    STAFF,
-    STUDENTS,
-    Arg,
-    BadValue,
-    ButtonOption,
-    Choice,
-    Prepared,
-    Subject,
-)
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.confirmation import PREPARED, Prepared
+from bot.core.declarations.listeners import Subject
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role

@@ -21,9 +21,10 @@ from bot.commands.quizzes.attempt_steps import hand_in, take_step
 from bot.commands.quizzes.quiz_page import NO_CHOICE, FieldAnswer, Kind, deadlines_ms, field_answers, words_of
 from bot.commands.quizzes.text_answers import present_answers
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
-from bot.core.command import STUDENTS, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import MADE_AT, using
 from bot.core.declarations.actions import ActionRefused, Nothing
+from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.memory.known_passwords import MASK
 from bot.core.phrases import item_label

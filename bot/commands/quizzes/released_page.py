@@ -22,8 +22,9 @@ from bot.commands.quizzes.quiz_actions import (
 )
 from bot.commands.quizzes.quiz_page import Kind
 from bot.commands.quizzes.saving import was_masked
-from bot.core.command import BadValue, ButtonOption
+from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import ActionRefused
+from bot.core.declarations.args import ButtonOption
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.richtext import plain

@@ -17,7 +17,7 @@ from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import MAY_EXTEND
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines

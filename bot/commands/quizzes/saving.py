@@ -27,11 +27,9 @@ from bot.content.quiz_formats.display import (
 from bot.content.quiz_formats.matching import parse_matches
 from bot.content.quiz_formats.quiz_text import parse_choices
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
-from bot.core.command import (
-    BadValue,
-    MayBeAnswer,
-)
+from bot.core.bad_values import BadValue
 from bot.core.dates import elapsed
+from bot.core.declarations.listeners import MayBeAnswer
 from bot.core.i18n import _
 from bot.core.memory.known_passwords import MASK
 from bot.core.messages import Reply

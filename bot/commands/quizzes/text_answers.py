@@ -11,7 +11,7 @@ from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
 from bot.content.quiz_formats.display import excerpt
 from bot.content.quiz_formats.typed_answers import without_backticks
 from bot.core import phrases
-from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
+from bot.core.declarations.listeners import KEEPS_ESSAY, KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dispatch.distress import PERSONAL
 from bot.core.dispatch.plain_messages import SURE

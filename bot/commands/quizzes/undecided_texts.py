@@ -25,8 +25,8 @@ from bot.commands.quizzes.text_answers import (
 )
 from bot.content.quiz_formats.display import excerpt
 from bot.core import phrases
-from bot.core.command import KEEPS_TEXT
 from bot.core.context import MADE_AT, using
+from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs.dialog import request_id_of
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN, PERSONAL

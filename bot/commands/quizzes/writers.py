@@ -15,8 +15,8 @@ from bot.commands.quizzes.quiz_clock import exact_duration, time_left
 from bot.commands.routing import Notice
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
-from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import unless_failed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply

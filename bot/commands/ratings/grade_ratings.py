@@ -20,9 +20,12 @@ from bot.commands.ratings.ratings import (
 )
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, NoCard, Option, Prepared
+from bot.core.declarations.args import Option
+from bot.core.declarations.confirmation import PREPARED, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind, Parser
+from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply

@@ -16,7 +16,10 @@ from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.ratings import router
 from bot.commands.ratings.score_tables import criterion_names, score_table
 from bot.commands.routing import menu_button
-from bot.core.command import STUDENTS, BadValue, ButtonOption, Choice, MayBeAnswer
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import ButtonOption, Choice
+from bot.core.declarations.listeners import MayBeAnswer
+from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Sense
 from bot.core.dispatch.plain_messages import SURE
 from bot.core.i18n import N_, _

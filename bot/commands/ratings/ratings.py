@@ -15,8 +15,10 @@ from bot.commands.ratings import router
 from bot.commands.ratings.score_tables import score_table
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, BadValue, ButtonOption, Choice
+from bot.core.declarations.args import ButtonOption, Choice
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, decimal, unless_zero
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button, Reply

@@ -11,8 +11,9 @@ from bot.client import Paper
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import cut, upload
 from bot.content.files.stored_content import stored_content
-from bot.core.command import STAFF, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import STAFF
 from bot.core.errors import ignoring
 from bot.core.i18n import _
 from documents.errors import ExtractionError

@@ -10,7 +10,7 @@ from secrets import token_hex
 from bot.client import LmsClient, Stack
 from bot.commands.scans.paper_files import cut, in_worker, upload
 from bot.content.files.stored_content import stored_content
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.files.file_content import digest_of
 from bot.core.i18n import _
 from documents.errors import ExtractionError

@@ -18,9 +18,10 @@ from bot.client.long_work import long_work
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.reading import read_stack
-from bot.core.command import STAFF, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import FIRST_SENT, PROGRESS_LINE, using
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from documents.errors import TOO_BIG, TOO_SLOW, ExtractionError
 from documents.large_files import Content

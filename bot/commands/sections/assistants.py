@@ -15,10 +15,12 @@ from bot.client import User
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.replies import PAGE, as_saved, button, card, read_page

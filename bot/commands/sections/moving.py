@@ -10,8 +10,10 @@ from bot.arguments.sections import find_section, handle, listed, sections_called
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
 from bot.commands.sections import router
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, PREPARED, Card, Choice, Prepared
+from bot.core.declarations.args import Choice
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card

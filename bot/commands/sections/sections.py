@@ -23,11 +23,14 @@ from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Present
+from bot.core.command import Present
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Reply, Role

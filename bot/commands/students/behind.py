@@ -14,8 +14,9 @@ from bot.client import BehindLimits, Selection
 from bot.commands.students import router
 from bot.commands.students.students import in_table
 from bot.core.blocks import Listing
-from bot.core.command import STAFF, Option
+from bot.core.declarations.args import Option
 from bot.core.declarations.meanings import Meaning, Sort, Unit
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched, student_rows

@@ -12,7 +12,9 @@ from bot.client import Selection, StudentList, StudentRow
 from bot.commands.students import router
 from bot.content.tables import workbooks
 from bot.core import phrases
-from bot.core.command import STAFF, BadValue, ButtonOption
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies import button, card, minimum_lines, student_rows

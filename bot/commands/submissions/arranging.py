@@ -10,8 +10,9 @@ from bot.chat import Chat
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import last_attempt, sheet
 from bot.content.files.photos import is_picture, joined_photos, ready_work
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import AMEND, BadValue
+from bot.core.declarations.confirmation import AMEND
 from bot.core.dialogs.dialog import tag
 from bot.core.drafts.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _

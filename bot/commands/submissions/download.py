@@ -26,7 +26,9 @@ from bot.content.submission_archives.submission_folders import (
 )
 from bot.content.tables import csv_files
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, ButtonOption
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
 from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
 from bot.replies import button, card

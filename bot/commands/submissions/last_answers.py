@@ -11,7 +11,7 @@ from bot.client import LmsError, Submission
 from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
-from bot.core.command import MAY_EXTEND
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import button, card, saved_card

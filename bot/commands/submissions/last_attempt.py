@@ -9,8 +9,8 @@ from functools import partial
 from bot.chat import Chat
 from bot.client import File, Submission
 from bot.content.files.photos import JPEG, PDF_NAME
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, TextPart
-from bot.core.command import BadValue
 from bot.core.dialogs.dialog import new_request, source_messages
 from bot.core.drafts.drafts import with_files
 from bot.core.files.file_content import Spool, part_of

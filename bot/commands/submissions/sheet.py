@@ -12,8 +12,9 @@ from bot.client import Assignment
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import router
 from bot.content.files.photos import is_picture, joined_photos
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import STUDENTS, BadValue
+from bot.core.declarations.roles import STUDENTS
 from bot.core.dialogs.dialog import refused_request, tag
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import file_keys, with_files

@@ -26,19 +26,11 @@ from bot.content.autograder import runs
 from bot.content.commented_pdf import commented_pdf
 from bot.content.files.previews import Preview, preview_of, work_document
 from bot.core import phrases
+from bot.core.bad_values import BadValue, NotThisArgument, too_many_words
 from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts, in_panel
-from bot.core.command import (
-    MAY_EXTEND,
-    STAFF,
-    STUDENTS,
-    Arg,
-    BadValue,
-    ButtonOption,
-    NotThisArgument,
-    Option,
-    too_many_words,
-)
 from bot.core.dates import Calendar, elapsed
+from bot.core.declarations.args import Arg, ButtonOption, Option
+from bot.core.declarations.roles import MAY_EXTEND, STAFF, STUDENTS
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role

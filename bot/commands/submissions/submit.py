@@ -31,21 +31,14 @@ from bot.content.autograder.runs import receipt_lines
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work, too_many, with_fewer_photos
 from bot.core import phrases
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
-from bot.core.command import (
-    PREPARED,
-    SENT_AT,
-    STUDENTS,
-    Arg,
-    BadFiles,
-    BadValue,
-    Card,
-    Choice,
-    OptionalFiles,
-    Prepared,
-    with_item,
-)
 from bot.core.dates import Calendar, elapsed
+from bot.core.declarations.args import Arg, Choice, OptionalFiles
+from bot.core.declarations.collecting import SENT_AT
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.listeners import with_item
+from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.files.file_content import digest_of
 from bot.core.i18n import N_, _, percentage

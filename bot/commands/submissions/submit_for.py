@@ -18,9 +18,11 @@ from bot.commands.submissions.submissions import receipt_fact, student_names_of,
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work
 from bot.core import phrases
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
-from bot.core.command import MAY_EXTEND, Arg, BadFiles, BadValue, OptionalFiles
 from bot.core.dates import Calendar, date_arg
+from bot.core.declarations.args import Arg, OptionalFiles
+from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, Reply
 from bot.core.previews.effects import Preview, collecting_previews, report

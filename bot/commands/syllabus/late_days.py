@@ -14,14 +14,10 @@ from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import refuse_student, set_rules
 from bot.core import phrases
+from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, Tone, facts, rearranged
-from bot.core.command import (
-    STAFF,
-    STUDENTS,
-    BadValue,
-    NotThisArgument,
-    Present,
-)
+from bot.core.command import Present
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched

@@ -14,8 +14,10 @@ from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import set_rules
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import STAFF, STUDENTS, BadValue, Present
+from bot.core.command import Present
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import asking_again, unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role

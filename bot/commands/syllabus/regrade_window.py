@@ -10,7 +10,7 @@ from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import set_rules
 from bot.core.blocks import Facts, facts
-from bot.core.command import STAFF, STUDENTS
+from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.replies import card, saved_card

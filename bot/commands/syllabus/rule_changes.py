@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from bot.chat import Chat
 from bot.client import ChangedRules, LmsClient, Receipt
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.settings.groups import SettingGroup

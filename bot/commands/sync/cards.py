@@ -13,7 +13,7 @@ from bot.content.course_folder.answers import LIST, SHOW, SUMMARY, Target, Verb
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.tree import State
 from bot.core.blocks import Listing, Row
-from bot.core.command import amendment_button
+from bot.core.declarations.confirmation import amendment_button
 from bot.core.i18n import _
 from bot.core.messages import ATTACHED, Button, Document, OutgoingFile, Reply
 from bot.core.phrases import and_more

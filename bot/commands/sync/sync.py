@@ -42,17 +42,10 @@ from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.student_view import student_view
 from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
-from bot.core.command import (
-    AMENDMENTS,
-    INSTRUCTORS,
-    PREPARED,
-    Arg,
-    BadFiles,
-    Card,
-    NoCard,
-    OptionalFiles,
-    Prepared,
-)
+from bot.core.bad_values import BadFiles
+from bot.core.declarations.args import Arg, OptionalFiles
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, OutgoingFile, Reply
 from bot.core.previews.effects import Preview, collecting_previews, report

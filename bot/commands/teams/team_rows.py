@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from bot import arguments
 from bot.arguments.people import people_column
 from bot.chat import Chat
-from bot.core.command import ButtonOption
+from bot.core.declarations.args import ButtonOption
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.i18n import N_
 from protos.limits import TEAMS_MAX

@@ -36,25 +36,14 @@ from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
 from bot.content.tables.spoilt_cells import why_lost
 from bot.content.tables.student_rows import StudentRows, users_in_rows
 from bot.core import phrases
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.command import (
-    MAY_ASSIGN,
-    PREPARED,
-    STAFF,
-    STUDENTS,
-    Arg,
-    BadFiles,
-    BadValue,
-    ButtonOption,
-    Card,
-    Choice,
-    Option,
-    OptionalFiles,
-    Prepared,
-    Present,
-)
+from bot.core.command import Present
+from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles
+from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.roles import MAY_ASSIGN, STAFF, STUDENTS
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, FileRef, Reply, Role

@@ -19,8 +19,9 @@ from bot.client import (
 )
 from bot.content.autograder.exercises import kind_of
 from bot.core import phrases
+from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.command import BadValue, Parse
+from bot.core.declarations.args import Parse
 from bot.core.declarations.inputs import Column, Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.i18n import N_, AnyText, LazyText, _, decimal, words_in_all_languages

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from bot.client import AutograderSettings, TestKind, TestLayout
 from bot.content.files.archives import ArchiveWriter, ReceivedArchive
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import _
 
 ARCHIVE_NAME = "tests.zip"

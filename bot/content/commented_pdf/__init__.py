@@ -21,7 +21,8 @@ from bot.content.files.office_pages import (
     pages_of,
 )
 from bot.content.files.stored_content import stored_content
-from bot.core.command import STAFF, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _, current_language
 from bot.core.messages import OutgoingFile
 from documents import libreoffice, worker

@@ -11,7 +11,7 @@ from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from bot import arguments
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import POINTS_MAX

@@ -27,7 +27,7 @@ from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.suggested_course_file import SuggestedCourseFile
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.code_pages import about_several, is_text_format, names_remark
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import shorten

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 
 from bot.content.course_folder.folder import COURSE_FILE, FolderFile
 from bot.core import phrases
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.settings.kinds import FileDates

@@ -32,7 +32,7 @@ from bot.content.reading.reading import (
     read_blocks,
     shown_text,
 )
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from documents.addresses import FIGURES, find_by_path, is_picture, path_key
 from documents.formats import Format, format_of

@@ -17,7 +17,7 @@ from bot.client import File
 from bot.content.course_folder.course_file import Table, text_of
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.screening import names_exactly
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import quoted, shorten
 from bot.settings.kinds import CONTROL_CHARACTER

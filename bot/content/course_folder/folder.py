@@ -13,7 +13,7 @@ from pathlib import Path, PurePosixPath
 
 from bot.arguments.weeks import week_in
 from bot.content.files.archives import ReceivedArchive, portable_name
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.files.file_content import content_at, digest_of, for_screening, part_of
 from bot.core.i18n import _
 from bot.core.phrases import shorten, too_long

@@ -43,7 +43,7 @@ from bot.content.course_folder.screening import Screening, is_meant_by
 from bot.content.course_folder.staff_files import personal_or_secret
 from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.quiz_files import XML_BYTES_MAX, picture_path, read_quiz_file
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.phrases import quoted

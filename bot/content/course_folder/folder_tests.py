@@ -17,7 +17,7 @@ from bot.content.autograder.packing import ARCHIVE_NAME, is_clutter, packed
 from bot.content.course_folder.course_file import Table
 from bot.content.course_folder.entries import described, existing, is_for_another_week
 from bot.content.course_folder.folder import Folder, FolderFile
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.messages import file_too_large
 from protos.limits import FILE_BYTES_MAX
 

@@ -12,7 +12,7 @@ from bot.arguments.total_rules import Names, parse_rules
 from bot.client import GradeGroup, RuleWork, TotalRule
 from bot.content.course_folder.course_file import CourseFile, Table
 from bot.content.course_folder.folder_assignments import FolderAssignment
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import DROPPED_MAX, WEIGHTS_ROUNDING_MAX

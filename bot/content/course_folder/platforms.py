@@ -19,7 +19,7 @@ from lxml import etree
 
 from bot.content.course_folder.folder import MOODLE_INDEX, Folder, FolderFile
 from bot.content.files.archives import UNPACKED_BYTES_MAX, portable_name
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import _
 from documents.addresses import is_picture
 from documents.archives import MEMBERS_MAX

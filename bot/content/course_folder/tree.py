@@ -14,7 +14,7 @@ from bot.content.course_folder.lines import Line, Section
 from bot.content.course_folder.names import reason_in_path
 from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.suggestions import is_for_staff
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from bot.core.references import plain_titles

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.files.file_content import Spool
 from bot.core.i18n import _, megabytes
 from bot.core.phrases import shorten

@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.client import LmsClient, Regions, Submission
 from bot.content.files.stored_content import stored_content
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile
 from documents import worker

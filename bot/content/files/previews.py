@@ -14,8 +14,8 @@ from bot.client import Submission
 from bot.content.files.archives import NamesInFolder, PackedFile, ReceivedArchive
 from bot.content.files.code_pages import guess_remark
 from bot.core import phrases
+from bot.core.bad_values import BadFiles
 from bot.core.blocks import rearranged
-from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.messages import Document, OutgoingFile
 from bot.core.richtext import Text, bold, code, lines, quote, without_control_characters

@@ -26,7 +26,7 @@ from bot.content.quiz_formats.groups import group_name
 from bot.content.quiz_formats.markdown import Block, Kind, blocks
 from bot.content.quiz_formats.pictures import Pictures, address_of, description_of
 from bot.content.tables.csv_files import Problem
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.settings.quizzes import ATTEMPT_SETTINGS
 from protos.limits import QUIZ_PICTURES_MAX

@@ -14,7 +14,7 @@ from bot.content.quiz_formats.matching import matching_key, pairs_of
 from bot.content.quiz_formats.pictures import description_of
 from bot.content.quiz_formats.typed_answers import is_unit, parse_number, text_key
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.limits import QUIZ_EXPLANATION_CHARACTERS_MAX, QUIZ_QUESTION_CHARACTERS_MAX
 

@@ -27,7 +27,7 @@ from bot.content.quiz_formats.imported import (
 from bot.content.quiz_formats.markup import moodle_text
 from bot.content.quiz_formats.matching import matching_key, split_pair
 from bot.content.quiz_formats.typed_answers import text_key
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 
 _ESCAPED = "\\~=#{}:n"

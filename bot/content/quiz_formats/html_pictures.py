@@ -13,7 +13,7 @@ from bot.client import File
 from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.markup import Element, inner_xml
 from bot.content.quiz_formats.pictures import Pictures
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.limits import QUIZ_PICTURES_MAX
 

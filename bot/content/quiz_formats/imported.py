@@ -12,7 +12,7 @@ from bot.content.quiz_formats.accounting import Aside, Imported, Line
 from bot.content.quiz_formats.quiz_text import check_choices, usual_points
 from bot.content.quiz_formats.typed_answers import is_unit, parse_number
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from protos.limits import POINTS_MAX, QUIZ_EXPLANATION_CHARACTERS_MAX, QUIZ_QUESTION_CHARACTERS_MAX

@@ -20,7 +20,7 @@ from bot.content.quiz_formats.markdown import (
 )
 from bot.content.tables.csv_files import Problem
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from protos.shared import fences
 

@@ -29,7 +29,7 @@ from bot.content.quiz_formats.matching import matching_key
 from bot.content.quiz_formats.stray_keys import looks_like_key
 from bot.content.quiz_formats.typed_answers import text_key
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared import fences
 

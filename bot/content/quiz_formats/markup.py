@@ -11,7 +11,7 @@ from lxml import etree
 
 from bot.content.quiz_formats.accounting import Line
 from bot.content.quiz_formats.imported import GAP, PICTURE
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from documents.formats.html import html_blocks
 from documents.model import BLOCKS, Node, text_of

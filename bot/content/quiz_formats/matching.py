@@ -9,7 +9,7 @@ from string import ascii_lowercase
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.markdown import looks_like_code
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from protos.limits import QUIZ_CHOICE_CHARACTERS_MAX, QUIZ_CHOICES_MAX, QUIZ_CHOICES_MIN

@@ -17,7 +17,7 @@ from hashlib import sha256
 from PIL import Image
 
 from bot.client import File, LmsClient, QuizQuestion
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import MB, OutgoingFile, StoredFile, Stream
 from bot.core.richtext import without_control_characters

@@ -33,7 +33,7 @@ from bot.content.quiz_formats.matching import matching_key
 from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.qti_settings import read_settings
 from bot.content.quiz_formats.typed_answers import text_key
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 
 _KINDS = re.compile(r"(multiple_(choice|answers|response)|true_false|short_answer|numerical|fib)\b")

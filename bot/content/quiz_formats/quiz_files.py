@@ -42,7 +42,7 @@ from bot.content.quiz_formats.text2qti import read_text2qti, refuse_feedback, te
 from bot.content.quiz_formats.word import word_text
 from bot.content.tables import csv_files
 from bot.core import phrases
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.richtext import without_control_characters

@@ -59,7 +59,7 @@ from bot.content.quiz_formats.stray_keys import without_stray_key
 from bot.content.quiz_formats.typed_answers import key_lines, parse_key
 from bot.content.tables.csv_files import PROBLEMS_SHOWN, Problem
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, decimal, ngettext, words_in_all_languages
 from bot.core.richtext import without_control_characters
 from protos.limits import (

@@ -24,7 +24,7 @@ from bot.content.quiz_formats.matching import matching_key, split_pair
 from bot.content.quiz_formats.typed_answers import parse_key
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from documents.tables import COLUMNS_MAX, TITLE_ROWS_MAX, Row
 

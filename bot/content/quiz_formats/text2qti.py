@@ -28,7 +28,7 @@ from bot.content.quiz_formats.markdown import looks_like_code
 from bot.content.quiz_formats.markup import moodle_text, without_comments
 from bot.content.quiz_formats.typed_answers import parse_key, text_key
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared import fences
 

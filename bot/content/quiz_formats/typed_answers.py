@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from bot.client import QuizQuestion
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import _, decimal
 from protos.limits import QUIZ_NUMBER, QUIZ_TEXT_CHARACTERS_MAX, QUIZ_TEXTS_MAX, QUIZ_UNIT_CHARACTERS_MAX
 from protos.shared.numbers import AmbiguousNumber, split_number

@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from bot.client import LmsError
 from bot.content.files.code_pages import guess_remark
 from bot.core import phrases
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.richtext import without_control_characters
 from documents import text_files

@@ -27,7 +27,8 @@ from bot.content.tables.columns import (
 from bot.content.tables.csv_files import ImportedTable
 from bot.content.tables.student_rows import StudentRows
 from bot.core import phrases
-from bot.core.command import BadValue, Part
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import PartQuestion
 from bot.core.i18n import N_, _
 from documents.tables import Row
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -163,12 +164,12 @@ class GuessedColumns:
     new: Sequence[str]
     """The columns for which the user can create assignments."""
 
-    def question(self) -> Part:
+    def question(self) -> PartQuestion:
         lines = self._guess_lines()
         if len(self.new) > 1:
             example = f"{NEW}: {', '.join(self.new[:2])}"
             lines.append(_("To create only some assignments, type for example: {example}", example=example))
-        return Part("\n".join(lines), self._read_answer)
+        return PartQuestion("\n".join(lines), self._read_answer)
 
     def new_titles(self, chosen: str) -> list[str]:
         """The titles for the chosen NEW columns. Raises BadValue."""

@@ -34,7 +34,7 @@ from bot.content.tables.spoilt_cells import repaired_id, why_lost
 from bot.content.tables.student_rows import StudentRows
 from bot.content.tables.summary_rows import summary_rows
 from bot.core import phrases
-from bot.core.command import BadFiles, BadValue
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.i18n import AnyText, _, decimal
 from documents.tables import Row
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX

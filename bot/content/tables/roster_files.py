@@ -36,7 +36,7 @@ from bot.content.tables.roster_names import (
 from bot.content.tables.roster_sections import count_members, read_sections, section_columns
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
 from bot.core import phrases
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from documents.tables import Row
 from documents.tables.workbook import is_workbook

@@ -9,7 +9,7 @@ from bot.client import LmsClient, User
 from bot.content.tables.columns import NAME_CHARACTERS_READ, NAME_PARTS
 from bot.content.tables.spoilt_cells import repaired_id, why_lost
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _
 from documents.tables import Row
 from protos.shared.name_search import Fit, fit, plain_words, whole_forms

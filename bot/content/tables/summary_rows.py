@@ -10,7 +10,7 @@ from difflib import get_close_matches
 from bot.content.tables.columns import NAME_CHARACTERS_READ, PERSON_COLUMNS
 from bot.content.tables.gradebook import Gradebook
 from bot.content.tables.student_rows import StudentRows
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from documents.tables import Row
 from protos.limits import POINTS_MAX
 from protos.shared.name_search import plain_words

@@ -7,12 +7,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from bot.core.chat_state import Dialog
-from bot.core.command import (
-    Arg,
-    Choice,
-    Command,
-)
+from bot.core.command import Command
 from bot.core.declarations.actions import Action
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.overview import OverviewSource
 from bot.core.declarations.running_chat import Conversation, Services
 from bot.core.declarations.understanding import Understanding

@@ -23,10 +23,8 @@ from bot.core.messages import (
 )
 
 if TYPE_CHECKING:
-    from bot.core.command import (
-        Arg,
-    )
     from bot.core.dates import Calendar
+    from bot.core.declarations.args import Arg
     from bot.core.declarations.registry import Registry
     from documents.large_files import Content
 

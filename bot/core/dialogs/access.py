@@ -5,12 +5,9 @@ from __future__ import annotations
 import difflib
 
 from bot.core.chat_state import ChatState
-from bot.core.command import (
-    ADMINISTRATORS,
-    NOT_SIGNED_IN,
-    Command,
-)
+from bot.core.command import Command
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import ADMINISTRATORS, NOT_SIGNED_IN
 from bot.core.i18n import N_, _, duration
 from bot.core.messages import (
     PERMISSIONS,

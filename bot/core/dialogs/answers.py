@@ -5,9 +5,12 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import AMEND, AMENDMENTS
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows, unknown_options

@@ -7,9 +7,11 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, ButtonOption, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg, ButtonOption
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.batches import row_line
 from bot.core.dialogs.cards import Cards

@@ -12,10 +12,12 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog
-from bot.core.command import Arg, BadValue, Command
+from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.cards import Cards, Drawn

@@ -10,9 +10,11 @@ from typing import Any
 from bot.core import phrases
 from bot.core.blocks import Table, rearranged
 from bot.core.chat_state import Dialog
-from bot.core.command import PREPARED, Arg, Card, Command, NoCard
+from bot.core.command import Command
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.dialogs import dialog as steps
 from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import AnyText, LazyText, _, decimal

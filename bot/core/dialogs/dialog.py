@@ -11,8 +11,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog, TextPart
-from bot.core.command import AMENDMENTS, CHANGE, PREPARED, SENT_AT, Arg, BadValue, ButtonOption, Command
+from bot.core.command import Command
+from bot.core.declarations.args import CHANGE, Arg, ButtonOption
+from bot.core.declarations.collecting import SENT_AT
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.naming import NameQuestion
 from bot.core.declarations.understanding import PERIOD, Reading

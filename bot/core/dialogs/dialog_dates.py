@@ -6,9 +6,10 @@ import re
 from contextlib import suppress
 from dataclasses import replace
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import Arg, BadValue
 from bot.core.dates import continues_date
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.registry import Registry
 from bot.core.i18n import using_time_zone

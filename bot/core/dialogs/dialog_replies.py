@@ -7,8 +7,9 @@ from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
-from bot.core.command import AMEND, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.confirmation import AMEND
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import asks_secret
 from bot.core.dialogs.cards import Drawn

@@ -6,11 +6,15 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.core.bad_values import BadFiles, BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Command
+from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
 from bot.core.conversation import ChatConversation, with_term
+from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
+from bot.core.declarations.roles import STAFF
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import unknown_options
 from bot.core.dialogs.access import signs_in, wrong_role

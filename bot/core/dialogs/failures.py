@@ -8,8 +8,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from bot.core.chat_state import Dialog, count_wrong_password
-from bot.core.command import PREPARED, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import sign_in_first, signs_in, wrong_role

@@ -9,7 +9,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-from bot.core.command import Arg, BadValue, Choice
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import _
 from bot.core.phrases import capitalize

@@ -15,9 +15,11 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Choice, Command, Present
+from bot.core.command import Command, Present
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
+from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Choice, Command, NotThisArgument, Part
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg, Choice, PartQuestion
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.i18n import AnyText, _
@@ -49,7 +51,7 @@ class Questions:
         name = dialog.files[-1].name
         return _("Got {name} ({count} so far). Send more, or choose Done.", name=name, count=len(received))
 
-    async def part(self, command: Command, dialog: Dialog, arg: Arg) -> Part | None:
+    async def part(self, command: Command, dialog: Dialog, arg: Arg) -> PartQuestion | None:
         """The next part to ask for, if the argument has any."""
         if arg.parts is None:
             return None
@@ -145,7 +147,7 @@ class Questions:
         return (arg, with_id) if with_id != line else (text or arg, line)
 
 
-def keep_part(part: Part, arg: Arg, line: str) -> tuple[str, str]:
+def keep_part(part: PartQuestion, arg: Arg, line: str) -> tuple[str, str]:
     """The new value of `arg`, and the text that follows the answer. Raises BadValue."""
     try:
         return part.keep(line), ""

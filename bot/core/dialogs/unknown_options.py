@@ -14,7 +14,8 @@ from dataclasses import replace
 from difflib import get_close_matches
 
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.dialogs import dialog as steps
 from bot.core.drafts.draft_versions import with_version
 from bot.core.i18n import _

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.forms import Forms

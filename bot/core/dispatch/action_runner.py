@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from hashlib import sha256
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import using_locale
-from bot.core.command import BadValue
 from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SHARED_READS, using
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Action, ActionRefused

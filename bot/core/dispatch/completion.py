@@ -15,9 +15,11 @@ from functools import partial
 
 from cachetools import TTLCache
 
-from bot.core.command import Arg, BadValue, Choice, Command
+from bot.core.bad_values import BadValue
+from bot.core.command import Command
 from bot.core.context import SHARED_READS, using
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
 from bot.core.errors import LmsError
 from bot.core.parsing import parser

@@ -6,10 +6,10 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.core import command as commands
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.understanding import Sense
 from bot.core.dialogs import access
@@ -242,7 +242,7 @@ class Dispatcher:
         conversation = self._conversation
         answered = self._on_reply or ("" if self._dialog else conversation.expected)
         rest = conversation.passwords.masked(self._incoming.chat, line)
-        if self._incoming.files or not answered.endswith(commands.KEEPS_TEXT) or rest in {MASK, line}:
+        if self._incoming.files or not answered.endswith(KEEPS_TEXT) or rest in {MASK, line}:
             await self._plain.guesses.refuse_password()
             return
         await self._route(None, rest, None)

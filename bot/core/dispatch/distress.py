@@ -11,8 +11,9 @@ import re
 from contextlib import suppress
 from dataclasses import replace
 
-from bot.core.command import KEEPS_ESSAY, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.listeners import KEEPS_ESSAY
 from bot.core.declarations.understanding import Reading, Sense, Signs, StudyKind, Understanding
 from bot.core.dialogs import dialog as steps
 from bot.core.i18n import ENGLISH, _, current_language, using_language

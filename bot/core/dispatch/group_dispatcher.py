@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import takewhile
 
-from bot.core import command as commands
+from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
-from bot.core.command import BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.understanding import Reading, Sense
@@ -138,7 +138,7 @@ class GroupDispatcher:
             return
         given = await self._conversation.arguments(command, call.body)
         if given.surplus:
-            await self._runner.refuse(commands.too_many_words(given.surplus, command.example))
+            await self._runner.refuse(too_many_words(given.surplus, command.example))
             return
         dialog = steps.with_unused(self._conversation.new_dialog(command, self._now), unused)
         try:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, LaterRequest
-from bot.core.command import STUDENTS, BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import with_sent_files

@@ -9,8 +9,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.command import KEEPS_TEXT
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dispatch import prompts, recipients

@@ -13,8 +13,11 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
-from bot.core.command import STUDENTS, Arg, Command, MayBeAnswer
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
+from bot.core.declarations.listeners import MayBeAnswer
+from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import UNREADABLE, AnswerHandler

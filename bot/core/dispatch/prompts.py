@@ -25,8 +25,9 @@ from dataclasses import replace
 from hashlib import sha256
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Shown
-from bot.core.command import AMENDMENTS, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.confirmation import AMENDMENTS
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps
 from bot.core.drafts.drafts import item_of

@@ -12,8 +12,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps

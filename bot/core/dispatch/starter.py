@@ -6,10 +6,11 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from bot.core import command as commands
+from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
-from bot.core.command import BadValue, Command
+from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
 from bot.core.dialogs import dialog as steps
@@ -65,9 +66,7 @@ class CommandStarter:
         one."""
         self._runner.reports_bad_values = False
         try:
-            await self.start(
-                self._with_line(expected, line), may_keep_text=expected.endswith(commands.KEEPS_TEXT)
-            )
+            await self.start(self._with_line(expected, line), may_keep_text=expected.endswith(KEEPS_TEXT))
         except BadValue as bad:
             self._conversation.running = None
             return bad
@@ -97,7 +96,7 @@ class CommandStarter:
             )
         error = access.permission_error(command, self._conversation.state, self._incoming, self._now)
         if not error and given.surplus and not takes_secret:
-            error = commands.too_many_words(given.surplus, command.example)
+            error = too_many_words(given.surplus, command.example)
         if error:
             await self._runner.refuse(error)
             await self.ask_secret_again()

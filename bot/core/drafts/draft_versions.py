@@ -16,7 +16,8 @@ from dataclasses import replace
 from hashlib import sha256
 
 from bot.core.chat_state import Dialog
-from bot.core.command import PREPARED, Command
+from bot.core.command import Command
+from bot.core.declarations.confirmation import PREPARED
 from bot.core.drafts.drafts import texts_of, with_texts
 from bot.core.messages import Button, Incoming
 

@@ -16,9 +16,11 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.command import ADMINISTRATORS, STAFF, BadValue, Command
+from bot.core.command import Command
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.dialogs import dialog as steps
 from bot.core.errors import LmsError

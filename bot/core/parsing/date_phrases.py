@@ -9,7 +9,7 @@ from datetime import date, datetime, time, timedelta
 
 from babel.dates import get_day_names, get_month_names
 
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import LANGUAGES, _, current_language
 from protos.shared.words import folded, is_typo
 

@@ -14,7 +14,9 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from bot.core.command import Arg, BadValue, Command, NotThisArgument
+from bot.core.bad_values import BadValue, NotThisArgument
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.previews.effects import STAMP

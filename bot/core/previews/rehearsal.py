@@ -10,7 +10,7 @@ from contextlib import suppress
 from contextvars import ContextVar
 from typing import Any
 
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.errors import BadArgument, LmsError
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews

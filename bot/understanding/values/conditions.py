@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.arguments.goals import read_goal
 from bot.arguments.letter_scales import scale_in_use
 from bot.client import Assignment, Selection
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.phrases import plain_points
 from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written
 from bot.understanding.values.numbers import SHARES, as_grade, has_unit, is_german_mark

@@ -12,7 +12,7 @@ from zoneinfo import available_timezones
 from bot import arguments
 from bot.arguments.days import BY, day_of
 from bot.client import Assignment, Presence
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD
 from bot.settings.assignments import ASSIGNMENT_SETTINGS

@@ -7,7 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import LmsError
-from bot.core.command import Arg, BadValue, Command
+from bot.core.bad_values import BadValue
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.understanding import Reading

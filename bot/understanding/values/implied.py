@@ -8,7 +8,8 @@ from operator import eq
 from bot.arguments.all_assignments import ALL
 from bot.arguments.exams import exams_with_admission
 from bot.arguments.goals import PASS
-from bot.core.command import Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Sort
 from bot.core.errors import unless_failed
 from bot.core.messages import Role

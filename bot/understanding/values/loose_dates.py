@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dates import ZONE_NAME
 from bot.core.parsing.date_phrases import (
     DAY_WORDS,

@@ -10,7 +10,7 @@ from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.sections import ALL, SECTION, chosen_sections, only_sections
 from bot.arguments.selection import CONDITIONS, meeting_all, parsed_conditions, selection_of
 from bot.chat import Chat
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, OLD, REFERENCES, Span

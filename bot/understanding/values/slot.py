@@ -9,7 +9,9 @@ from typing import Any, TypeVar, cast
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError
-from bot.core.command import Arg, BadValue, Command, Present
+from bot.core.bad_values import BadValue
+from bot.core.command import Command, Present
+from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning
 from bot.core.declarations.understanding import Reading, Recent
 from bot.understanding.course import Course

@@ -6,7 +6,7 @@ import pytest
 
 from bot.arguments.letter_scales import parse_scale, scale_text
 from bot.client import LetterScale
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 
 LETTERS = {"A": 9_300, "A-": 9_000, "B+": 8_750, "F": 0}
 GERMAN = {"1,0": 9_500, "1,3": 9_000, "5,0": 0}

@@ -9,7 +9,10 @@ from types import NoneType, UnionType
 from typing import Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints, is_typeddict
 
 from bot.commands.routing import Translating
-from bot.core.command import AMENDMENTS, PREPARED, SENT_AT, Arg, Command
+from bot.core.command import Command
+from bot.core.declarations.args import Arg
+from bot.core.declarations.collecting import SENT_AT
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Parser
 from bot.core.messages import FileRef
 

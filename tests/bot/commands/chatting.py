@@ -10,9 +10,11 @@ from dataclasses import replace
 from typing import Any
 
 from bot.client import LmsClient
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Account, Dialog, Practice, Session, Settings
-from bot.core.command import BadValue, Card, Command, NoCard
+from bot.core.command import Command
 from bot.core.context import PAST_TERM
+from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.understanding import Recent
 from bot.core.dispatch.prompts import NOTHING

@@ -7,7 +7,9 @@ from typing import TypedDict
 import pytest
 
 from bot import arguments
-from bot.core.command import STAFF, Arg, Choice, Command, Option
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice, Option
+from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_
 from bot.tools.generate import full_registry
 from tests.bot.commands.argument_types import mistakes

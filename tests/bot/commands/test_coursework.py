@@ -10,7 +10,7 @@ import pytest
 from bot import replies
 from bot.client import LmsClient, LmsError
 from bot.commands.grading.rubric_input import Marks
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.messages import FileUnavailable
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock

@@ -6,8 +6,9 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.args import Arg
 from bot.core.i18n import LANGUAGES, N_, using_language
 from bot.core.parsing import parser
 from tests.bot.commands.conftest import Clock

@@ -11,7 +11,7 @@ import pytest
 from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.teams import teams
-from bot.core.command import PREPARED, Card
+from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.grading.test_feedback_import import packed

@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 import pytest
 
 from bot.client import Rating, Recipient
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.registry import Registry
 from bot.core.messages import Reply
 from bot.core.parsing import parser

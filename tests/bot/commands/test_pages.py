@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.core.command import Arg
+from bot.core.declarations.args import Arg
 from bot.core.i18n import N_
 from bot.core.parsing import parser
 from bot.replies import PAGE, PAGE_ITEMS, paginate

@@ -11,7 +11,7 @@ import pytest
 from bot.adapters.web import drawing
 from bot.client import RosterRow
 from bot.core.blocks import InPanel, Listing, Search
-from bot.core.command import PREPARED
+from bot.core.declarations.confirmation import PREPARED
 from bot.core.messages import Reply, Weight
 from bot.core.parsing import parser
 from bot.core.phrases import names_together

@@ -10,8 +10,8 @@ import pytest_asyncio
 
 from bot.client import LmsClient
 from bot.core.chat_state import Dialog
-from bot.core.command import INSTRUCTORS, STUDENTS
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import INSTRUCTORS, STUDENTS
 from bot.core.dialogs import unknown_options
 from bot.core.engine import Engine
 from bot.core.parsing import parser

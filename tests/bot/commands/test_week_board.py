@@ -10,7 +10,7 @@ from bot.client import NewMaterial
 from bot.commands.materials.overview import groups_of
 from bot.commands.places import coursework, threads, weeks
 from bot.commands.places.views import PlaceRequest
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats

@@ -15,7 +15,7 @@ import pytest
 from PIL import Image
 
 from bot.client import AssignmentContent, LmsClient, LmsError, assignment_change
-from bot.core.command import PREPARED
+from bot.core.declarations.confirmation import PREPARED
 from bot.core.messages import Reply
 from bot.core.richtext import Span, Style
 from tests.bot.commands.chatting import Chat, labels

@@ -22,8 +22,9 @@ from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.questions import questions_of
 from bot.content.course_folder.report import all_lines, targets_of
 from bot.content.course_folder.summary import to_schedule
-from bot.core.command import AMENDMENTS, PREPARED, BadValue, Card
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, Card
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats

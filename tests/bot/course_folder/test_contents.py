@@ -14,8 +14,8 @@ import pytest
 from bot.arguments.weeks import Weeks, week_in
 from bot.content.course_folder.contents import Contents, read_contents
 from bot.content.course_folder.folder import read_archive, read_directory
+from bot.core.bad_values import BadFiles
 from bot.core.chat_state import ChatState, using_locale
-from bot.core.command import BadFiles
 from bot.core.dates import Calendar
 from documents.student_copy import student_text
 

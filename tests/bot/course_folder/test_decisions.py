@@ -17,7 +17,7 @@ from bot.client import (
     weights_change,
 )
 from bot.content.course_folder.plan import carry_out
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import TERM, Chats, titles

@@ -7,7 +7,7 @@ import io
 import pytest
 
 from bot.content.course_folder.folder import read_archive
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.dates import Calendar
 from documents.archives import ArchiveError, zip_of_tar
 from tests.bot.commands.chatting import labels

@@ -8,7 +8,7 @@ import pytest
 
 from bot.client import QuizSettings
 from bot.content.quiz_formats.quiz_text import source
-from bot.core.command import PREPARED
+from bot.core.declarations.confirmation import PREPARED
 from tests.bot.course_folder.syncing import check_export, exported_contents, synced
 from tests.bot.quiz_formats.test_limits_groups_pictures import BLUE, OWN_FILES, RED
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from documents.archives import Archive
 from tests.bot.course_folder.syncing import check_export, synced
 from tests.bot.course_folder.test_contents import read, zipped

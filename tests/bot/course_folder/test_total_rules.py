@@ -11,7 +11,7 @@ from bot.arguments.total_rules import EXAMPLES, Names, parse_rules, rule_text
 from bot.client import FinalGrade, RuleKind, RuleWork, TotalRule, weights_change
 from bot.content.tables.grade_export import canvas_rows
 from bot.content.tables.gradebook import read_gradebook
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.replies.rule_lines import rule_line
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import request_id, synced

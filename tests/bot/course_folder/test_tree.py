@@ -11,7 +11,8 @@ from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.report import targets_of
 from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.tree import tree_of, with_ticks
-from bot.core.command import AMENDMENTS, PREPARED, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.sync import test_sync
 from tests.bot.commands.sync.test_sync import Chats

@@ -11,7 +11,7 @@ import pytest
 
 from bot.content.files import archives
 from bot.content.files.archives import NamesInFolder, ReceivedArchive, portable_name
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ import pytest
 from bot.content.quiz_formats.display import to_answer
 from bot.content.quiz_formats.quiz_files import ALL, read_quiz_file
 from bot.content.quiz_formats.quiz_text import parse_questions, source
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.bot.quiz_formats.test_quiz_files import zipped
 
 pytestmark = pytest.mark.slow

@@ -12,7 +12,7 @@ from bot.content.quiz_formats.matching import pairs_of
 from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_key
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.bot.quiz_formats.test_every_line import named_lines
 
 pytestmark = pytest.mark.slow

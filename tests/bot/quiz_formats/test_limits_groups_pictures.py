@@ -16,7 +16,7 @@ from bot.content.quiz_formats.edited import edited_from, question_from
 from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.bot.course_folder.test_contents import zipped
 
 pytestmark = pytest.mark.slow

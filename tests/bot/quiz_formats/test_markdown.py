@@ -11,7 +11,7 @@ from bot.client import QuizQuestion
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.quiz_formats.quiz_files import read_questions
 from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, source
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import using_language
 from bot.core.richtext import Style
 

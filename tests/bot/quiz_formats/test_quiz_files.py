@@ -15,7 +15,7 @@ from bot.content.quiz_formats.markup import html_text
 from bot.content.quiz_formats.quiz_files import XML_BYTES_MAX, ReadQuiz, read_quiz_file
 from bot.content.quiz_formats.quiz_text import parse_questions, source
 from bot.content.tables.workbooks import write_workbook
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from documents.formats.word.styles import WORD
 
 ONE = QuizQuestion(text="Who leads?", points=1, choices=("a client", "a server"), right=(1,))

@@ -10,7 +10,7 @@ from bot.client import QuizQuestion
 from bot.content.quiz_formats.display import describe
 from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, source
 from bot.content.quiz_formats.typed_answers import parse_number
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import using_language
 
 pytestmark = pytest.mark.slow

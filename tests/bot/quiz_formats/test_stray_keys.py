@@ -10,7 +10,7 @@ import pytest
 from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
 from bot.content.tables import csv_files
 from bot.content.tables.workbooks import write_workbook
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 
 pytestmark = pytest.mark.slow
 

@@ -7,7 +7,7 @@ import pytest
 from bot.client.quizzes import new_quiz
 from bot.content.quiz_formats.quiz_text import parse_questions, source
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_number
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.i18n import using_language
 from lms_cluster.classroom.quiz_content.quiz_questions import is_right, without_right_answers
 from lms_cluster.classroom.quiz_content.typed_answers import is_number, is_tolerance

@@ -7,7 +7,7 @@ from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 
 from bot.content.quiz_formats.quiz_files import read_quiz_file
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.documents.sample_files import word
 from tests.documents.test_embedded import workbook
 

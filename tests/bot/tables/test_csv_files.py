@@ -19,7 +19,7 @@ from bot.content.tables.csv_files import (
     read,
     write,
 )
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.richtext import without_control_characters
 
 

@@ -9,7 +9,8 @@ import pytest
 
 from bot.client import LmsClient, LmsError, new_term
 from bot.content.tables.csv_files import BadSheet
-from bot.core.command import PREPARED, BadValue, Card
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 
 pytestmark = pytest.mark.slow

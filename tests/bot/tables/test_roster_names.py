@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.content.tables.roster_files import read_roster
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from protos.shared.name_order import as_spoken, by_family_name
 
 

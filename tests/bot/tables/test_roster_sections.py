@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.content.tables.roster_files import read_roster
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.bot.commands.people.test_roster_import import complaints, read
 
 

@@ -11,7 +11,8 @@ import pytest
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.content.files.archives import ArchiveWriter
-from bot.core.command import PREPARED, BadValue, Card
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.submissions.test_download import Chats, rows, unpacked

@@ -6,7 +6,7 @@ import pytest
 
 from bot.client import User
 from bot.content.tables.student_rows import StudentRows
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from documents.tables import Row
 
 STUDENTS = StudentRows(

@@ -15,9 +15,10 @@ from bot.chat import Chat
 from bot.client import Announcement
 from bot.commands.routing import Router
 from bot.commands.topics import TOPICS
-from bot.core.command import INSTRUCTORS, SIGNED_IN, BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing, SignedInt
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.roles import INSTRUCTORS, SIGNED_IN
 from bot.core.messages import Weight
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX
 

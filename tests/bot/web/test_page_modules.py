@@ -19,8 +19,8 @@ from bot.adapters.web.texts import PAGE
 from bot.chat import Chat
 from bot.commands.routing import Router, actions
 from bot.commands.topics import TOPICS
-from bot.core.command import SIGNED_IN
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.roles import SIGNED_IN
 from bot.tools.generate_actions import TYPES_FILE, page_types
 from tests.bot.web.browser.tabs import require
 

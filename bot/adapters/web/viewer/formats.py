@@ -21,7 +21,7 @@ from bot.content.files.code_pages import guess_remark
 from bot.content.files.office_pages import NoPages
 from bot.content.files.previews import by_path, own_work_in, text_in
 from bot.content.reading.reading import instruction_parts, read_parts
-from bot.core.command import BadFiles
+from bot.core.bad_values import BadFiles
 from bot.core.i18n import _, ngettext
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key

@@ -32,7 +32,7 @@ from bot.adapters.web.visitors import ADAPTER, signed_in
 from bot.content.commented_pdf import commented_pdf
 from bot.content.files.covered_names import covered_paper
 from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, StoredFile

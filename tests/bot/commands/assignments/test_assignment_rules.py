@@ -11,7 +11,7 @@ import pytest
 from bot.arguments import assignment_rules, late_penalties
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
 from bot.commands.grading.rubric_input import Marks
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.messages import FileRef
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock

@@ -13,7 +13,8 @@ from hypothesis import strategies as st
 from bot.arguments import late_penalties
 from bot.client import GradeGroup, LmsError, weights_change
 from bot.commands.assignments.change_assignment import FIELDS
-from bot.core.command import PREPARED, BadFiles, Card
+from bot.core.bad_values import BadFiles
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat

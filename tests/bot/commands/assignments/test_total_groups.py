@@ -11,7 +11,7 @@ from bot.arguments.total_groups import likely_group
 from bot.client import Assignment, AssignmentRules, GradeGroup, GradeWeights, LmsError, Placement, ScoreEdit
 from bot.commands.gradebook import new_columns
 from bot.commands.places.gradebook import WhichRows, gradebook_rows
-from bot.core.command import PREPARED, Card
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Incoming, Reply
 from tests.bot.commands.assignments.test_change_assignment import Chats

@@ -11,8 +11,9 @@ import pytest
 
 from bot.client import TutorPolicy
 from bot.commands.chat.settings import _LANGUAGE_WORDS as LANGUAGE_WORDS
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import Settings
-from bot.core.command import BadValue, Command
+from bot.core.command import Command
 from bot.core.i18n import LANGUAGES
 from bot.core.parsing import parser
 from tests.bot.commands.chatting import Chat

@@ -9,8 +9,9 @@ import pytest
 
 from bot.arguments.people import named_users
 from bot.client import LmsClient, LmsError, team_change
-from bot.core.command import BadValue, Card
+from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
+from bot.core.declarations.confirmation import Card
 from bot.core.i18n import using_time_zone
 from tests.bot.commands.chatting import Chat, first_id
 

@@ -12,7 +12,8 @@ from bot.commands.gradebook import grade_import, grade_requests
 from bot.commands.grading.rubric_input import Marks
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet, row_problems
-from bot.core.command import PREPARED, BadValue, Card
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply
 from storage.state.models.grading import GradeVersion

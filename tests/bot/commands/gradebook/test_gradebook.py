@@ -24,7 +24,7 @@ from bot.content.tables.grade_files import FoundGrade, FoundGrades, read_grades
 from bot.content.tables.gradebook import Gradebook, without_withdrawn
 from bot.content.tables.moodle import tables_without_gaps, whole_table
 from bot.content.tables.workbooks import write_workbook
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 
 pytestmark = pytest.mark.slow
 

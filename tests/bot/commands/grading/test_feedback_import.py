@@ -15,7 +15,8 @@ from bot.client import File, LmsClient, LmsError, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.content.tables import csv_files
 from bot.content.tables.workbooks import write_workbook
-from bot.core.command import PREPARED, BadFiles, BadValue, Card
+from bot.core.bad_values import BadFiles, BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock

@@ -16,7 +16,8 @@ from bot.commands.grading.rubric_input import (
     parse_marks,
     split_by_rubric,
 )
-from bot.core.command import Arg, BadValue
+from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Arg
 from bot.core.i18n import N_, using_language
 from bot.core.parsing import parser
 

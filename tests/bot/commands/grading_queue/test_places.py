@@ -8,7 +8,7 @@ import pytest
 
 from bot.arguments.places import parse_place, place_word
 from bot.client import File, MarkPlace, Submission
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.replies.mark_lines import place_text
 
 FILES = {"sort.py": "a1", "my scan.pdf": "b2", "lab.ipynb": "c3"}

@@ -18,7 +18,7 @@ from bot.client import (
     RubricLine,
 )
 from bot.commands.grading_queue.typed_lines import Doubt, read_line, read_line_for_part
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 
 pytestmark = pytest.mark.slow
 

@@ -8,7 +8,7 @@ import pytest
 
 from bot.client import ListSlice, NewMaterial
 from bot.client.long_work import long_work
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.messages import Reply
 from bot.replies.spots import AT
 from tests.bot.commands.chatting import Chat, labels

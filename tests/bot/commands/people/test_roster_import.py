@@ -9,7 +9,7 @@ from bot.content.tables import csv_files
 from bot.content.tables.columns import parse_columns
 from bot.content.tables.roster_files import Roster, find_unknown_column, read_roster
 from bot.content.tables.workbooks import write_workbook
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from tests.lms_cluster.course_files import zipped
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError, RosterRow
 from bot.content.tables import csv_files
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.core.declarations.registry import Registry
 from bot.core.messages import Reply, Role
 from tests.bot.commands.chatting import Chat, labels

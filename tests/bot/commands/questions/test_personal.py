@@ -10,8 +10,8 @@ import pytest
 
 from bot.client import AssignmentRules, LmsError, QuizQuestion, Recipient
 from bot.commands.questions.more_time import later_dates
-from bot.core.command import NoCard
 from bot.core.dates import Calendar
+from bot.core.declarations.confirmation import NoCard
 from bot.core.parsing.parser import parse_arguments
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer

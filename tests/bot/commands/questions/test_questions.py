@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from bot.client import Answer, Citation, LmsClient, LmsError, Rating, Recipient, TutorPolicy
-from bot.core.command import BadValue, Card, NoCard
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.messages import Reply
 from bot.core.parsing import parser
 from protos.tutor_pb2 import Passage

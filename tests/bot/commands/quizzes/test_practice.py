@@ -16,7 +16,7 @@ from bot.commands.quizzes.practice import Round
 from bot.content.practice.checking import is_right
 from bot.content.practice.generated import exercises_of
 from bot.content.practice.statements import GAP
-from bot.core.command import BadValue
+from bot.core.bad_values import BadValue
 from bot.understanding.practice_wishes.__main__ import digest
 from bot.understanding.practice_wishes.model import load_wish_model
 from tests.bot.commands.questions.test_conversations import instructor, last_reply

@@ -9,7 +9,8 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from bot.commands.quizzes.new_quiz import _checked_text
-from bot.core.command import PREPARED, BadFiles, BadValue, Card
+from bot.core.bad_values import BadFiles, BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews

@@ -14,7 +14,8 @@ from bot.commands.grading.rubric_input import Marks
 from bot.commands.submissions import download
 from bot.content.files.archives import ArchiveWriter
 from bot.content.tables import csv_files
-from bot.core.command import PREPARED, BadValue, Card
+from bot.core.bad_values import BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.messages import OutgoingFile, Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock

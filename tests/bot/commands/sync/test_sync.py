@@ -15,8 +15,8 @@ import pytest
 from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.client import LmsError, NewMaterial, connection, long_work
 from bot.config import Config, ConfigError
-from bot.core.command import Card
 from bot.core.context import PROGRESS_LINE, using
+from bot.core.declarations.confirmation import Card
 from bot.core.messages import Reply
 from bot.core.previews.score_changes import collecting_scores
 from lms_cluster.api.writes import Writes

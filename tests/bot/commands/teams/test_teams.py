@@ -12,7 +12,8 @@ from openpyxl import Workbook
 from bot.client import LatePolicy, LmsError
 from bot.commands.grading.team_grades import parse_versions
 from bot.content.tables.csv_files import BadSheet
-from bot.core.command import PREPARED, BadFiles, BadValue, Card
+from bot.core.bad_values import BadFiles, BadValue
+from bot.core.declarations.confirmation import PREPARED, Card
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
