@@ -17,7 +17,7 @@ import pytest
 from lms_cluster.bucket.client import BucketClient, BucketFailed
 from lms_cluster.config import BucketConfig, write_new_secret
 from lms_cluster.dev_cluster.process import free_ports, is_listening
-from tests.sandboxes import wait_until
+from tests.waiting import wait_until
 
 PORTS = [f"{part}.port{kind}" for part in ("s3", "master", "volume", "filer") for kind in ("", ".grpc")]
 OPTIONS = """-ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -master.peers=none -dir=.

@@ -6,18 +6,13 @@ import os
 import secrets
 import shutil
 import subprocess
-import time
-from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import TypeVar
 
 import pytest
 
 from lms_cluster.runner.sandbox import unsupported_system
-
-T = TypeVar("T")
 
 
 def require_sandbox() -> None:
@@ -54,11 +49,3 @@ def processes_of(command: str) -> list[int]:
             if (folder / "cmdline").read_bytes().endswith(f"{command} ".replace(" ", "\0").encode()):
                 found.append(int(folder.name))
     return found
-
-
-def wait_until(condition: Callable[[], T]) -> T:
-    deadline = time.monotonic() + 60
-    while not (result := condition()):
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
-    return result

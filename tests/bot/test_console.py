@@ -20,7 +20,7 @@ from bot.core.messages import Button, Incoming, OutgoingFile, Reply, StreamedRep
 from bot.core.richtext import Text, bold, plain
 from bot.state.store import BotStore
 from tests.bot.place import Classroom, registry
-from tests.bot.test_notifier import until
+from tests.waiting import eventually
 
 
 class Terminal:
@@ -404,6 +404,6 @@ async def test_only_a_line_that_was_in_the_pipe_before_the_reply_is_typed_ahead(
             await lines.read("me", False, None)
             assert lines.typed_ahead
         waiting = asyncio.create_task(lines.read("me", False, None))
-        await until(lambda: not lines.typed_ahead)
+        await eventually(lambda: not lines.typed_ahead)
         pipe.write(b"yes\n")
         assert (await waiting, lines.typed_ahead) == ("yes", False)

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
-import time
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -37,6 +36,7 @@ from bot.state.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUERY
+from tests.waiting import eventually
 
 ADA = Session("token of ada", "ada", Role.STUDENT)
 
@@ -88,7 +88,7 @@ class Feed:
 
     async def is_watched_again(self) -> None:
         watches = len(self.cursors)
-        await until(lambda: len(self.cursors) > watches)
+        await eventually(lambda: len(self.cursors) > watches)
 
     def as_user(self, token: str) -> Feed:
         return self
@@ -127,21 +127,14 @@ class Bot:
         return [reply.text.plain.rpartition("\n")[2] for _, reply in self.place.said]
 
     async def is_not_watched(self) -> None:
-        await until(lambda: all(task.done() for task in self.notifier._streams.values()))
+        await eventually(lambda: all(task.done() for task in self.notifier._streams.values()))
 
     async def has_told_all_of(self, feed: Feed) -> None:
-        await until(lambda: self.store.notified("c1", "ada").cursor == str(len(feed.events)))
+        await eventually(lambda: self.store.notified("c1", "ada").cursor == str(len(feed.events)))
 
     async def stop(self) -> None:
         await self.notifier.stop()
         self.store.close()
-
-
-async def until(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + 20
-    while not condition():
-        assert time.monotonic() < deadline, "it never came about"
-        await asyncio.sleep(0.001)
 
 
 @pytest.fixture
@@ -165,9 +158,9 @@ async def bot(tmp_path: Path, feed: Feed) -> AsyncIterator[Bot]:
 async def test_whoever_signs_in_is_told_what_happens_from_then_on(bot: Bot, feed: Feed) -> None:
     feed.announce("before")
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "1")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "1")
     feed.announce("after")
-    await until(lambda: bot.told == ["after"])
+    await eventually(lambda: bot.told == ["after"])
 
 
 async def test_what_happens_between_the_sign_in_and_the_first_watch_is_told(bot: Bot, feed: Feed) -> None:
@@ -175,7 +168,7 @@ async def test_what_happens_between_the_sign_in_and_the_first_watch_is_told(bot:
     bot.notifier.session_changed("c1", session)
     bot.notifier.session_changed("c1", ADA)
     feed.announce("meanwhile")
-    await until(lambda: bot.told == ["meanwhile"])
+    await eventually(lambda: bot.told == ["meanwhile"])
 
 
 async def test_a_renamed_user_gets_every_notification_once(bot: Bot, feed: Feed) -> None:
@@ -186,7 +179,7 @@ async def test_a_renamed_user_gets_every_notification_once(bot: Bot, feed: Feed)
         lms_pb2.EVENT_KIND_USER_RENAMED, User(username="lovelace", display_name="Ada", role="student")
     )
     feed.announce("after")
-    await until(lambda: bot.store.notified("c1", "lovelace").cursor == "3")
+    await eventually(lambda: bot.store.notified("c1", "lovelace").cursor == "3")
     assert bot.store.load("c1").username == "lovelace"
     assert [words.partition(" ")[0] for words in bot.told] == ["before", "Your", "after"]
 
@@ -196,18 +189,18 @@ async def test_notifications_go_on_under_the_new_username_after_a_sign_in(bot: B
     bot.store.save_notified("c1", "ada", Notified("0"))
     session = Session("new token", "lovelace", Role.STUDENT, "1", former_usernames=("ada",))
     bot.notifier.session_changed("c1", session)
-    await until(lambda: bot.told == ["before the sign-in"])
+    await eventually(lambda: bot.told == ["before the sign-in"])
 
 
 async def test_whoever_signs_out_is_told_nothing_more(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
     bot.notifier.session_changed("c2", ADA)
-    await until(
+    await eventually(
         lambda: bot.store.notified("c1", "ada").cursor == bot.store.notified("c2", "ada").cursor == "0"
     )
     bot.notifier.session_changed("c1", None)
     feed.announce("news")
-    await until(lambda: bot.store.notified("c2", "ada").cursor == "1")
+    await eventually(lambda: bot.store.notified("c2", "ada").cursor == "1")
     assert [chat for chat, _ in bot.place.said] == ["c2"]
 
 
@@ -219,7 +212,7 @@ async def test_in_a_terminal_only_those_who_speak_there_are_told(bot: Bot, feed:
     for _ in range(2):
         bot.notifier.ensure_stream("c1")
         bot.notifier.ensure_stream("nobody signed in")
-    await until(lambda: bot.told == ["news"])
+    await eventually(lambda: bot.told == ["news"])
     assert [chat for chat, _ in bot.place.said] == ["c1"]
     assert bot.store.notified("c2", "ada").cursor == "0"
     assert len(feed.cursors) == 1
@@ -242,13 +235,13 @@ async def test_a_restarted_bot_goes_on_where_it_stopped(tmp_path: Path, feed: Fe
 
 async def test_a_watch_that_breaks_goes_on_with_each_event_once(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in range(10):
         feed.break_with(LmsError("UNAVAILABLE", "NO_QUORUM", ""))
         feed.announce(str(number))
         await feed.is_watched_again()
         feed.break_with(None)
-    await until(lambda: len(bot.told) == 10)
+    await eventually(lambda: len(bot.told) == 10)
     assert bot.told == [str(number) for number in range(10)]
 
 
@@ -265,11 +258,11 @@ async def test_a_bot_stopped_in_the_middle_of_a_notice_finishes_it(
 
     monkeypatch.setattr(bot.place, "send", slow)
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     feed.announce("news")
     await sending.wait()
     stopping = asyncio.create_task(bot.notifier.stop())
-    await until(lambda: not bot.notifier._streams)
+    await eventually(lambda: not bot.notifier._streams)
     go_on.set()
     await stopping
     assert bot.told == ["news"]
@@ -289,9 +282,9 @@ async def test_a_notice_that_could_not_be_sent_is_sent_later(
 
     monkeypatch.setattr(bot.place, "send", faulty)
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     feed.announce("news")
-    await until(lambda: bot.told == ["news"])
+    await eventually(lambda: bot.told == ["news"])
 
 
 @pytest.mark.parametrize("taken", [True, False], ids=["its words are taken", "nothing of it is"])
@@ -307,10 +300,10 @@ async def test_a_notice_that_is_refused_for_ever_keeps_no_other_waiting(
 
     monkeypatch.setattr(bot.place, "send", refusing)
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED, ASSIGNMENT)
     feed.announce("news")
-    await until(lambda: "news" in bot.told)
+    await eventually(lambda: "news" in bot.told)
     assert len(bot.told) == (2 if taken else 1)
 
 
@@ -318,7 +311,7 @@ async def test_a_notice_that_is_refused_for_ever_keeps_no_other_waiting(
 async def test_a_chat_that_is_over_is_not_watched_any_more(bot: Bot, feed: Feed, gone: bool) -> None:
     bot.notifier.session_changed("c1", ADA)
     bot.notifier.session_changed("c2", ADA)
-    await until(
+    await eventually(
         lambda: bot.store.notified("c1", "ada").cursor == "0" == bot.store.notified("c2", "ada").cursor
     )
     bot.place.gone = gone
@@ -333,19 +326,19 @@ async def test_a_chat_that_is_over_is_not_watched_any_more(bot: Bot, feed: Feed,
 async def test_whoever_left_and_speaks_again_is_told_what_happened(bot: Bot, feed: Feed) -> None:
     bot.store.save("c1", ChatState(session=ADA))
     bot.notifier.start()
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     bot.place.gone = True
     feed.announce("meanwhile")
     await bot.is_not_watched()
     bot.place.gone = False
     bot.notifier.ensure_stream("c1")
-    await until(lambda: bot.told == ["meanwhile"])
+    await eventually(lambda: bot.told == ["meanwhile"])
 
 
 async def test_a_cursor_that_the_cluster_does_not_know_begins_anew(bot: Bot, feed: Feed) -> None:
     bot.store.save_notified("c1", "ada", Notified("foreign"))
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     assert feed.cursors == ["foreign", ""]
 
 
@@ -354,18 +347,18 @@ async def test_an_answer_that_a_reply_shows_is_not_told_again_and_the_next_one_i
     bot: Bot, feed: Feed, feed_is_first: bool
 ) -> None:
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     bot.shown_answers.begin("c1", "Q1", seconds=60)
     if not feed_is_first:
         bot.shown_answers.end("c1", "Q1", [NOW])
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, answers=(OF_TUTOR,)), NOW)
     if feed_is_first:
-        await until(lambda: feed.given == 1)
+        await eventually(lambda: feed.given == 1)
         assert bot.told == []
         bot.shown_answers.end("c1", "Q1", [NOW])
     later = replace(QUERY, answers=(OF_TUTOR, ANSWER))
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, later, NOW + timedelta(seconds=1))
-    await until(lambda: bot.told == ["Because."])
+    await eventually(lambda: bot.told == ["Because."])
     await bot.has_told_all_of(feed)
 
 
@@ -384,7 +377,7 @@ async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_
     )
     bot.store.save("c1", ChatState(ADA))
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     pending = replace(QUERY, answers=(replace(quotes, short_answer_pending=True),))
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, pending, NOW)
     if is_sent:
@@ -400,9 +393,9 @@ async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_
 
 async def test_a_reply_to_a_notice_is_known_by_its_message(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bool(feed.cursors))
+    await eventually(lambda: feed.cursors)
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
-    await until(lambda: bot.store.on_reply("c1", "1") == "answer:Q1")
+    await eventually(lambda: bot.store.on_reply("c1", "1") == "answer:Q1")
 
 
 def hand_in(feed: Feed, number: int) -> None:
@@ -439,7 +432,7 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
 
     monkeypatch.setattr(bot.place, "send", slow)
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in range(1, 251):
         hand_in(feed, number)
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
@@ -458,7 +451,7 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
 
 async def test_a_few_submissions_are_told_one_by_one(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in (1, 2, 3):
         hand_in(feed, number)
     await bot.has_told_all_of(feed)
@@ -473,11 +466,11 @@ async def test_materials_that_follow_each_other_are_told_together_and_delay_noth
     monkeypatch.setattr("bot.notifications.notifier.MATERIALS_SECONDS", 3600.0)
     monkeypatch.setattr("bot.notifications.notifier.CLOCK_CHECK_SECONDS", 0.05)
     bot.notifier.session_changed("c1", ADA)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number, title in enumerate(["Plan", "Sheet", "Sheet", "Notes", "Lab"], 1):
         material = Material(id=f"M{number}", title=title, published_at=NOW, placement=Placement())
         feed.happen(lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED, material)
-        await until(lambda: bool(bot.told) and feed.taken == len(feed.events))
+        await eventually(lambda: bool(bot.told) and feed.taken == len(feed.events))
     if is_interrupted:
         feed.announce("No lecture.")
     else:

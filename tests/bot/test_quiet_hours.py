@@ -24,7 +24,8 @@ from bot.state.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUERY
-from tests.bot.test_notifier import ADA, Feed, until
+from tests.bot.test_notifier import ADA, Feed
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -54,7 +55,7 @@ class Bot:
         self.notifier.session_changed("c1", ADA)
 
     async def watches_from(self, cursor: str) -> None:
-        await until(lambda: self.store.notified("c1", "ada").cursor == cursor)
+        await eventually(lambda: self.store.notified("c1", "ada").cursor == cursor)
 
     @property
     def told(self) -> list[str]:
@@ -88,7 +89,7 @@ async def bot(tmp_path: Path, feed: Feed, clock: Clock) -> AsyncIterator[Bot]:
 
 
 async def heard_all(feed: Feed) -> None:
-    await until(lambda: feed.taken == len(feed.events))
+    await eventually(lambda: feed.taken == len(feed.events))
 
 
 async def test_what_happens_in_quiet_hours_is_told_together_when_they_end(
@@ -101,7 +102,7 @@ async def test_what_happens_in_quiet_hours_is_told_together_when_they_end(
     await heard_all(feed)
     assert bot.told == []
     clock.pass_by(hours=8)
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     headline, first, second = bot.told[0].split("\n\n")
     assert headline == "2 notifications"
     assert first == "Announcement by grace\nfirst"
@@ -115,7 +116,7 @@ async def test_one_thing_that_waited_is_told_as_itself(bot: Bot, feed: Feed, clo
     feed.announce("alone")
     await heard_all(feed)
     clock.pass_by(hours=8)
-    await until(lambda: bot.told == ["Announcement by grace\nalone"])
+    await eventually(lambda: bot.told == ["Announcement by grace\nalone"])
 
 
 async def test_a_restart_in_quiet_hours_neither_loses_nor_repeats(
@@ -125,14 +126,14 @@ async def test_a_restart_in_quiet_hours_neither_loses_nor_repeats(
     for number in range(3):
         bot = Bot(tmp_path, feed, place, clock)
         bot.begin(NIGHT)
-        await until(lambda: len(feed.cursors) == number + 1)  # noqa: B023 -- waited for within the loop
+        await eventually(lambda: len(feed.cursors) == number + 1)  # noqa: B023 -- waited for within the loop
         feed.announce(f"note {number}")
         await heard_all(feed)
         await bot.stop()
     clock.pass_by(hours=8)
     bot = Bot(tmp_path, feed, place, clock)
     bot.begin(NIGHT)
-    await until(lambda: bot.store.notified("c1", "ada").cursor == "3")
+    await eventually(lambda: bot.store.notified("c1", "ada").cursor == "3")
     await bot.stop()
     everything = "\n".join(bot.told)
     assert [everything.count(f"note {number}") for number in range(3)] == [1, 1, 1]
@@ -150,7 +151,7 @@ async def test_a_reply_to_a_digest_is_meant_for_its_one_question(
         feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"))
     await heard_all(feed)
     clock.pass_by(hours=8)
-    await until(lambda: bot.store.on_reply("c1", "1") == begun)
+    await eventually(lambda: bot.store.on_reply("c1", "1") == begun)
 
 
 async def test_what_reads_the_same_is_told_once(bot: Bot, feed: Feed, clock: Clock) -> None:
@@ -173,7 +174,7 @@ async def test_a_reminder_overtakes_the_digest_and_is_not_told_again(
     await bot.watches_from("0")
     feed.announce("waits")
     feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("“Elections” is due within a day")
     await bot.stop()
     feed.taken = 0
@@ -218,7 +219,7 @@ async def test_quiet_hours_that_are_switched_off_end_at_once(bot: Bot, feed: Fee
     feed.announce("now")
     await heard_all(feed)
     bot.begin(Settings())
-    await until(lambda: bot.told == ["Announcement by grace\nnow"])
+    await eventually(lambda: bot.told == ["Announcement by grace\nnow"])
 
 
 async def test_more_than_can_wait_is_told_before_its_time(
@@ -229,7 +230,7 @@ async def test_more_than_can_wait_is_told_before_its_time(
     await bot.watches_from("0")
     for number in range(4):
         feed.announce(str(number))
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("4 notifications")
 
 
@@ -242,10 +243,10 @@ async def test_an_opening_waits_for_the_digest_unless_it_is_due_within_a_day(
     near = replace(ASSIGNMENT, id="A2", title="Near", everybodys_due=clock.now + timedelta(days=1))
     feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, far)
     feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, near)
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("Assignment “Near” is open")
     clock.pass_by(hours=19)
-    await until(lambda: len(bot.told) == 2)
+    await eventually(lambda: len(bot.told) == 2)
     assert bot.told[1].startswith("Assignment “Elections” is open")
 
 
@@ -282,7 +283,7 @@ async def test_an_extension_that_is_due_within_a_day_does_not_wait_for_the_diges
         lms_pb2.EVENT_KIND_EXTENSION_GRANTED,
         Extension(id="X1", assignment_id="A1", student="ada", student_name="Ada", due=due, author="grace"),
     )
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("Your due date for Elections has changed")
 
 
@@ -293,7 +294,7 @@ async def test_how_far_off_a_date_is_holds_when_it_is_read(bot: Bot, feed: Feed,
     feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, replace(ASSIGNMENT, everybodys_due=due))
     await heard_all(feed)
     clock.pass_by(hours=8)
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
     assert "in 12 hours" in bot.told[0]
 
 
@@ -304,7 +305,7 @@ async def test_an_opening_waits_for_the_end_of_quiet_hours(bot: Bot, feed: Feed,
     await heard_all(feed)
     assert bot.told == []
     clock.pass_by(hours=8)
-    await until(lambda: len(bot.told) == 1)
+    await eventually(lambda: len(bot.told) == 1)
 
 
 async def test_who_mutes_assignments_is_told_of_no_opening(bot: Bot, feed: Feed) -> None:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from tests.bot.terminal import TerminalProcess
 from tests.bot.test_pipe import Pipe
 from tests.bot.web.room import handed_in
 from tests.solo.classroom import SoloClassroom, seated
+from tests.waiting import eventually
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
@@ -186,21 +186,14 @@ async def test_a_password_typed_while_replies_go_to_a_file_is_not_shown(desk: De
     replies = tmp_path / "replies.txt"
     async with desk.terminal(stdout=replies) as terminal:
         terminal.type("/login ada\r")
-        await _until(lambda: not terminal.echoes)
+        await eventually(lambda: not terminal.echoes)
         terminal.type(PEOPLE["ada"].password + "\r")
-        await _until(lambda: "Welcome, Ada" in replies.read_text())
-        await _until(lambda: terminal.echoes)
+        await eventually(lambda: "Welcome, Ada" in replies.read_text())
+        await eventually(lambda: terminal.echoes)
         terminal.type("\x04")
         assert await terminal.ends() == 0
     assert "/login ada" in terminal.written
     assert PEOPLE["ada"].password not in terminal.written
-
-
-async def _until(holds: Callable[[], bool]) -> None:
-    """Neither a file nor a terminal's settings tell anybody that they change."""
-    async with asyncio.timeout(30):
-        while not holds():  # noqa: ASYNC110
-            await asyncio.sleep(0.01)
 
 
 @pytest.mark.parametrize(

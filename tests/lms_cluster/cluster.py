@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
@@ -49,6 +48,7 @@ from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
 from storage.files import STATE_FILE
 from tests.solo.classroom import QUICK
 from tests.storage.copies import with_tables
+from tests.waiting import eventually
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
@@ -63,15 +63,6 @@ PEOPLE: dict[str, Role.ValueType] = {
     "ada": ROLE_STUDENT,
     "linus": ROLE_STUDENT,
 }
-
-
-async def eventually(probe: Callable[[], Awaitable[T]], seconds: float = SECONDS) -> T:
-    """The first true answer of `probe`, asked again and again."""
-    deadline = time.monotonic() + seconds
-    while not (answer := await probe()):
-        assert time.monotonic() < deadline, f"not within {seconds} s"
-        await asyncio.sleep(0.02)
-    return answer
 
 
 async def transferred(transfer: Callable[[], Awaitable[T]]) -> T:

@@ -32,8 +32,9 @@ from storage.files import LOG_FILE, STATE_FILE
 from storage.state.blobs import read_file
 from storage.state.classroom import Classroom
 from storage.state.models.files import StoredFile
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import Person, RunningCluster, refusal
 from tests.lms_cluster.test_lmsctl import run
+from tests.waiting import eventually_in_thread
 
 pytestmark = pytest.mark.slow
 both_kinds = pytest.mark.parametrize("kind", [(), ("--incremental",)], ids=["file", "incremental"])
@@ -278,14 +279,14 @@ async def test_a_killed_backup_leaves_nothing(site: Site, kind: tuple[str, ...])
     finally:
         os.killpg(process.pid, signal.SIGKILL)
         await process.wait()
-    await eventually(lambda: asyncio.to_thread(lambda: not site.backups))
+    await eventually_in_thread(lambda: not site.backups)
 
 
 async def test_a_backup_that_takes_too_long_leaves_nothing_on_the_node(site: Site) -> None:
     site.stall_reads()
     refused = await refusal(site.save(seconds=3))
     assert refused.code == "DEADLINE_EXCEEDED" or refused.reason == "BACKUP_TOO_SLOW"
-    await eventually(lambda: asyncio.to_thread(lambda: not list(site.folder.glob("n1/backup*"))))
+    await eventually_in_thread(lambda: not list(site.folder.glob("n1/backup*")))
 
 
 def test_the_remains_of_a_power_failure_are_deleted_but_no_running_backup(tmp_path: Path) -> None:

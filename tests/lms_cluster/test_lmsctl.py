@@ -14,7 +14,8 @@ from lms_cluster.dev_cluster import cluster as local
 from lms_cluster.dev_cluster.commands import show
 from lms_cluster.lmsctl import main
 from lms_cluster.lmsctl.classroom import PASSWORD_VARIABLE
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually
+from tests.lms_cluster.cluster import NODES, RunningCluster
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -20,11 +20,12 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, Section
 from protos.tutor_pb2 import ANSWER_MODE_ABSTAINED, GetLLMAnswerResponse
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually
+from tests.lms_cluster.cluster import Person, RunningCluster
 from tests.lms_cluster.course import Course
 from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
 from tests.long_question import PROGRAM
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -56,13 +57,6 @@ async def search(course: Course, tutor: SmallTutor) -> AsyncIterator[MeaningSear
 
 async def found(search: MeaningSearch, course: Course, question: str = QUESTION) -> list[str]:
     return [passage.text for passage in await search.passages(question, course.now_ms)]
-
-
-async def until(condition: Callable[[], object]) -> None:
-    async def probe() -> object:
-        return condition()
-
-    await eventually(probe)
 
 
 def version(course: Course, text: str, *, unquotable: bool = False) -> PublishMaterial:
@@ -139,7 +133,7 @@ async def test_a_text_that_changes_while_the_tutor_searches_is_not_served(
     assert PARKING in await found(search, course, f"So: {QUESTION}")
     tutor.may_search.clear()
     running = asyncio.create_task(found(search, course))
-    await until(lambda: tutor.searching == 2)
+    await eventually(lambda: tutor.searching == 2)
     if change == "withdrawn":
         course.accepted("grace", withdraw_material=lms.NewMaterialWithdrawal(material_id="M2"))
     elif change == "replaced":  # the new passage gets the number of the old one
@@ -214,9 +208,9 @@ async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
         for text in (PARKING, "Bring a pencil."):
             file = await grace.upload(text.encode(), name="notes.txt")
             await grace.post(material=lms.NewMaterial(title="Notes", file=file))
-        await until(lambda: len(tutor.index) == 2)
+        await eventually(lambda: len(tutor.index) == 2)
         tutor.load_embedder()
-        await until(lambda: len(tutor.index) == 2)
+        await eventually(lambda: len(tutor.index) == 2)
         assert len(tutor.indexed) == 4
         for node_id in cluster.nodes:
             assert await ids(ada, lms.KIND_MATERIAL, "car", node_id) == ["M1"]
@@ -234,10 +228,10 @@ async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
             answer=lms.NewAnswer(query_id="Q2", same_query_ids=["Q3"], text="Nil.", publish=True)
         )
         assert await ids(other, lms.KIND_FAQ, "And the price?", "n2") == ["Q2"]
-        await until(lambda: len(tutor.index) == 3)
+        await eventually(lambda: len(tutor.index) == 3)
         before = set(tutor.index)
         await grace.post(wording=lms.NewWording(query_id="Q2", text="Is the course free?"))
-        await until(lambda: len(tutor.index) == 3 and set(tutor.index) != before)
+        await eventually(lambda: len(tutor.index) == 3 and set(tutor.index) != before)
     finally:
         await cluster.stop()
 

@@ -14,8 +14,8 @@ import httpx
 import pytest
 from aiohttp import test_utils, web
 
-from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.test_new_cluster import NODES, prepare
+from tests.waiting import eventually_in_thread
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(not shutil.which("nginx"), reason="needs nginx")]
 
@@ -75,7 +75,7 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         nginx = await asyncio.create_subprocess_exec("nginx", "-p", folder, "-c", localized(folder, ports))
         stack.push_async_callback(nginx.wait)
         stack.callback(nginx.kill)
-        await eventually(lambda: asyncio.to_thread((folder / "pid").exists))
+        await eventually_in_thread((folder / "pid").exists)
         public, relay = (f"https://127.0.0.1:{ports[each]}/" for each in ("443", "8081"))
 
         assert (await call(public, body=bytes(3_000_000))).text == "first 127.0.0.1 3000000"
@@ -95,6 +95,6 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         await standby.close()
         assert (await call(calendar)).status_code == 502
         assert (await call(f"{public}ordinary")).status_code == 502
-        await eventually(lambda: asyncio.to_thread(lambda: "ordinary" in (folder / "access.log").read_text()))
+        await eventually_in_thread(lambda: "ordinary" in (folder / "access.log").read_text())
         for log in ((folder / name).read_text() for name in ("access.log", "errors.log")):
             assert ("ordinary" in log, "private-code" in log) == (True, False)

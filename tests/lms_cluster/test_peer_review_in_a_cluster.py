@@ -14,7 +14,8 @@ import grpc
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.cluster import Person, Refusal, RunningCluster, eventually
+from tests.lms_cluster.cluster import Person, Refusal, RunningCluster
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

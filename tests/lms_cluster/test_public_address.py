@@ -18,8 +18,9 @@ from lms_cluster.lmsctl import check
 from lms_cluster.mail.alerts import AlertMailer
 from protos import lms_pb2 as lms
 from protos.problems import DAY_SECONDS
-from tests.lms_cluster.cluster import RunningCluster, eventually
+from tests.lms_cluster.cluster import RunningCluster
 from tests.mail_server import HOST, mail_server, self_signed
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -27,10 +27,10 @@ from protos.command_pb2 import (
 )
 from storage.state.models.hidden_parts import HiddenPartsNotice
 from storage.state.search import stored_passages
-from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course import TUTOR, Course, at
 from tests.solo.classroom import SoloClassroom, time_of_day
 from tests.storage.copies import whole_state
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

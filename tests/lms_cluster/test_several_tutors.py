@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path
 
@@ -15,9 +14,10 @@ from lms_cluster.tutor_client.servers import in_order
 from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse, NewMaterial
 from protos.problems import survey
 from protos.tutor_pb2 import WRITER_STATE_READY
-from tests.lms_cluster.cluster import RunningCluster, eventually
+from tests.lms_cluster.cluster import RunningCluster
 from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
+from tests.waiting import eventually
 
 KEYS = [f"question {number}" for number in range(30)]
 
@@ -61,9 +61,9 @@ async def test_each_gets_the_index_and_one_that_dies_loses_no_question(tmp_path:
         people = await cluster.populate()
         file = await people["grace"].upload(b"# Quorums\nTwo majorities share a member.\n", name="q.md")
         await people["grace"].post(material=NewMaterial(title="Quorums", file=file))
-        await eventually(lambda: asyncio.sleep(0, all(each.index for each in tutors)))
+        await eventually(lambda: all(each.index for each in tutors))
         query_id = await ask(people["ada"], "What do two majorities share?")
-        await eventually(lambda: asyncio.sleep(0, any(each.asked for each in tutors)))
+        await eventually(lambda: any(each.asked for each in tutors))
         other, dying = sorted(tutors, key=lambda each: each.asked)
         other.may_answer.set()
         await dying.stop()

@@ -34,10 +34,11 @@ from protos.lms_pb2 import (
     Query,
     WatchRequest,
 )
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually
+from tests.lms_cluster.cluster import Person, RunningCluster
 from tests.lms_cluster.tutor import SmallTutor
 from tests.solo.held_writer import SOURDOUGH, HeldWriter
 from tests.solo.real_tutor import PAGE, pipeline_of_words
+from tests.waiting import eventually
 from tutor.service.server import listen
 
 pytestmark = pytest.mark.slow

@@ -31,11 +31,11 @@ from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
 from tests.documents.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
-from tests.lms_cluster.cluster import eventually
 from tests.released_client import Released
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
 from tests.solo.tutor import WholeTutor
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -16,7 +16,7 @@ from protos import lms_pb2 as lms
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.real_tutor import PAGE, pipeline_of_words, real_tutor
 from tests.tutor.chat_server import ChatServer
-from tests.tutor.conftest import until
+from tests.waiting import eventually
 from tutor.service.server import listen
 
 KEY = "sk-secret"
@@ -76,5 +76,5 @@ async def with_model(folder: Path) -> AsyncIterator[WithModel]:
         )
         configure(address, classroom.address)
         write_secret("cluster.secret", classroom.secret)
-        await until(lambda: bool(classroom.kinds["record_model_server"]))
+        await eventually(lambda: classroom.kinds["record_model_server"])
         yield WithModel(classroom, model, tutor, file, server.id)

@@ -17,8 +17,8 @@ from lms_cluster.node import upload_cleaner
 from lms_cluster.node.replication import Proposer
 from protos.lms_pb2 import SavedDrafts
 from storage.state.models.files import Chunk, StoredFile
-from tests.bot.test_notifier import until
 from tests.solo.classroom import SoloClassroom, seated
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -57,7 +57,7 @@ def cleaned(monkeypatch: pytest.MonkeyPatch) -> Callable[[], Awaitable[None]]:
 
     async def wait() -> None:
         before = rounds[0]
-        await until(lambda: rounds[0] >= before + 2)
+        await eventually(lambda: rounds[0] >= before + 2)
 
     monkeypatch.setattr(upload_cleaner.UploadCleaner, "_look", counted)
     return wait
@@ -189,7 +189,7 @@ async def test_a_file_that_is_in_no_submission_is_deleted_after_six_hours(
     await cleaned()
     assert stored() == (2, 2)
     clock.time += timedelta(minutes=1)
-    await until(lambda: stored() == (1, 1))
+    await eventually(lambda: stored() == (1, 1))
     assert (await classroom.client.as_user(ada).download(receipt.item.id))[1] == b"my essay"
 
 
@@ -203,7 +203,7 @@ async def test_nothing_is_deleted_before_all_nodes_know_how(
     await cleaned()
     assert not classroom.kinds["delete_uploads"]
     monkeypatch.setattr(Proposer, "all_nodes_know_the_rules", lambda proposer: True)
-    await until(lambda: classroom.kinds["delete_uploads"] == 1)
+    await eventually(lambda: classroom.kinds["delete_uploads"] == 1)
 
 
 async def test_the_copy_of_a_draft_and_then_its_file_are_deleted_180_days_after_its_last_change(

@@ -14,10 +14,10 @@ from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.process import Process
 from lms_cluster.lmsctl import main
 from protos.lms_pb2 import GetClusterStatusResponse
-from tests.lms_cluster.cluster import eventually
 from tests.system.conftest import connect, status_of
 from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedCluster, ForkedNode
+from tests.waiting import eventually
 from tests.world import sign_in
 
 WEEK_AND_DAY = timedelta(days=8)

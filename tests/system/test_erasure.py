@@ -14,8 +14,8 @@ from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.purge import PURGED_FILE
 from tests import programs
-from tests.lms_cluster.cluster import eventually
 from tests.markers import markers_below
+from tests.waiting import eventually
 from tests.world import sign_in
 
 HER = "zqxuser"

@@ -17,14 +17,14 @@ from tests.storage.test_released_files import FIXTURES
 from tests.system.conftest import connect
 from tests.system.forked import ForkedCluster
 from tests.system.test_lmsctl import ask, questions
-from tests.system.test_membership import eventually
+from tests.waiting import eventually_in_thread
 
 
 async def refused(cluster: LocalCluster, node_id: str, *why: str) -> None:
     """The node ends by itself, and its log has the reason and the next step."""
     process = cluster.node(node_id)
     process.start()
-    await eventually(lambda: process.pid() is None)
+    await eventually_in_thread(lambda: process.pid() is None)
     said = process.last_lines(5)
     for words in (*why, str(cluster.config.node(node_id).data), "Move the folder away"):
         assert words in said

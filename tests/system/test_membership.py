@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import shutil
 import subprocess
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -18,6 +18,7 @@ from protos.lms_pb2 import ChangeMembershipRequest
 from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect, status_of
 from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
+from tests.waiting import eventually_in_thread
 from tests.world import sign_in
 
 
@@ -54,12 +55,6 @@ async def writing(cluster: LocalCluster) -> AsyncIterator[None]:
     found = await texts_of(client, token)
     assert [text for text in writer.written if found[text] != 1] == []
     await client.close()
-
-
-async def eventually(look: Callable[[], bool]) -> None:
-    async with asyncio.timeout(60):
-        while not await asyncio.to_thread(look):  # noqa: ASYNC110 -- a process rings no bell
-            await asyncio.sleep(0.05)
 
 
 def voters(cluster: LocalCluster) -> list[str]:
@@ -121,9 +116,9 @@ async def test_damaged_data_is_kept_while_nobody_could_replace_it(cluster: Local
     damage(data / LOG_FILE)
     cluster.node("n1").start()
     kept = "it is kept until the other nodes have a leader"
-    await eventually(lambda: kept in cluster.node("n1").last_lines(20))
+    await eventually_in_thread(lambda: kept in cluster.node("n1").last_lines(20))
     cluster.node("n2").start()
-    await eventually(lambda: cluster.status("n2") is not None)
+    await eventually_in_thread(lambda: cluster.status("n2") is not None)
     assert list(data.glob("damaged-*")) == []
     cluster.node("n3").start()
     await asyncio.to_thread(cluster.wait_caught_up, "n1")

@@ -27,9 +27,9 @@ from tests.bot.telegram.running import running
 from tests.bot.telegram.server import TOKEN, BotApiServer
 from tests.bot.telegram.test_classroom import enter, set_assignment
 from tests.bot.web.client import Page, text_of
-from tests.lms_cluster.cluster import eventually
 from tests.markers import markers_below
 from tests.system.test_lmsctl import lmsctl
+from tests.waiting import eventually
 from tests.world import PEOPLE, sign_in
 
 

@@ -15,7 +15,8 @@ from bot import client as values
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.lms_cluster.course_files import zipped
-from tests.sandboxes import own_sleep, processes_of, require_sandbox, wait_until
+from tests.sandboxes import own_sleep, processes_of, require_sandbox
+from tests.waiting import wait_until
 from tests.world import sign_in
 
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import shutil
-import time
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -27,6 +26,7 @@ from tests.certificates import issue
 from tests.released_client import Released
 from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS
+from tests.waiting import wait_until
 from tests.world import PEOPLE, sign_in
 from tutor.service.server import listen
 
@@ -137,13 +137,6 @@ def test_problems_reach_the_check_from_the_certificates_of_running_nodes(cluster
     issue(cluster.folder)
     wait_until(lambda: line() == "tutor: does not answer | nodes=3;;;0;3 problems=1;;;0")
     assert authority_key_file(cluster.folder).stat().st_mode & 0o777 == 0o600
-
-
-def wait_until(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
 
 
 async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None:

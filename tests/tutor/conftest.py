@@ -3,10 +3,9 @@
 Only the fixtures that need PyTorch import it, because that takes seconds.
 """
 
-import asyncio
 import threading
 import zlib
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -197,12 +196,6 @@ async def serving(
             yield TutorServiceStub(channel), running
     finally:
         await running.stop()
-
-
-async def until(holds: Callable[[], bool], seconds: float = 60) -> None:
-    async with asyncio.timeout(seconds):
-        while not holds():  # noqa: ASYNC110  (what is waited for has no event)
-            await asyncio.sleep(0.01)
 
 
 @pytest.fixture(autouse=True)

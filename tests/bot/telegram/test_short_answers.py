@@ -21,7 +21,7 @@ from tests.bot.telegram.test_groups import GROUP, link
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.held_writer import CRUST, SOURDOUGH, HeldWriter
 from tests.solo.real_tutor import PAGE
-from tests.tutor.conftest import until
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -46,7 +46,7 @@ async def classroom(writer: HeldWriter) -> AsyncIterator[SoloClassroom]:
 
 async def until_all_are_finished(folder: Path, person: Person) -> None:
     with closing(BotStore(folder / "bot.db", "telegram")) as store:
-        await until(lambda: not store.unfinished(str(person.chat)))
+        await eventually(lambda: not store.unfinished(str(person.chat)))
 
 
 @pytest.mark.usefixtures("chatting")

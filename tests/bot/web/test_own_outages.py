@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
-from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -13,15 +11,10 @@ from bot.notifications import own_outages
 from tests.bot.web.client import buttons_of, text_of
 from tests.bot.web.test_timely_notes import room  # noqa: F401 -- a fixture
 from tests.bot.web.timed_quizzes import publish
+from tests.waiting import eventually
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow
-
-
-async def until(holds: Callable[[], object]) -> None:
-    async with asyncio.timeout(60):
-        while not holds():  # noqa: ASYNC110 -- the store has no event
-            await asyncio.sleep(0.02)
 
 
 @pytest.mark.parametrize("minutes", [20, 2], ids=["still open", "ran out"])
@@ -34,13 +27,13 @@ async def test_staff_read_who_has_lost_time(room, monkeypatch, minutes) -> None:
     ada, grace = await room.open("ada"), await room.open("grace")
     await ada.say("/quiz Raft", blocks=True)
     await ada.say(press=buttons_of(ada.last)[0]["data"], blocks=True)
-    await until(room.served.adapter.store.writing_chats)
+    await eventually(room.served.adapter.store.writing_chats)
     await room.server.aclose()
     for _step in range(50):
         room.ahead_seconds += 5
         room.classroom.run_scheduled()
     await room.restart(moves_calendar=True)
-    await until(lambda: room.classroom.kinds["report_outage"])
+    await eventually(lambda: room.classroom.kinds["report_outage"])
     room.ahead_seconds += 5
     room.classroom.run_scheduled()
     await grace.load()

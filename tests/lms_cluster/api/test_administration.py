@@ -38,7 +38,8 @@ from protos.lms_pb2 import (
     WatchRaftRequest,
 )
 from storage.state.classroom import Classroom
-from tests.lms_cluster.cluster import NODES, SECONDS, Person, RunningCluster, eventually, refusal, transferred
+from tests.lms_cluster.cluster import NODES, SECONDS, Person, RunningCluster, refusal, transferred
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

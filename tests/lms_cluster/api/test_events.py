@@ -22,7 +22,8 @@ from protos.lms_pb2 import (
     WatchRequest,
     WatchResponse,
 )
-from tests.lms_cluster.cluster import NODES, Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -21,7 +21,8 @@ from protos.lms_pb2 import (
     UploadHeader,
     UploadRequest,
 )
-from tests.lms_cluster.cluster import CHUNK, NODES, Person, Refusal, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import CHUNK, NODES, Person, Refusal, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

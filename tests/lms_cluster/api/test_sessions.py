@@ -11,7 +11,8 @@ import pytest
 
 from lms_cluster.config import NodeConfig
 from protos.lms_pb2 import KIND_ACCOUNT, GetRequest, LoginRequest, LogoutRequest, NewReading
-from tests.lms_cluster.cluster import NODES, Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -18,9 +18,9 @@ from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client.client import TutorClient
 from protos import lms_pb2 as lms
 from protos.lms_pb2 import NewAnswer, NewAssignment
-from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course import Course, at
 from tests.lms_cluster.tutor import SmallTutor
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

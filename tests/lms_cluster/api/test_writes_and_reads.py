@@ -36,7 +36,8 @@ from protos.lms_pb2 import (
     PostResponse,
 )
 from tests.lms_cluster import course_files
-from tests.lms_cluster.cluster import NODES, Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

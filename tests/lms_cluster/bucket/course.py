@@ -6,7 +6,6 @@ import asyncio
 import hashlib
 import os
 import shutil
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
@@ -17,21 +16,15 @@ from lms_cluster.lmsctl.move_files import move_files
 from protos import lms_pb2 as lms
 from storage.state.bucket_chunks import IN_USE, Use, current_use
 from tests import programs
-from tests.lms_cluster.cluster import CHUNK, RunningCluster, eventually
+from tests.lms_cluster.cluster import CHUNK, RunningCluster
 from tests.s3_server import as_table
+from tests.waiting import eventually
 
 
 def digests(*contents: bytes) -> list[str]:
     """Those of their chunks, sorted."""
     chunks = {each[at : at + CHUNK] for each in contents for at in range(0, len(each), CHUNK)}
     return sorted(hashlib.sha256(each).hexdigest() for each in chunks)
-
-
-async def until(condition: Callable[[], object]) -> None:
-    async def holds() -> object:
-        return await asyncio.to_thread(condition) or await asyncio.sleep(0.1)
-
-    await eventually(holds)
 
 
 class Course(RunningCluster):

@@ -16,8 +16,9 @@ from lms_cluster.errors import lms_error
 from lms_cluster.node import upload_cleaner
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
-from tests.lms_cluster.bucket.course import Course, digests, until
+from tests.lms_cluster.bucket.course import Course, digests
 from tests.lms_cluster.cluster import NODES, refusal
+from tests.waiting import eventually_in_thread
 
 pytestmark = pytest.mark.slow
 
@@ -64,14 +65,14 @@ async def test_an_earlier_copy_keeps_the_files_of_a_course_that_is_down(
     later = await course.hand_in("linus")
     before = course.marks(bucket)
     await course.new_assignment()
-    await until(lambda: course.marks(bucket) - before)
+    await eventually_in_thread(lambda: course.marks(bucket) - before)
     assert not course.use().is_shared
     with monkeypatch.context() as patch:
         patch.setattr("lms_cluster.bucket.upkeep.SWEEP_SECONDS", 0)
         patch.setattr(BucketUpkeep, "mark", BucketUpkeep.watch)  # so that a sweep comes first
         await restart(course, tmp_path / "earlier", course.folder)
         await course.alerts("bucket_shared")
-    await until(lambda: not sweeps)
+    await eventually_in_thread(lambda: not sweeps)
     assert set(course.in_bucket(bucket)) >= set(digests(earlier, later))
     assert "--only-copy" in await course.lmsctl("move-files", "--to", "nodes", status=1)
 
@@ -95,7 +96,7 @@ async def test_a_copy_that_lacks_only_the_last_receipt_deletes_nothing(
         await ada.post(submission={"assignment_id": assignment, "files": [file or await ada.upload(content)]})
     await restart(course, tmp_path / "earlier", course.folder)
     await course.alerts("bucket_shared")
-    await until(lambda: not sweeps)
+    await eventually_in_thread(lambda: not sweeps)
     assert set(course.in_bucket(bucket)) >= set(digests(content))
 
 
@@ -114,7 +115,9 @@ async def test_the_bucket_may_fail_between_an_upload_and_its_hand_in(
         await ada.post(submission={"assignment_id": assignment, "files": [file]})
         await course.stop()
     await restart(course, tmp_path / "earlier", course.folder)
-    await until(lambda: (course.use().is_shared and not sweeps) or not course.in_bucket(bucket))
+    await eventually_in_thread(
+        lambda: (course.use().is_shared and not sweeps) or not course.in_bucket(bucket)
+    )
     assert set(course.in_bucket(bucket)) == set(digests(content))
 
 
@@ -127,7 +130,7 @@ async def test_a_copy_keeps_the_uploads_and_drafts_that_were_handed_in_during_an
 
     async def swept():
         ended = course.use().round + 2
-        await until(lambda: course.use().round >= ended)
+        await eventually_in_thread(lambda: course.use().round >= ended)
         return set(course.in_bucket(bucket))
 
     async def interrupted(_):
@@ -157,11 +160,11 @@ async def test_a_copy_keeps_the_uploads_and_drafts_that_were_handed_in_during_an
     await change_draft(removed=["a"])
     await course.people["grace"].upload(b"abandoned")
     monkeypatch.setattr(upload_cleaner, "KEPT_SECONDS", 0)
-    await until(lambda: digests(b"abandoned")[0] not in course.in_bucket(bucket))
+    await eventually_in_thread(lambda: digests(b"abandoned")[0] not in course.in_bucket(bucket))
     await course.erase("linus")
     assert await swept() == set(digests(*contents))
     await course.erase("ada")
-    await until(lambda: not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.in_bucket(bucket))
 
 
 async def test_the_first_use_of_an_upload_by_staff_needs_its_mark(course, monkeypatch):
@@ -204,7 +207,7 @@ async def test_a_copy_that_believes_it_is_alone_keeps_the_files_of_an_idle_cours
     try:
         await course.alerts("bucket_shared")
         await copy.admin("n1").MoveFiles(lms.MoveFilesRequest(start=True), metadata=copy.secret)
-        await until(lambda: copy.use().is_shared and not sweeps)
+        await eventually_in_thread(lambda: copy.use().is_shared and not sweeps)
         await course.hand_in("linus")
         await course.check_downloads()
         await copy.check_downloads()

@@ -18,10 +18,11 @@ from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
 from tests.lms_cluster.api.test_files import header
-from tests.lms_cluster.bucket.course import Course, digests, until
-from tests.lms_cluster.cluster import CHUNK, NODES, eventually, refusal
+from tests.lms_cluster.bucket.course import Course, digests
+from tests.lms_cluster.cluster import CHUNK, NODES, refusal
 from tests.markers import markers_below
 from tests.s3_server import S3Server
+from tests.waiting import eventually, eventually_in_thread
 
 pytestmark = pytest.mark.slow
 sweeping = pytest.mark.usefixtures("frequent_sweeps")
@@ -52,7 +53,7 @@ async def test_a_course_moves_there_and_back_through_new_leaders_while_students_
 
     async def move(to: str, held: Held) -> list[str]:
         moving = asyncio.create_task(course.move(to))
-        await until(held.reached.is_set)
+        await eventually_in_thread(held.reached.is_set)
         await course.hand_in("linus")
         await course.check_downloads()
         await course.stop_node(leader := await eventually(course.leader))
@@ -61,7 +62,7 @@ async def test_a_course_moves_there_and_back_through_new_leaders_while_students_
         return digests(*course.work.values())
 
     chunks = await move("bucket", Held(monkeypatch, "put"))
-    await until(lambda: not course.on_disks() and course.in_bucket(bucket) == chunks)
+    await eventually_in_thread(lambda: not course.on_disks() and course.in_bucket(bucket) == chunks)
     printed = await course.lmsctl("move-files", "--to", "bucket")
     assert f"below {course.use().prefix}\nEach node frees its disk within five minutes." in printed
     await course.hand_in("ada", b"zqxsmall ")
@@ -122,7 +123,9 @@ async def test_while_the_bucket_hangs_only_files_fail(
     await course.hand_in("ada", b"new")
     await course.check_downloads()
     assert (await ada.download("M1"))[1] == b"# Notes\n"
-    await until(lambda: set(course.in_bucket(bucket)) == set(digests(b"# Notes\n", *course.work.values())))
+    await eventually_in_thread(
+        lambda: set(course.in_bucket(bucket)) == set(digests(b"# Notes\n", *course.work.values()))
+    )
 
 
 @pytest.mark.parametrize("uploader", ["linus", "ada"])
@@ -134,9 +137,9 @@ async def test_an_erasure_deletes_the_objects_in_spite_of_an_upload_of_the_same_
     await course.hand_in("ada", shared := await course.hand_in("linus"))
     held = Held(monkeypatch, "put")
     upload = asyncio.create_task(course.hand_in(uploader, b"the same"))
-    await until(held.reached.is_set)
+    await eventually_in_thread(held.reached.is_set)
     await course.erase("ada")
-    await until(lambda: course.in_bucket(bucket) == digests(shared))
+    await eventually_in_thread(lambda: course.in_bucket(bucket) == digests(shared))
     held.released.set()
     if uploader == "ada":
         assert (await refusal(upload)).reason == "SESSION_ENDED"
@@ -154,11 +157,11 @@ async def test_a_move_does_not_bring_back_what_is_erased_on_its_way(
     await course.hand_in("ada")
     held = Held(monkeypatch, method)
     moving = asyncio.create_task(course.move(to))
-    await until(held.reached.is_set)
+    await eventually_in_thread(held.reached.is_set)
     await course.erase("ada")
     held.released.set()
     await moving
-    await until(lambda: not course.on_disks() and not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.on_disks() and not course.in_bucket(bucket))
 
 
 @sweeping
@@ -167,7 +170,7 @@ async def test_a_lost_object_is_reported_and_never_served(
 ) -> None:
     await course.move("bucket")
     await course.hand_in("ada", b"right")
-    await until(lambda: len(course.objects(bucket)) == 1)
+    await eventually_in_thread(lambda: len(course.objects(bucket)) == 1)
     (name,) = course.objects(bucket)
     bucket.put(name, b"wrong")
     assert (await refusal(course.people["ada"].download("S1"))).reason == "FILE_DAMAGED"
@@ -181,7 +184,7 @@ async def test_a_lost_object_is_reported_and_never_served(
     with pytest.raises(CommandFailed, match="objects in the bucket are missing"):
         await course.move("nodes")
     bucket.put(name, b"right")
-    await until(lambda: not course.use().prefix)
+    await eventually_in_thread(lambda: not course.use().prefix)
     await course.check_downloads()
 
 
@@ -193,7 +196,7 @@ async def test_an_upload_mends_what_was_lost_before_or_after_the_move(
     for path in course.folder.glob("n*/files/*/*"):
         path.unlink()
     moving = asyncio.create_task(course.move("bucket"))
-    await until(lambda: course.use().is_target)
+    await eventually_in_thread(lambda: course.use().is_target)
     await course.hand_in("ada", b"lost")
     await course.check_downloads()
     await moving
@@ -228,7 +231,7 @@ async def test_two_courses_in_one_bucket_delete_only_their_own_objects(
             await each.move("bucket")
             await each.hand_in("ada", b"the same")
         bucket.put(orphan := course.use().name_of(bytes(32)), b"of an upload whose node was killed")
-        await until(lambda: bucket.get(orphan) is None)
+        await eventually_in_thread(lambda: bucket.get(orphan) is None)
         await other.move("nodes")
         await course.check_downloads()
     finally:
@@ -260,9 +263,11 @@ async def test_a_backup_has_the_objects_and_is_restored_beside_the_running_cours
     try:
         await trial.start()
         await course.erase("linus")
-        await until(lambda: course.in_bucket(bucket) == digests(kept, later))
+        await eventually_in_thread(lambda: course.in_bucket(bucket) == digests(kept, later))
         if has_bucket:
-            await until(lambda: trial.use().round > 2 and trial.marks(bucket))  # in its second sweep
+            await eventually_in_thread(
+                lambda: trial.use().round > 2 and trial.marks(bucket)
+            )  # in its second sweep
             assert (trial.on_disks(), trial.in_bucket(bucket)) == ([], digests(kept, erased))
             await trial.stop_node("n3")
             assert "has already run" in await trial.restore(backup, "n3", status=1)
@@ -295,7 +300,7 @@ async def test_a_recovered_copy_deletes_nothing_until_it_is_the_only_one(
         assert "--only-copy" in await copy.lmsctl("move-files", "--to", "nodes", status=1)
         assert (copy.use().round, bucket.get(of_old_cluster)) == (use.round, b"handed in there")
         await copy.lmsctl("move-files", "--to", "bucket", "--only-copy")
-        await until(lambda: copy.in_bucket(bucket) == digests(earlier))
+        await eventually_in_thread(lambda: copy.in_bucket(bucket) == digests(earlier))
         await copy.alerts("bucket_shared", expected=False)
     finally:
         await copy.stop()
@@ -314,4 +319,4 @@ async def test_an_anonymous_copy_is_the_same_on_every_node_and_is_erased_from_th
     assert set(course.in_bucket(bucket)) == set(digests(content, copy))
     await course.check_downloads()
     await course.erase("ada")
-    await until(lambda: not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.in_bucket(bucket))

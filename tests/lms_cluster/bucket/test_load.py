@@ -18,8 +18,9 @@ from lms_cluster.bucket.client import BucketClient
 from lms_cluster.errors import LmsError
 from lms_cluster.node.health import Alarms
 from tests.lms_cluster.api.test_files import header
-from tests.lms_cluster.bucket.course import digests, until
+from tests.lms_cluster.bucket.course import digests
 from tests.lms_cluster.cluster import refusal
+from tests.waiting import eventually_in_thread
 
 pytestmark = pytest.mark.slow
 
@@ -45,7 +46,7 @@ async def test_each_chunk_is_fetched_once_and_leaves_with_an_erasure(course, buc
     assert sorted(Path(name).stem for name in fetched) == digests(content)
     file = kept._file
     await course.erase("ada")
-    await until(lambda: file.closed)
+    await eventually_in_thread(lambda: file.closed)
 
 
 async def test_a_copy_in_the_cache_confirms_no_upload_of_a_lost_file(course, bucket, fetched):

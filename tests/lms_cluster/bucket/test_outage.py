@@ -16,12 +16,13 @@ from tests.bot.web.client import text_of
 from tests.bot.web.room import Room, handed_in
 from tests.bot.web.test_large_files import SCAN, closing_soon, is_in_time, sent
 from tests.bot.web.test_timely_notes import HOUR, room  # noqa: F401 -- a fixture
-from tests.lms_cluster.bucket.course import Course, until
-from tests.lms_cluster.cluster import eventually, refusal
+from tests.lms_cluster.bucket.course import Course
+from tests.lms_cluster.cluster import refusal
 from tests.s3_server import S3Server
 from tests.solo import classroom
 from tests.solo.runner import PlayedRunner
 from tests.solo.test_runner_service import TESTS
+from tests.waiting import eventually, eventually_in_thread
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow
@@ -45,7 +46,7 @@ async def test_a_hand_in_keeps_its_time_until_after_the_cut_off(room: Room, serv
         assert "It keeps its time" in reply
         assert "Scan" in text_of(await ada.say("/assignments"))
         room.ahead_seconds += 3 * HOUR
-    await until(lambda: (view := operator.status("solo")) and not view.alarms)
+    await eventually_in_thread(lambda: (view := operator.status("solo")) and not view.alarms)
     await ada.press("Try again")
     assert await is_in_time(room)
     assert await handed_in(room.classroom.client) == [("", [SCAN])]

@@ -13,8 +13,9 @@ from lms_cluster.bucket import client, upkeep
 from lms_cluster.bucket.client import BucketClient
 from lms_cluster.lmsctl.errors import CommandFailed
 from storage.state.bucket_chunks import IN_USE
-from tests.lms_cluster.bucket.course import Course, digests, until
+from tests.lms_cluster.bucket.course import Course, digests
 from tests.lms_cluster.cluster import NODES
+from tests.waiting import eventually_in_thread
 
 pytestmark = pytest.mark.slow
 
@@ -54,7 +55,7 @@ async def test_no_version_outlasts_an_erasure_or_a_move_to_the_nodes(
     set_versioning(bucket, later)
     await course.hand_in("ada", await course.hand_in("ada"))
     await course.erase("ada")
-    await until(lambda: all_chunks(bucket) == digests(kept))
+    await eventually_in_thread(lambda: all_chunks(bucket) == digests(kept))
     await course.check_downloads()
     await course.move("nodes")
     assert all_names(bucket) == set()
@@ -68,7 +69,7 @@ async def test_objects_that_an_earlier_release_only_hid_are_deleted_unless_they_
     set_versioning(bucket, "Enabled")
     await course.move("bucket")
     await course.hand_in("ada", b"hidden by mistake")
-    await until(lambda: len(course.objects(bucket)) == 1)
+    await eventually_in_thread(lambda: len(course.objects(bucket)) == 1)
     use = course.use()
     kept = {*course.objects(bucket), f"homeroom/another-course/{bytes(32).hex()}.1"}
     unneeded = {use.name_of(bytes(32), 1), f"{use.prefix}{IN_USE}0"}
@@ -80,10 +81,10 @@ async def test_objects_that_an_earlier_release_only_hid_are_deleted_unless_they_
         bucket._s3.delete_object(Bucket=bucket.name, Key=name)
     for node_id in NODES:
         await course.start_node(node_id)
-    await until(lambda: all_names(bucket).isdisjoint(unneeded))
+    await eventually_in_thread(lambda: all_names(bucket).isdisjoint(unneeded))
     await course.alerts("objects_lost")
     next_round = course.use().round + 1
-    await until(lambda: course.use().round > next_round)
+    await eventually_in_thread(lambda: course.use().round > next_round)
     assert kept <= all_names(bucket)
 
 
@@ -104,7 +105,7 @@ async def test_a_key_needs_more_permissions_only_with_versioning_and_the_course_
     await course.move("bucket")
     await course.hand_in("linus")
     await course.erase("linus")
-    await until(lambda: not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.in_bucket(bucket))
     await course.alerts("versions_kept", expected=False)
 
     set_versioning(bucket, "Enabled")
@@ -112,7 +113,7 @@ async def test_a_key_needs_more_permissions_only_with_versioning_and_the_course_
     await course.alerts("versions_kept")
     await course.check_downloads()
     await course.erase("ada")
-    await until(lambda: not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.in_bucket(bucket))
     assert "cannot delete old versions" in await course.lmsctl("check", status=1)
 
     bucket._s3.delete_bucket_policy(Bucket=bucket.name)
@@ -148,5 +149,5 @@ async def test_an_erasure_works_on_a_server_that_cannot_list_versions(
     await course.hand_in("ada")
     monkeypatch.setattr(BaseClient, "_make_api_call", call_if_known)
     await course.erase("ada")
-    await until(lambda: not course.in_bucket(bucket))
+    await eventually_in_thread(lambda: not course.in_bucket(bucket))
     await course.alerts("versions_kept", expected=False)

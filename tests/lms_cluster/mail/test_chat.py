@@ -17,9 +17,9 @@ from lms_cluster.mail import mailer
 from protos.limits import MAILED_LINKS_MAX
 from tests.bot.web.client import Page, text_of
 from tests.bot.web.serving import serving
-from tests.lms_cluster.cluster import eventually
 from tests.mail_server import HOST, SECONDS, MailServer, Received
 from tests.solo.classroom import SoloClassroom, seated
+from tests.waiting import eventually
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
@@ -41,7 +41,7 @@ async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer
         Page(served.url) as root,
         aiohttp.ClientSession() as mail_program,
     ):
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         await root.sign_in("root")
         await root.say("/importusers", files=[await root.upload("class.csv", ROSTER)])
         await root.press("Confirm")
@@ -53,7 +53,7 @@ async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer
         async def names_bob() -> bool:
             return "Mail was not sent to bob: bob@example.org" in text_of(await root.say("/status"))
 
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["record_mail"] == 2))
+        await eventually(lambda: classroom.kinds["record_mail"] == 2)
         await eventually(names_bob)
         assert "bob" not in str((await classroom.client.survey()).problems)
 
@@ -91,7 +91,7 @@ async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
 ) -> None:
     monkeypatch.setattr(mailer, "FINISH_SECONDS", SECONDS)
     async with seated(mail=server.config) as classroom:
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
         await root.import_roster("import of ann", [row])
@@ -108,7 +108,7 @@ async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
 async def test_a_first_password_needs_a_new_link_if_the_owner_can_request_one(server: MailServer) -> None:
     async with seated(mail=server.config) as classroom:
         client = classroom.client
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         root = client.as_user(classroom.open_session("root"))
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
         await root.import_roster("import of ann", [row])
@@ -124,7 +124,7 @@ async def test_a_first_password_needs_a_new_link_if_the_owner_can_request_one(se
 
 async def test_visitors_write_to_the_log_only_for_a_link_that_is_mailed(server: MailServer) -> None:
     async with seated(mail=server.config) as classroom:
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
         row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
         await root.import_roster("import of ann", [row])
@@ -138,6 +138,6 @@ async def test_no_link_is_mailed_on_request_where_passwords_are_off(
 ) -> None:
     monkeypatch.setattr(Passwords, "allowed_for", lambda self, roles: False)
     async with SoloClassroom(mail=server.config) as classroom:
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         with pytest.raises(LmsError, match="mails no sign-in links"):
             await classroom.client.mail_sign_in_link("ann@example.org", "en", "chat")

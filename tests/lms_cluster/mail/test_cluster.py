@@ -13,8 +13,9 @@ from lms_cluster.api.mail_requests import REQUESTS_PER_CHAT_MAX
 from lms_cluster.mail import mailer
 from protos import lms_pb2 as lms
 from protos.problems import MAIL
-from tests.lms_cluster.cluster import SECONDS, Person, Refusal, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import SECONDS, Person, Refusal, RunningCluster, refusal
 from tests.mail_server import MailServer
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

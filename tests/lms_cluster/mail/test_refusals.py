@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -17,9 +16,9 @@ from lms_cluster.mail import mailer
 from lms_cluster.mail.replies import Reply, Step
 from lms_cluster.node.replication import Proposer
 from protos.problems import MAIL
-from tests.lms_cluster.cluster import eventually
 from tests.mail_server import HANG_UP, SENDER, SILENCE, MailServer
 from tests.solo.classroom import SoloClassroom, seated
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -57,7 +56,7 @@ class Office:
 @asynccontextmanager
 async def inviting(server: MailServer) -> AsyncIterator[Office]:
     async with seated(mail=server.config) as classroom:
-        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        await eventually(lambda: classroom.kinds["switch_mail"])
         root = classroom.client.as_user(classroom.open_session("root"))
         rows = [
             RosterRow(username=name, display_name=name.title(), role="student", email=f"{name}@example.org")
@@ -134,7 +133,7 @@ async def test_mails_without_a_reply_hold_no_other_and_are_sent_once(
         assert len({(await server.next_mail()).recipients[0] for _ in CLASS}) == len(CLASS)
         assert not office.classroom.kinds["record_mail"]
         server.confirms.set()
-        await eventually(lambda: asyncio.sleep(0, office.classroom.kinds["record_mail"] == len(CLASS)))
+        await eventually(lambda: office.classroom.kinds["record_mail"] == len(CLASS))
         assert len(server.mails) == len(CLASS)
 
 

@@ -31,7 +31,8 @@ from lms_cluster.node.replication import new_command
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from raft import Entry, EntryKind
-from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster, eventually
+from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

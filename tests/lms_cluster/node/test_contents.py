@@ -15,7 +15,8 @@ from protos import lms_pb2 as lms
 from raft.runtime.compaction import CompactionPolicy
 from storage.chunk_folder import ChunkFolder
 from tests.lms_cluster.api.test_files import header, noise, submitted
-from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, refusal
+from tests.waiting import eventually, eventually_in_thread
 
 pytestmark = pytest.mark.slow
 
@@ -140,7 +141,7 @@ async def test_a_conversion_ends_with_the_room_that_it_has_asked_for(course, mon
         return re.search(r"needs (\d+) MiB", str(await course.status("n3")))
 
     room = int((await eventually(asked))[1]) << 20
-    await eventually(lambda: asyncio.to_thread(lambda: state.stat().st_size < len(scan)))
+    await eventually_in_thread(lambda: state.stat().st_size < len(scan))
     assert await course.has("n3", scan)
 
 

@@ -11,7 +11,8 @@ from lms_cluster.node.disk_growth import FILE, DiskGrowth
 from lms_cluster.node.health import RESERVE_BYTES
 from protos.lms_pb2 import GetClusterStatusRequest
 from protos.problems import DAY_SECONDS, DISK_FILLING
-from tests.lms_cluster.cluster import RunningCluster, eventually
+from tests.lms_cluster.cluster import RunningCluster
+from tests.waiting import eventually
 
 GB = 1 << 30
 

@@ -21,7 +21,8 @@ from protos import lms_pb2 as lms
 from protos.shared.replaced_clusters import proof_metadata
 from raft import Role
 from raft.runtime.secret import ClusterSecret
-from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster, eventually
+from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -118,7 +119,7 @@ async def start_elsewhere(cluster: RunningCluster, *knows: str) -> dict[str, str
     moved = replace(old.node("n1"), address=f"127.0.0.1:{free_ports(1)[0]}")
     cluster.config = replace(old, nodes=(moved, *map(old.node, knows)))
     await cluster.start_node("n1")
-    await eventually(lambda: asyncio.sleep(0, cluster.nodes["n1"]._raft_node.status().role is Role.LEADER))
+    await eventually(lambda: cluster.nodes["n1"]._raft_node.status().role is Role.LEADER)
     cluster.config = old
     return {**old.addresses, "n1": moved.address}
 

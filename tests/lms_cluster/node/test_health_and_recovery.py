@@ -30,13 +30,8 @@ from protos.lms_pb2 import (
 )
 from storage.log.store import SqliteLogStore
 from storage.state import history
-from tests.lms_cluster.cluster import (
-    NODES,
-    Person,
-    RunningCluster,
-    eventually,
-    refusal,
-)
+from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

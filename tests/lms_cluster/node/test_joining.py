@@ -21,7 +21,8 @@ from raft import Membership
 from raft.runtime.raft_node import RaftNode
 from storage.files import LOG_FILE
 from storage.log.store import SqliteLogStore
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually
+from tests.lms_cluster.cluster import NODES, RunningCluster
+from tests.waiting import eventually, eventually_in_thread
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -100,4 +101,4 @@ async def test_a_node_that_had_a_vote_before_its_removal_gets_one_again(
         return list(view.membership.voters) == list(NODES) and not view.membership.outgoing
 
     await eventually(has_vote, 20.0)
-    await eventually(lambda: asyncio.to_thread(lambda: not (node.data / JOINING_FILE).exists()))
+    await eventually_in_thread(lambda: not (node.data / JOINING_FILE).exists())

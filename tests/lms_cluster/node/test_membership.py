@@ -19,8 +19,9 @@ from protos.lms_pb2 import (
     ResetTimeRequest,
     TransferLeadershipRequest,
 )
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal, transferred
+from tests.lms_cluster.cluster import NODES, RunningCluster, refusal, transferred
 from tests.unreachable import UNREACHABLE
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

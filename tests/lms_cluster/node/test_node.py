@@ -36,7 +36,8 @@ from protos.lms_pb2 import (
 from raft import StorageFailed
 from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -16,7 +16,8 @@ from protos.lms_pb2 import KIND_ANNOUNCEMENT, GetClusterStatusRequest, NewAnnoun
 from raft import HardState
 from storage.files import LOG_FILE
 from storage.log.store import SqliteLogStore
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import Person, RunningCluster, refusal
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

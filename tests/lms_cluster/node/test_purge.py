@@ -12,8 +12,9 @@ import pytest
 
 from lms_cluster.node import purge
 from protos import lms_pb2 as lms
-from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, refusal
 from tests.markers import markers_below
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -15,7 +15,8 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.node import node, replication, scheduler
 from lms_cluster.node.node import Services
 from protos.lms_pb2 import EVENT_KIND_ASSIGNMENT_OPENED, NewAssignment, WatchRequest
-from tests.lms_cluster.cluster import RunningCluster, eventually
+from tests.lms_cluster.cluster import RunningCluster
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import logging
 from dataclasses import replace
 from uuid import uuid4
@@ -17,9 +16,10 @@ from lms_cluster.push import sender
 from protos import lms_pb2 as lms
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
-from tests.lms_cluster.cluster import RunningCluster, eventually
+from tests.lms_cluster.cluster import RunningCluster
 from tests.push_service import WEB_HOST, decoded, decrypted, encoded, push_service, verified_contact
 from tests.solo.classroom import SoloClassroom, seated
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -48,10 +48,6 @@ async def subscribed(service, user):
 
 async def announce(classroom):
     await session_of(classroom, "grace").announce(str(uuid4()), "No class.")
-
-
-async def until(condition):
-    await eventually(lambda: asyncio.sleep(0, condition()))
 
 
 def test_the_stand_in_decrypts_the_example_of_rfc_8291_and_refuses_a_foreign_signature():
@@ -90,7 +86,7 @@ async def test_each_device_gets_one_message_with_two_web_chats(service, classroo
             assert [(await device.next_message())["place"] for device in service.devices] == [place] * 2
         await phone.say("/logout")
         await announce(classroom)
-        await until(lambda: classroom.kinds["record_pushes"] == 3)
+        await eventually(lambda: classroom.kinds["record_pushes"] == 3)
     assert [device.messages.qsize() for device in service.devices] == [0, 1]
     assert list(service.contacts.values()) == [f"https://{WEB_HOST}"]
     assert not any(new.endpoint in line.getMessage() for line in caplog.records)
@@ -102,13 +98,13 @@ async def test_expired_subscriptions_are_dropped_and_refused_messages_repeated(s
     for status, device in devices.items():
         device.status = status
     await announce(classroom)
-    await until(lambda: classroom.kinds["record_pushes"] and "push" in classroom.problems())
+    await eventually(lambda: classroom.kinds["record_pushes"] and "push" in classroom.problems())
     dropped = {status for status, session in sessions.items() if not (await session.push_state()).endpoint}
     assert dropped == {404, 410}
     for device in devices.values():
         device.status = 201
-    await until(lambda: sum(device.messages.qsize() for device in devices.values()) >= 5)
-    await until(lambda: "push" not in classroom.problems())
+    await eventually(lambda: sum(device.messages.qsize() for device in devices.values()) >= 5)
+    await eventually(lambda: "push" not in classroom.problems())
     assert [device.messages.qsize() for device in devices.values()] == [1, 0, 0, 1, 1, 1, 1]
 
 
@@ -117,7 +113,7 @@ async def test_a_silent_service_is_reported_without_the_endpoint(service, classr
     service.answers.clear()
     await subscribed(service, session_of(classroom, "ada"))
     await announce(classroom)
-    await until(lambda: "push" in classroom.problems())
+    await eventually(lambda: "push" in classroom.problems())
     assert f"({service.origin} does not answer" in str((await classroom.client.survey()).problems)
 
 
@@ -145,7 +141,7 @@ async def test_a_new_secret_of_the_cluster_ends_subscriptions(service, classroom
     async with SoloClassroom(state=classroom.state(), push_services=(service.origin,)) as changed:
         assert not (await changed.client.as_user(token).push_state()).endpoint
         await announce(changed)
-        await until(lambda: changed.kinds["record_pushes"])
+        await eventually(lambda: changed.kinds["record_pushes"])
     assert device.messages.empty()
 
 

@@ -20,7 +20,8 @@ from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.limits import Limit, Limits
 from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, Outcome, Sandbox, SandboxError, Task
 from tests.lms_cluster.runner import as_user
-from tests.sandboxes import own_sleep, processes_of, require_sandbox, wait_until
+from tests.sandboxes import own_sleep, processes_of, require_sandbox
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 

@@ -10,7 +10,8 @@ import pytest
 from lms_cluster.watch.collector import Access, Collector
 from lms_cluster.watch.recording import Event, Recording
 from protos.lms_pb2 import NewAnnouncement
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually
+from tests.lms_cluster.cluster import Person, RunningCluster
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

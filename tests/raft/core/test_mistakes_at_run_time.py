@@ -13,7 +13,8 @@ import pytest
 
 from raft import Entry, EntryKind, HardState, LogStore, NotProposed, ProposalResult
 from raft.runtime.pending_requests import PendingProposals
-from tests.raft.runtime.cluster import Cluster, eventually
+from tests.raft.runtime.cluster import Cluster
+from tests.waiting import eventually
 
 
 @pytest.fixture

@@ -10,7 +10,6 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
-from typing import TypeVar
 
 import grpc
 from prometheus_client import CollectorRegistry
@@ -39,22 +38,12 @@ from raft.runtime.server import RaftServicer
 from raft.runtime.transport import SnapshotLimits
 from storage.log.store import SqliteLogStore
 from tests.raft.runtime.fair_clock import fair_clock
+from tests.waiting import eventually
 
 TIMEOUT_SECONDS = 30.0
 CALL_SECONDS = 5.0
 TICK_SECONDS = 0.02
 SECRET = ClusterSecret("the-secret-of-the-nodes-in-the-tests")
-
-Found = TypeVar("Found")
-
-
-async def eventually(look: Callable[[], Found | None]) -> Found:
-    """Wait until `look` returns something other than None and False, and return it."""
-    async with asyncio.timeout(TIMEOUT_SECONDS):
-        while True:
-            if (found := look()) is not None and found is not False:
-                return found
-            await asyncio.sleep(0.005)
 
 
 @dataclass(frozen=True, slots=True)

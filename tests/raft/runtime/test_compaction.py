@@ -14,7 +14,8 @@ from raft.runtime import compaction
 from raft.runtime.compaction import PINNED_TAILS_MAX, CompactionPolicy, Compactor, LogSizes
 from raft.runtime.metrics import Metrics
 from storage.log.store import SqliteLogStore
-from tests.raft.runtime.cluster import Memory, eventually
+from tests.raft.runtime.cluster import Memory
+from tests.waiting import eventually
 
 TAIL = CompactionPolicy(tail_entries=100, tail_bytes=64_000)
 
@@ -156,7 +157,7 @@ async def test_never_past_a_snapshot_under_way_unless_the_log_grows_without_boun
 
 async def test_the_bytes_that_a_log_held_at_start_are_counted(tmp_path: Path) -> None:
     node = Node(tmp_path, entries=100, size=2000)
-    await eventually(lambda: bool(node.compacted))
+    await eventually(lambda: node.compacted)
     assert 100 - TAIL.tail_bytes // 2000 <= node.compacted[0] < 100
     await node.stop()
 

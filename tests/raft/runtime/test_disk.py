@@ -16,8 +16,9 @@ from prometheus_client import CollectorRegistry
 from raft import Entry, HardState, NotProposed, ReadUnavailable
 from raft.runtime.disk import SLOW_COMMITS_MAX, TRANSFER_PAUSE_SECONDS, DaemonThread, DiskWatchdog
 from raft.runtime.metrics import ClockWatchdog, Metrics
-from tests.raft.runtime.cluster import Cluster, eventually
+from tests.raft.runtime.cluster import Cluster
 from tests.raft.runtime.test_raft_node import FaultyStore, disk
+from tests.waiting import eventually
 
 TICK = 0.05
 

@@ -10,7 +10,8 @@ import pytest
 
 from raft import Membership, MembershipChange, NotProposed, OutcomeUnknown
 from raft.runtime.raft_node import TransferFailed
-from tests.raft.runtime.cluster import CALL_SECONDS, Cluster, Options, RunningNode, eventually
+from tests.raft.runtime.cluster import CALL_SECONDS, Cluster, Options, RunningNode
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -209,7 +210,7 @@ async def test_a_rolling_restart_costs_no_election_by_timeout(tmp_path: Path) ->
 async def test_stopping_lets_callers_learn_what_became_of_their_proposals(cluster: Cluster) -> None:
     leader = await cluster.leader()
     waiting = [asyncio.create_task(leader.propose(b"%d" % number)) for number in range(50)]
-    await eventually(lambda: bool(leader.memory.commands))
+    await eventually(lambda: leader.memory.commands)
     await cluster.kill(leader.node_id)
     for outcome in await asyncio.gather(*waiting, return_exceptions=True):
         assert not isinstance(outcome, OutcomeUnknown)

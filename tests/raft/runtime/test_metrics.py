@@ -9,7 +9,8 @@ import pytest
 from prometheus_client import generate_latest
 
 from raft import NotProposed
-from tests.raft.runtime.cluster import Cluster, Options, RunningNode, eventually
+from tests.raft.runtime.cluster import Cluster, Options, RunningNode
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

@@ -22,7 +22,8 @@ from raft import (
 )
 from raft.runtime.pending_requests import QUEUED_BYTES_MAX
 from raft.runtime.raft_node import Applied
-from tests.raft.runtime.cluster import CALL_SECONDS, TICK_SECONDS, Cluster, RunningNode, eventually
+from tests.raft.runtime.cluster import CALL_SECONDS, TICK_SECONDS, Cluster, RunningNode
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -363,7 +364,7 @@ async def test_a_pause_before_a_retry_ends_with_the_election(tmp_path: Path) -> 
         stopped = [node_id for node_id, node in cluster.nodes.items() if node is not leader]
         for node_id in stopped:
             await cluster.kill(node_id)
-        await eventually(lambda: leader.raft_node.status().leader_id is None or None)
+        await eventually(lambda: leader.raft_node.status().leader_id is None)
         pause = asyncio.create_task(leader.raft_node.pause(3600))
         await cluster.start(stopped.pop())
         await asyncio.wait_for(pause, 60)

@@ -39,7 +39,8 @@ from raft.runtime.transport import (
     SnapshotPart,
     StreamRefused,
 )
-from tests.raft.runtime.cluster import Memory, eventually
+from tests.raft.runtime.cluster import Memory
+from tests.waiting import eventually
 
 CHUNK = 100
 MEMBERSHIP = Membership(("n1", "n2"))
@@ -151,7 +152,7 @@ async def test_the_node_is_handed_a_snapshot_only_once_all_of_it_is_verified(
     await eventually(lambda: node.incoming()[0].stat().st_size >= len(leader.data) - CHUNK)
     assert node.received == []
     leader.send(len(leader.data) - 1, len(leader.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
     assert node.received == [leader.offer.install]
     pending_install = node.receiver.pending_install
     assert pending_install is not None and pending_install.file is not None
@@ -171,7 +172,7 @@ async def test_after_a_restart_the_rest_is_asked_for(node: Node, leader: Leader,
     again = Leader(node.start(), tmp_path)
     assert await again.offered() == most
     again.send(most, len(again.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
 
 
 async def test_what_arrived_of_one_snapshot_is_never_continued_with_another(
@@ -191,7 +192,7 @@ async def test_a_repeated_chunk_changes_nothing(node: Node, leader: Leader) -> N
     leader.send(100, 300)
     leader.send(0, 100)
     leader.send(300, len(leader.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
 
 
 async def test_a_gap_ends_the_stream_and_keeps_what_came_before(
@@ -240,7 +241,7 @@ async def test_a_newer_offer_takes_over_and_an_older_one_does_not(
     older._parts.put_nowait(older.offer)
     assert "newer" in await older.refused()
     newer.send(0, len(newer.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
 
 
 async def test_the_same_offer_on_a_second_stream_goes_on_with_the_file(
@@ -271,7 +272,7 @@ async def test_what_the_node_does_not_need_is_answered_without_the_state(
     else:
         node.commit_index = leader.snapshot.index
     assert await leader.offered() == leader.offer.size
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
     node.reply()
     assert isinstance(await leader.answers.get(), InstallSnapshotReply)
     assert node.incoming() == []
@@ -282,7 +283,7 @@ async def test_while_one_is_being_installed_another_is_declined(
 ) -> None:
     await leader.offered()
     leader.send(0, len(leader.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
     newer = Leader(node.receiver, tmp_path, index=12)
     newer._parts.put_nowait(newer.offer)
     assert "being installed" in await newer.refused()
@@ -292,7 +293,7 @@ async def test_while_one_is_being_installed_another_is_declined(
 async def test_a_sender_that_leaves_does_not_take_the_file_from_the_node(node: Node, leader: Leader) -> None:
     await leader.offered()
     leader.send(0, len(leader.data))
-    await eventually(lambda: bool(node.received))
+    await eventually(lambda: node.received)
     leader.serving.cancel()
     await asyncio.gather(leader.serving, return_exceptions=True)
     assert node.incoming()[0].read_bytes() == leader.data

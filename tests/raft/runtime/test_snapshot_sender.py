@@ -34,7 +34,8 @@ from raft.runtime.transport import (
     StreamBroken,
     StreamRefused,
 )
-from tests.raft.runtime.cluster import Memory, eventually
+from tests.raft.runtime.cluster import Memory
+from tests.waiting import eventually
 
 MEMBERSHIP = Membership(("n1", "n2", "n3"))
 CHUNK = 1000
@@ -133,7 +134,7 @@ async def leader(tmp_path: Path) -> AsyncIterator[Leader]:
 
 async def test_the_state_is_brought_in_chunks_and_the_reply_reaches_the_node(leader: Leader) -> None:
     leader.bring("n2")
-    await eventually(lambda: bool(leader.replies))
+    await eventually(lambda: leader.replies)
     (receiver,) = leader.receivers
     offer, *chunks = receiver.parts
     assert isinstance(offer, SnapshotOffer)
@@ -146,7 +147,7 @@ async def test_the_state_is_brought_in_chunks_and_the_reply_reaches_the_node(lea
 async def test_what_the_receiver_has_is_not_sent_again(leader: Leader) -> None:
     leader.next_receivers = [Receiver("n2", has_bytes=3 * CHUNK)]
     leader.bring("n2")
-    await eventually(lambda: bool(leader.replies))
+    await eventually(lambda: leader.replies)
     assert leader.receivers[0].data == leader.files()[0].read_bytes()[3 * CHUNK :]
 
 
@@ -176,7 +177,7 @@ async def test_the_log_after_a_snapshot_under_way_is_pinned(leader: Leader) -> N
     assert leader.sender.pinned_index() is None
     leader.next_receivers = [Receiver("n2", has_room=False)]
     leader.bring("n2")
-    await eventually(lambda: bool(leader.receivers))
+    await eventually(lambda: leader.receivers)
     leader.apply(5)
     assert leader.sender.pinned_index() == 20
 
@@ -186,7 +187,7 @@ async def test_a_file_is_deleted_when_nobody_has_needed_it_for_a_while(
 ) -> None:
     monkeypatch.setattr(snapshot_sender, "KEPT_SECONDS", 0.01)
     leader.bring("n2")
-    await eventually(lambda: bool(leader.replies))
+    await eventually(lambda: leader.replies)
     await eventually(lambda: not leader.files())
     assert leader.sender.pinned_index() is None
 
@@ -205,7 +206,7 @@ async def test_a_second_wish_of_the_same_term_changes_nothing_and_one_of_a_later
 ) -> None:
     leader.next_receivers = [Receiver("n2", has_room=False)]
     leader.bring("n2")
-    await eventually(lambda: bool(leader.receivers))
+    await eventually(lambda: leader.receivers)
     leader.bring("n2")
     leader.term = 2
     leader.bring("n2", term=2)
@@ -239,7 +240,7 @@ async def test_the_pause_before_the_next_try_grows_and_a_success_resets_it(leade
         await eventually(lambda: len(leader.failed) > failures)  # noqa: B023
     assert leader.sender._pauses["n2"] == 8 * snapshot_sender.RETRY_SECONDS_FIRST
     leader.bring("n2")
-    await eventually(lambda: bool(leader.replies))
+    await eventually(lambda: leader.replies)
     assert leader.sender._pauses == {}
 
 

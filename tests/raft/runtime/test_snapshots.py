@@ -13,8 +13,9 @@ from raft import Membership, MembershipChange
 from raft.runtime.compaction import CompactionPolicy
 from raft.runtime.snapshot_sender import SnapshotFiles
 from raft.runtime.transport import SnapshotLimits
-from tests.raft.runtime.cluster import Cluster, Memory, Options, RunningNode, eventually
+from tests.raft.runtime.cluster import Cluster, Memory, Options, RunningNode
 from tests.raft.runtime.test_membership import a_leader, change
+from tests.waiting import eventually
 
 TAIL = CompactionPolicy(tail_entries=50, tail_bytes=1 << 20)
 SMALL_CHUNKS = SnapshotLimits(chunk_bytes=4 << 10, bytes_per_second=1 << 20, sends_max=1)

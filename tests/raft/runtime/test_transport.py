@@ -43,8 +43,9 @@ from raft.runtime.transport import (
     StreamBroken,
     StreamRefused,
 )
-from tests.raft.runtime.cluster import SECRET, eventually
+from tests.raft.runtime.cluster import SECRET
 from tests.unreachable import UNREACHABLE
+from tests.waiting import eventually
 
 
 async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
@@ -273,7 +274,7 @@ async def test_the_end_of_a_leaders_stream_is_reported(pair: tuple[Endpoint, End
     await delivered(n1, n2, ReadIndexRequest("n1", "n2", 1, 5))
     assert disconnected == []
     await n1.transport.close()
-    assert await eventually(lambda: disconnected or None) == ["n1"]
+    assert await eventually(lambda: disconnected) == ["n1"]
 
 
 async def test_a_restarted_peer_is_found_again(pair: tuple[Endpoint, Endpoint]) -> None:
@@ -388,7 +389,7 @@ async def test_a_reply_in_anothers_name_is_dropped(pair: tuple[Endpoint, Endpoin
     queue = n2.transport.replies._streams["n1", AppendEntriesReply]
     queue.put_nowait(AppendEntriesReply("n3", "n1", 1, True, 0))
     queue.put_nowait(AppendEntriesReply("n2", "n1", 1, True, 0))
-    await eventually(lambda: bool(n1.received))
+    await eventually(lambda: n1.received)
     assert n1.received == [AppendEntriesReply("n2", "n1", 1, True, 0)]
 
 

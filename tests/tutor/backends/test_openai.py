@@ -28,8 +28,9 @@ from tests.tutor.chat_server import (
     raw,
     silent,
 )
-from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, until, weighted
+from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, weighted
 from tests.tutor.service.test_server import detail
+from tests.waiting import eventually
 from tutor.__main__ import main
 from tutor.backends import openai
 from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnavailable
@@ -335,9 +336,9 @@ async def test_a_loading_model_gets_one_request_and_questions_are_rejected(chat:
     chat.loaded.clear()
     async with tutoring(chat.url) as (stub, _):
         call = stub.GetLLMAnswer(request(QUERY), timeout=30)
-        await until(lambda: len(chat.asked) == 1)
+        await eventually(lambda: len(chat.asked) == 1)
         call.cancel()
-        await until(lambda: len(chat.asked) == 2)
+        await eventually(lambda: len(chat.asked) == 2)
         for _ in range(2):
             with pytest.raises(grpc.aio.AioRpcError, match="loading the model") as failed:
                 await stub.GetLLMAnswer(request(QUERY), timeout=30)
@@ -354,7 +355,7 @@ async def test_an_ignored_question_succeeds_once_the_model_is_loaded(
     backend = OpenAIBackend(chat.url, "large", timeouts=Timeouts(reply=0.2))
     with pytest.raises(ServerUnavailable, match="may be loading"):
         await asyncio.to_thread(lambda: list(backend.generate(QUERY, [CLOCKS.text], Stop())))
-    await until(lambda: any(QUERY not in prompt for prompt in chat.prompts))
+    await eventually(lambda: any(QUERY not in prompt for prompt in chat.prompts))
     chat.loaded.set()
 
 
@@ -492,7 +493,7 @@ async def test_cancelling_a_call_closes_the_connection_to_the_server(chat: ChatS
     async with tutoring(chat.url) as (stub, _):
         call = stub.GetLLMAnswer(request(QUERY), timeout=30)
         async with asyncio.timeout(20):
-            await until(lambda: len(chat.asked) == 1)
+            await eventually(lambda: len(chat.asked) == 1)
             call.cancel()
             await chat.closed.wait()
 

@@ -13,7 +13,8 @@ import numpy as np
 import pytest
 from safetensors.numpy import save_file
 
-from tests.tutor.conftest import COURSE, LEXICAL, until
+from tests.tutor.conftest import COURSE, LEXICAL
+from tests.waiting import eventually
 from tutor.__main__ import WEIGHTS
 from tutor.backends import answer_finder, embedder
 from tutor.backends.gpt2_weights import ADAPTER
@@ -147,7 +148,7 @@ async def test_without_the_hub_words_and_the_cached_models_work_and_the_download
     loader, stop = HubLoader(weights), Stop()
     working = asyncio.create_task(asyncio.to_thread(loader.load, pipeline, stop))
     try:
-        await until(lambda: loader.state is not WriterState.LOADING, 300)
+        await eventually(lambda: loader.state is not WriterState.LOADING, 300)
         assert (loader.state, working.done()) == (WriterState.UNREACHABLE, False)
     finally:
         stop.set()

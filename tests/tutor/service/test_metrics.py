@@ -8,7 +8,8 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from protos.shared.metrics_endpoint import MetricsEndpoint
-from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving, until
+from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving
+from tests.waiting import eventually
 from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.queue import Metrics
@@ -37,7 +38,7 @@ async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(w
     async with serving(Pipeline(words, LEXICAL)) as (stub, running):
         for number, query in enumerate(("What is a Lamport clock?", "Which king reigned in Hungary?")):
             await stub.GetLLMAnswer(request(query, query_id=f"Q{number}"), timeout=60)
-        await until(lambda: running.queue.answered == 2 and running.queue.in_progress == 0)
+        await eventually(lambda: running.queue.answered == 2 and running.queue.in_progress == 0)
         found = await read(running.queue.metrics)
     assert found["homeroom_tutor_questions_total quoted"] == 1
     assert found["homeroom_tutor_questions_total abstained"] == 1
@@ -49,7 +50,7 @@ async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(w
 async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
     async with serving(FreePipeline(words, LEXICAL)) as (stub, running):
         await stub.GetLLMAnswer(request("What is a leader?"), timeout=60)
-        await until(lambda: running.queue.answered == 1 and running.queue.in_progress == 0)
+        await eventually(lambda: running.queue.answered == 1 and running.queue.in_progress == 0)
         found = await read(running.queue.metrics)
     assert found["homeroom_tutor_questions_total free"] == 1
     assert found["homeroom_tutor_generated_tokens_total"] == 2
@@ -61,14 +62,14 @@ async def test_reports_the_queue_length_and_counts_cancelled_and_rejected_calls(
     pipeline.concurrency = 1
     async with serving(pipeline, limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request("What is a leader?", query_id="Q1"), timeout=60)
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         left = stub.GetLLMAnswer(request("Who votes?"), timeout=60)
-        await until(lambda: running.queue.waiting == 1)
+        await eventually(lambda: running.queue.waiting == 1)
         with pytest.raises(grpc.aio.AioRpcError):
             await stub.GetLLMAnswer(request("Who leads?"), timeout=60)
         assert (await read(running.queue.metrics))["homeroom_tutor_queue_length"] == 1
         left.cancel()
-        await until(lambda: running.queue.waiting == 0)
+        await eventually(lambda: running.queue.waiting == 0)
         found = await read(running.queue.metrics)
         held.release.set()
         await working

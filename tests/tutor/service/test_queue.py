@@ -19,8 +19,8 @@ from tests.tutor.conftest import (
     context_of,
     request,
     serving,
-    until,
 )
+from tests.waiting import eventually
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.generative import FreePipeline
@@ -85,11 +85,11 @@ async def test_waiting_questions_are_answered_in_order_with_unchanged_answers(he
     pipeline = quoting(held)
     async with serving(pipeline, limit=32) as (stub, running):
         first = asyncio.create_task(streamed(stub, 0))
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         rest = []
         for number in range(1, len(QUERIES)):  # one after another, so that it is known who is older
             rest.append(asyncio.create_task(streamed(stub, number)))
-            await until(partial(reached, running, number))
+            await eventually(partial(reached, running, number))
         held.release.set()
         answers = [parts[-1].answer for parts in await asyncio.gather(first, *rest)]
     begun, alone = list(dict.fromkeys(held.queries)), quoting(WordBackend())
@@ -102,9 +102,9 @@ async def test_waiting_questions_are_answered_in_order_with_unchanged_answers(he
 async def test_streams_the_position_in_the_queue_and_its_changes(held: HeldBackend) -> None:
     async with serving(quoting(held), limit=4) as (stub, running):
         first = asyncio.create_task(streamed(stub, 0))
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         second = stub.StreamLLMAnswer(asked(1), timeout=60)
-        await until(lambda: running.queue.waiting == 1)
+        await eventually(lambda: running.queue.waiting == 1)
         third = aiter(stub.StreamLLMAnswer(asked(2), timeout=60))
         told = [await anext(third)]
         second.cancel()
@@ -124,9 +124,9 @@ async def test_streams_the_position_in_the_queue_and_its_changes(held: HeldBacke
 async def test_each_of_a_hundred_calls_is_answered_or_rejected(held: HeldBackend) -> None:
     async with serving(quoting(held), limit=31) as (stub, running):
         first = asyncio.create_task(streamed(stub, 0))
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         rest = [asyncio.create_task(streamed(stub, number)) for number in range(1, 100)]
-        await until(lambda: sum(each.done() for each in rest) == 68)
+        await eventually(lambda: sum(each.done() for each in rest) == 68)
         assert running.queue.waiting == 31
         held.release.set()
         ended = await asyncio.gather(first, *rest, return_exceptions=True)
@@ -151,7 +151,7 @@ async def test_concurrent_questions_do_not_wait_for_each_other() -> None:
     backend = Thoughtful()
     async with serving(quoting(backend, 2)) as (stub, _):
         slow = asyncio.create_task(streamed(stub, 0))
-        await until(lambda: backend.asked == 1)
+        await eventually(lambda: backend.asked == 1)
         for number in (1, 2, 3):
             await streamed(stub, number)
         assert not slow.done()
@@ -170,7 +170,7 @@ async def test_short_answers_wait_for_all_questions_and_none_is_dropped(held: He
     writer.release.set()
     async with serving(pipeline, limit=8) as (stub, running):
         questions = asyncio.gather(*(streamed(stub, number) for number in range(4)))
-        await until(lambda: running.queue.waiting == 3)
+        await eventually(lambda: running.queue.waiting == 3)
         bases = [Basis(f"Why {number % 5}?", f"H{number % 5}", "", False, 1.0, 0.0) for number in range(10)]
         lines = asyncio.gather(*(running.queue.write(writer, basis) for basis in bases))
         await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest())
@@ -219,7 +219,7 @@ async def test_the_deadline_brings_a_lexical_answer_and_cancels_the_work(
 ) -> None:
     async with serving(quoting(held)) as (stub, _):
         answer = await stub.GetLLMAnswer(request(query), timeout=3)
-        await until(held.stopped.is_set)
+        await eventually(held.stopped.is_set)
         held.release.set()
         later = await stub.GetLLMAnswer(request(query), timeout=60)
     assert (answer.model, later.model) == ("words alone", "words")
@@ -240,7 +240,7 @@ class SlowWriter(WordBackend):
 async def test_text_generated_before_the_deadline_is_the_answer() -> None:
     async with serving(FreePipeline(SlowWriter(), LEXICAL)) as (stub, running):
         answer = await stub.GetLLMAnswer(request(QUERIES[0]), timeout=3)
-        await until(lambda: running.queue.in_progress == 0)
+        await eventually(lambda: running.queue.in_progress == 0)
     assert (answer.answer, answer.mode) == ("Perhaps", tutor_pb2.ANSWER_MODE_FREE)
     assert answer.model == "words"
 

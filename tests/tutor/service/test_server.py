@@ -15,17 +15,8 @@ from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tests.tutor.conftest import (
-    COURSE,
-    LEXICAL,
-    SURE,
-    HeldBackend,
-    WordBackend,
-    context_of,
-    request,
-    serving,
-    until,
-)
+from tests.tutor.conftest import COURSE, LEXICAL, SURE, HeldBackend, WordBackend, context_of, request, serving
+from tests.waiting import eventually
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.generative import FreePipeline
@@ -206,7 +197,7 @@ async def test_a_repeated_query_is_answered_from_the_cache(
 async def test_concurrent_equal_queries_share_one_answer(held: HeldBackend) -> None:
     async with serving(Pipeline(held, LEXICAL)) as (stub, _):
         calls = [asyncio.ensure_future(stub.GetLLMAnswer(request(QUERY), timeout=60)) for _ in range(2)]
-        await until(lambda: held.asked > 0)
+        await eventually(lambda: held.asked > 0)
         held.release.set()
         first, second = await asyncio.gather(*calls)
     assert first == second
@@ -222,16 +213,16 @@ def one_at_a_time(held: HeldBackend) -> Pipeline:
 async def test_a_full_queue_rejects_with_a_retry_delay(held: HeldBackend) -> None:
     async with serving(one_at_a_time(held), limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request(QUERY, query_id="Q1"), timeout=60)
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         waiting = stub.GetLLMAnswer(request("Who votes?"), timeout=60)
-        await until(lambda: running.queue.waiting == 1)
+        await eventually(lambda: running.queue.waiting == 1)
         with pytest.raises(grpc.aio.AioRpcError) as refused:
             await stub.GetLLMAnswer(request("Who leads?"), timeout=60)
         status = await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest(), timeout=60)
         assert (status.queue_length, status.queue_limit, status.answered) == (1, 1, 0)
         held.release.set()
         await asyncio.gather(working, waiting)
-        await until(lambda: running.queue.answered == 2)
+        await eventually(lambda: running.queue.answered == 2)
     assert refused.value.code() is grpc.StatusCode.RESOURCE_EXHAUSTED
     assert detail(refused.value, error_details_pb2.RetryInfo()).retry_delay.ToMilliseconds() > 0
 
@@ -239,25 +230,25 @@ async def test_a_full_queue_rejects_with_a_retry_delay(held: HeldBackend) -> Non
 async def test_disconnecting_cancels_the_work(held: HeldBackend) -> None:
     async with serving(Pipeline(held, LEXICAL)) as (stub, running):
         call = stub.GetLLMAnswer(request(QUERY), timeout=60)
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         call.cancel()
-        await until(held.stopped.is_set)
+        await eventually(held.stopped.is_set)
         held.release.set()
         assert (await stub.GetLLMAnswer(request(QUERY), timeout=60)).sources
-        await until(lambda: running.queue.answered == 1)
+        await eventually(lambda: running.queue.answered == 1)
 
 
 async def test_disconnecting_frees_the_place_in_the_queue(held: HeldBackend) -> None:
     async with serving(one_at_a_time(held), limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request(QUERY, query_id="Q1"), timeout=60)
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         left = stub.GetLLMAnswer(request("Who votes?"), timeout=60)
-        await until(lambda: running.queue.waiting == 1)
+        await eventually(lambda: running.queue.waiting == 1)
         left.cancel()
-        await until(lambda: running.queue.waiting == 0)
+        await eventually(lambda: running.queue.waiting == 0)
         held.release.set()
         await working
-        await until(lambda: running.queue.answered == 1)
+        await eventually(lambda: running.queue.answered == 1)
 
 
 async def test_an_internal_error_does_not_reveal_the_question(
@@ -320,7 +311,7 @@ async def test_shutdown_rejects_waiting_questions(held: HeldBackend) -> None:
     await running.load(lambda: Pipeline(held, LEXICAL))
     async with grpc.aio.insecure_channel(f"127.0.0.1:{running.port}") as channel:
         call = TutorServiceStub(channel).GetLLMAnswer(request(QUERY), timeout=30)
-        await until(lambda: held.asked == 1)
+        await eventually(lambda: held.asked == 1)
         await running.queue.close()
         with pytest.raises(grpc.aio.AioRpcError) as refused:
             await call

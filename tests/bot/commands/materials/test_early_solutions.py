@@ -17,8 +17,8 @@ from protos.problems import SOLUTION_WAITS
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, request_id
-from tests.raft.runtime.cluster import eventually
 from tests.solo.classroom import SoloClassroom
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 

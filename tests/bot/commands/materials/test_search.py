@@ -13,8 +13,8 @@ from bot.core.messages import Reply
 from bot.replies.spots import AT
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.web.documents import Course
-from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course_files import pdf
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio]
 

@@ -11,7 +11,7 @@ from protos.tutor_pb2 import Context, GetLLMAnswerRequest, Passage
 from tests.bot.commands.questions.test_conversations import last_reply
 from tests.bot.everybody import bot_of
 from tests.solo.model_server import OWN_WORDS, with_model
-from tests.tutor.conftest import until
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -34,7 +34,7 @@ async def test_a_busy_or_slow_server_costs_only_the_explanation(
         monkeypatch.setattr(explanations, "REPLY_SECONDS", 0)
         course.model.loaded.clear()
         await everybody.press("ada", "Explain")
-        await until(lambda: len(course.model.asked) == 2)
+        await eventually(lambda: len(course.model.asked) == 2)
         await everybody.say("ada", "/ask tutor what is the crust of a loaf")
         assert "brown outside" in last_reply(everybody, "ada")
         context = Context(passages=[Passage(text="The crust is the brown outside of a loaf.", score=1)])

@@ -10,7 +10,7 @@ from playwright.async_api import expect
 from bot.core.messages import MB
 from tests.bot.web.documents import Course
 from tests.bot.web.room import handed_in
-from tests.lms_cluster.cluster import eventually
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -16,9 +16,9 @@ from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX
-from tests.lms_cluster.cluster import eventually
 from tests.push_service import push_service
 from tests.solo.classroom import seated
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -83,7 +83,7 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
         return {"endpoint": new.endpoint, "keys": {"p256dh": new.browser_key, "auth": new.auth_secret}}
 
     async def applied(command, count):
-        await eventually(lambda: asyncio.sleep(0, site.classroom.kinds[command] == count))
+        await eventually(lambda: site.classroom.kinds[command] == count)
 
     tab = await site.open("ada", service_workers="allow", **PHONE)
     page, context, section = tab.page, tab.page.context, tab.page.locator(".push")

@@ -9,8 +9,8 @@ from bot.client import ListSlice
 from bot.client.long_work import long_work
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
-from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course_files import pdf
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -18,8 +18,9 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.threads.conftest import CLASS, STAFF, Forum
 from tests.lms_cluster.cluster import Person, RunningCluster
 from tests.lms_cluster.course import Course, at, token
-from tests.lms_cluster.test_meaning_search import PARKING, QUESTION, until
+from tests.lms_cluster.test_meaning_search import PARKING, QUESTION
 from tests.lms_cluster.tutor import SmallTutor
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -80,7 +81,7 @@ async def test_a_node_asks_the_tutor_within_its_policy_and_stores_nothing(
         await grace.post(material=lms.NewMaterial(title="Notes", file=file))
         await ada.post(thread=lms.NewThread(text="My car was stolen.", audience=STAFF))
         await ada.post(thread=lms.NewThread(text=public, audience=CLASS))
-        await until(lambda: tutor.compared)
+        await eventually(lambda: tutor.compared)
         assert [item.id for item in await found(ada, lms.KIND_THREAD, similar=True)] == ["Q2"]
         assert set(tutor.compared) == {public}
         assert await quotes(ada) == [PARKING]
