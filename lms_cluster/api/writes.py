@@ -22,6 +22,7 @@ from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.files import require_size
 from lms_cluster.api.limits import Deadline
+from lms_cluster.api.post_modes import MATERIAL_POSTS, PostMode, can_roll_back, mode_of
 from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
 from lms_cluster.api.student_files import files_in
 from lms_cluster.bucket.marks import Marks
@@ -32,7 +33,7 @@ from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VER
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.weeks.publication import with_solutions
-from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
+from lms_cluster.errors import LmsError, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.purge import STRAGGLER_SECONDS
 from lms_cluster.node.replication import IN_TOUCH_SECONDS, Proposer, Reader
@@ -49,7 +50,6 @@ erasure, and a later post could enter the log after the other nodes have purged 
 HOUR_MS = 3_600_000
 
 NOTHING_EXTRACTED = Extracted([], [], 0)
-_WITH_TEXT = ("material", "material_version", "scheduled_material")
 _WITH_TESTS = ("autograder", "trial")
 _OF_QUIZ = ("quiz_answer", "quiz_hand_in")
 _WITH_HOURLY_LIMIT = ("submission", "team_submission", *_OF_QUIZ)
@@ -74,20 +74,20 @@ class Writes:
     ) -> lms.PostResponse:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
         kind, command = _checked_kind(request), self.proposer.command_for(request, token_sha256)
-        solution = None
+        mode, solution = mode_of(kind, request), None
         if kind in PUBLISHING_POSTS:
             await self.reader.barrier(deadline)
             solution = await self.reader.read(
                 partial(early_solution, request, token_sha256, self.reader.now_ms())
             )
-        if solution and not (request.preview or request.preview_effects):
+        if solution and mode is PostMode.SAVE:
             others = await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
             solution.require_yes(request, command, others.preview.digest, self.proposer.rules_version())
-        files = _used_files(kind, request)
+        files = _used_files(kind, request) if mode is PostMode.SAVE else []
         if needs_mark := await self._needs_mark(files, request.request_id, token_sha256, deadline):
             await Marks(self.reader, self.proposer).add()  # so that an outage refuses the write unstored
-        response = await self._post(kind, request, command, deadline)
-        if solution and request.preview_effects:
+        response = await self._post(kind, mode, request, command, deadline)
+        if solution and command.preview_effects:
             solution.add_to(response.preview)
         if needs_mark:
             await Marks(self.reader, self.proposer).add()
@@ -114,43 +114,37 @@ class Writes:
         )
 
     async def _post(
-        self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
+        self, kind: str, mode: PostMode, request: lms.PostRequest, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         token_sha256 = command.token_sha256
         if staged := getattr(getattr(request, kind), "staged_sha256", ""):
             await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
-        is_dry_run = getattr(getattr(request, kind), "dry_run", False)
-        if request.preview_effects and not (is_dry_run or (request.preview and self._has_preview(kind))):
+        if mode is PostMode.FIND_EFFECTS:
             return await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
-        if request.preview and not (request.preview_effects or self._has_preview(kind)):
-            raise invalid_field("preview", "NO_PREVIEW")
         if kind in ACCOUNT_POSTS:
             return await self.accounts.post(kind, request, token_sha256, deadline)
-        if kind in _WITH_TEXT:
+        if kind in MATERIAL_POSTS:
             return await self._post_material(request, command, deadline)
         if kind in _WITH_TESTS:
-            return await self._post_tests(kind, request, command, deadline)
+            return await self._post_tests(kind, mode, request, command, deadline)
         await self._require_session(token_sha256, deadline)
         if kind == "week_publication":
             await self.reader.barrier(deadline)
             find = partial(with_solutions, request.week_publication, self.reader.now_ms())
             request.week_publication.CopyFrom(await self.reader.read(find))
         if (prepare := POSTS[kind].prepare) is None:
-            return await self._propose(kind, request, command, deadline)
+            return await self._propose(kind, mode, request, command, deadline)
         await self.reader.barrier(deadline)
         response = await self.reader.read(partial(prepare, getattr(request, kind), self.reader.time_zone))
-        response.MergeFrom(await self._propose(kind, request, command, deadline))
+        response.MergeFrom(await self._propose(kind, mode, request, command, deadline))
         return response
-
-    def _has_preview(self, kind: str) -> bool:
-        return POSTS[kind].is_for_staff and not (kind in ACCOUNT_POSTS or kind in _WITH_TEXT)
 
     def _bare_command(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Command:
         """The command without texts, hashes and codes, on which no effect depends."""
         command = self.proposer.command_for(request, token_sha256)
         part, data = getattr(command, POSTS[kind].name), getattr(request, kind)
         part.SetInParent()
-        if kind in _WITH_TEXT:
+        if kind in MATERIAL_POSTS:
             _fill_material(request, command)
         elif kind in _WITH_TESTS:
             part.request.CopyFrom(data)
@@ -163,7 +157,7 @@ class Writes:
         return command
 
     async def _propose(
-        self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
+        self, kind: str, mode: PostMode, request: lms.PostRequest, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         """Proposes a request whose message can be copied into the command."""
         declared, data = POSTS[kind], getattr(request, kind)
@@ -173,11 +167,11 @@ class Writes:
                 data.ClearField(name)
         await self.proposer.require_nodes_for(declared, request)
         getattr(command, declared.name).CopyFrom(data)
-        if request.preview or getattr(data, "dry_run", False):
+        if mode is PostMode.ROLL_BACK:
             return await self.previews.run(command, deadline)
         if request.HasField("effects_digest") and not command.HasField("effects_digest"):
             await self._compare_here(command, request.effects_digest, deadline)
-        if request.keep_scores and self._has_preview(kind):
+        if request.keep_scores and can_roll_back(kind):
             command.keep_scores = self.proposer.rules_version() >= STANDING_VERSION
         if kind in _WITH_HOURLY_LIMIT:
             with self._below_limit(kind, request, command.token_sha256):
@@ -256,7 +250,7 @@ class Writes:
         return response
 
     async def _post_tests(
-        self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
+        self, kind: str, mode: PostMode, request: lms.PostRequest, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         """Proposes a request with what its archive of tests contains."""
         name, data = POSTS[kind].name, getattr(request, kind)
@@ -272,7 +266,7 @@ class Writes:
             require_size(tests.name, size, FILE_BYTES_MAX)
             content = await self.reader.contents.whole(tests.sha256)
             part.archive.CopyFrom(await self.reader.read(partial(stored_archive, data, content)))
-        if request.preview:
+        if mode is PostMode.ROLL_BACK:
             return await self.previews.run(command, deadline)
         return await self.proposer.propose(command, deadline)
 
@@ -297,8 +291,6 @@ def _fault_in(file: lms.File, error: ExtractionError) -> lms.Text:
 def _used_files(kind: str, request: lms.PostRequest) -> list[str]:
     """The digests of the uploads that the request puts to use."""
     data = getattr(request, kind)
-    if request.preview or request.preview_effects or getattr(data, "dry_run", False):
-        return []
     digests = [each.sha256 for each in files_in(request)]
     digests += [each.sha256 for each in (*request.papers.papers, *request.paper_change.papers)]
     return [each for each in (*digests, getattr(data, "staged_sha256", "")) if each]
