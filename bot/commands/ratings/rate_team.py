@@ -1,6 +1,7 @@
 """/rateteam: a student rates each member of their team, and can add a comment for the staff.
 
-Each answer is saved at once and names its question, so the rating needs no dialog, and goes on in any chat.
+This is no dialog, which would save only at its end and expire after ten minutes. Each answer is saved at
+once, and the stored answers decide the next question. So a student can go on later, in any chat.
 """
 
 from __future__ import annotations
