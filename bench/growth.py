@@ -35,7 +35,7 @@ from bot.config import from_file
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Action
 from bot.core.dispatch.action_runner import ActionCall, run_action
-from bot.core.messages import Handler, Incoming, Reply
+from bot.core.messages import Frontend, Handler, Incoming, Reply
 from bot.state.store import BotStore
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -178,7 +178,7 @@ class TimedAdapter(ScriptAdapter):
 
     async def run(self, handle: Handler) -> None:
         async def as_in_page(incoming: Incoming) -> None:
-            await handle(replace(incoming, draws_blocks=True))
+            await handle(replace(incoming, frontend=Frontend.PAGE))
 
         await super().run(as_in_page if self._only_lists else handle)
         await self._measure_screens()
@@ -214,7 +214,7 @@ class TimedAdapter(ScriptAdapter):
 
         for speaker, chat in chats.items():
             await self._time(f"overview ({speaker})", partial(overview, chat), RUNS)
-            chat.incoming = replace(chat.incoming, draws_blocks=True)
+            chat.incoming = replace(chat.incoming, frontend=Frontend.PAGE)
             for name, query in self._registry.actions.items():
                 if query.request_type is PlaceRequest and chat.roles & query.roles:
                     await self._time(f"#{name} ({speaker})", partial(place, chat, query), RUNS)

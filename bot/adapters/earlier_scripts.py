@@ -96,12 +96,13 @@ class EarlierScript:
         self._answered = {choices[0].label} if len(choices) == 1 else set()
         self._buttons = {each.label: each for row in reply.buttons for each in row}
         self._card = next(iter(self._with("confirm:")), None if reply.saved else self._card)
-        self._dropped, self._refused = reply.dropped_questions, reply.refused
-        self._if_unanswered, self._if_answered = reply.if_unanswered, reply.if_answered
+        hints = reply.for_scripts
+        self._dropped, self._refused = hints.dropped_questions, reply.refused
+        self._if_unanswered, self._if_answered = hints.if_unanswered, hints.if_answered
         if reply.next_message is not None:
             has_rubric = any(isinstance(part, Table) for part in reply.text.parts)
             self._awaits_total = reply.next_message.startswith("gradenext:") and not has_rubric
-        self.last_press = reply.if_unanswered if reply.is_answer_clear else ""
+        self.last_press = hints.if_unanswered if hints.is_answer_clear else ""
 
     def missing_press(self, action: Action, waiting: Sequence[Action], look_ups: Container[str]) -> str:
         """Returns the data of a button to press first, if the script has passed over the last question."""

@@ -23,6 +23,7 @@ from bot.core.files.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import (
     NOTIFICATION_MARK,
+    Awaited,
     Button,
     Capabilities,
     FileRef,
@@ -114,7 +115,7 @@ class RecentMessages:
         if not is_notification(reply):
             self.script.note(reply)
             self._numbered = buttons or self._numbered
-            self._choices = [] if reply.free_text else buttons
+            self._choices = [] if reply.awaits is Awaited.TEXT else buttons
         self._buttons.extend(buttons)
         self._messages.append((message, reply.text.plain, reply.on_reply))
 

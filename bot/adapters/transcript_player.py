@@ -22,7 +22,16 @@ from bot.adapters.transcript import (
     Step,
     TranscriptError,
 )
-from bot.core.messages import FileRef, FileUnavailable, Handler, Incoming, Reply, StreamedReply
+from bot.core.messages import (
+    Awaited,
+    FileRef,
+    FileUnavailable,
+    FromGroup,
+    Handler,
+    Incoming,
+    Reply,
+    StreamedReply,
+)
 
 REPLY_SECONDS = 60.0
 
@@ -189,7 +198,7 @@ class ScriptAdapter(local.LocalAdapter):
         request_id = f"{self._run_id}-{number}"
         incoming = Incoming(self.name, group or person, request_id, message=number, typed_ahead=True)
         if group:
-            incoming = replace(incoming, private=False, group=group, sender=person)
+            incoming = replace(incoming, group=FromGroup(group, person))
             self._group_speakers[group] = speaker
         if self._messages[incoming.chat].script.skips(action):
             self._player.remark("skipped: there is nothing to confirm")
@@ -238,15 +247,13 @@ class ScriptAdapter(local.LocalAdapter):
         names = (file.name for file in reply.files)
         speaker = self._group_speakers.get(chat, chat)
         self._player.receive(
-            speaker, transcript.shown(reply.text.plain, labels, names), data, reply.secret_next
+            speaker, transcript.shown(reply.text.plain, labels, names), data, reply.awaits is Awaited.SECRET
         )
         if reply.entry:
             self._player.remark(f"on a majority of the nodes, as entry {reply.entry} of the log")
         return (message,)
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
-        if reply.finishes and not reply.brief:
-            return (message,)
         return await self.send(chat, replace(reply, text=reply.brief or reply.text))
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:

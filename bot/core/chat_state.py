@@ -18,9 +18,9 @@ from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 --
 NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""
 INVITED_REPLY = "invited"
-"""Instead of a message's id: ChatStore.on_reply returns that of the last message, if it `invites_reply`."""
+"""Instead of a message's id: ChatStore.on_reply returns that of the last message, with LineBelow.INVITED."""
 ONLY_ALLOWED = "?"
-"""Precedes the call of INVITED_REPLY if the message only `allows_reply`."""
+"""Precedes the call of INVITED_REPLY for LineBelow.ALLOWED."""
 OUT_OF_SIGHT = 2
 """The number of the user's messages below a card after which it moves down."""
 WRONG_PASSWORDS_MAX = 5
@@ -136,7 +136,7 @@ class Timing:
     sent: dict[str, float] = field(default_factory=dict)
     """Incoming.sent_at of the messages with the text and the files, by their id."""
     typed: dict[str, float] = field(default_factory=dict)
-    """Incoming.typed_at of those messages that have waited in a page."""
+    """Delay.typed_at of those messages that have waited in a page."""
 
     def with_messages_of(self, other: Timing) -> Timing:
         return replace(self, sent=self.sent | other.sent, typed=self.typed | other.typed)

@@ -55,6 +55,7 @@ from bot.core.messages import (
     FileRef,
     FileUnavailable,
     Incoming,
+    LineBelow,
     Refused,
     Reply,
     Role,
@@ -610,9 +611,9 @@ class ChatConversation:
                 self.unfinished[messages] = reply
             if reply.on_reply:
                 self.on_reply.update(dict.fromkeys(messages, reply.on_reply))
-            if reply.invites_reply:
+            if reply.line_below is LineBelow.INVITED:
                 self.on_reply[INVITED_REPLY] = reply.on_reply
-            elif reply.allows_reply:
+            elif reply.line_below is LineBelow.ALLOWED:
                 self.on_reply[INVITED_REPLY] = ONLY_ALLOWED + reply.on_reply
             if reply.on_files and not (self.to_remember or self.incoming.may_be_program):
                 self.to_remember = AwaitedFiles(reply.on_files)
@@ -652,7 +653,7 @@ class ChatConversation:
                 reply = await change(self, self.running, reply)
         if self.before_reply and not reply.refused and (warning := await self.before_reply()):
             reply = reply.with_line(warning)
-        reply = replace(self.registry.without_forbidden(reply, self.roles), reader=self.state.username)
+        reply = self.registry.without_forbidden(reply, self.roles).for_reader(self.state.username)
         if self.running is not None and self.running.intent == DISTRESS_INTENT:  # its card quotes the message
             reply = replace(reply, transient=True)
         if self.registry.services and not self.streams_files:

@@ -49,7 +49,7 @@ from bot.core.memory.known_passwords import KnownPasswords
 from bot.core.memory.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.memory.listed_people import LISTED
 from bot.core.memory.recent import Memories, sight_of
-from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
+from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, LineBelow, Reply
 from bot.core.richtext import plain
 
 log = logging.getLogger(__name__)
@@ -108,8 +108,8 @@ class Engine:
     async def handle(self, incoming: Incoming) -> None:
         """Returns when the message is answered. The messages of one chat are handled in the order of the
         calls."""
-        if incoming.moved_to:
-            await self._move(incoming.chat, incoming.moved_to)
+        if incoming.group and incoming.group.moved_to:
+            await self._move(incoming.chat, incoming.group.moved_to)
             return
         queue = self._queues.get(incoming.chat)
         length_max = GROUP_PRESSES_MAX if incoming.press and not incoming.private else QUEUE_MAX
@@ -165,11 +165,11 @@ class Engine:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         """Sends a notification. A "yes" below it may be meant for it, so it no longer confirms the open card.
         Does not wait for the chat's turn."""
-        self._invite(chat, reply.on_reply if reply.invites_reply else "")
+        self._invite(chat, reply.on_reply if reply.line_below is LineBelow.INVITED else "")
         with using_locale(self._chats.load(chat)):  # an adapter can add buttons
             messages = await self._adapter.send(chat, reply)
         state = self._chats.load(chat)
-        if state.session and reply.reader in {None, state.username}:
+        if state.session and reply.delivery.reader in {None, state.username}:
             self.memories.note_unasked(chat, state.token, sight_of(reply))
         if conversation := self._answering.get(chat):
             conversation.notified_at = conversation.notified_at or self._clock()

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from bot.core.i18n import _, megabytes
 from bot.core.richtext import Text, lines, rewritten
-from protos.shared.typed_text import ends_with_question_mark, has_traceback
+from protos.shared.typed_text import ends_with_question_mark
 
 if TYPE_CHECKING:  # the wheel's build imports this module, and has no gRPC
     from documents.large_files import Content
@@ -134,104 +134,157 @@ class View:
     """Those from the same screen while they wrote."""
 
 
+class Frontend(Enum):
+    """The program in which the user has written a message, if replies depend on that."""
+
+    OTHER = "other"
+    PAGE = "page"
+    """The page of the web chat. It draws the fields of blocks."""
+    TERMINAL = "terminal"
+    """The console at a terminal, with replies that are not JSON."""
+
+
+@dataclass(frozen=True, slots=True)
+class FromGroup:
+    """The group chat in which a message was written."""
+
+    title: str = ""
+    sender: str = ""
+    """The id of the private chat with the person who wrote it, if the adapter knows it."""
+    addressed: bool = False
+    """It names the bot, as in "/ask@our_bot" or "@our_bot Why?". The latter has the text "Why?"."""
+    moved_to: str = ""
+    """The new id of the group, if the service has changed it. The message has no text then."""
+
+
+@dataclass(frozen=True, slots=True)
+class SentForm:
+    """What a form showed when the user submitted it."""
+
+    zone: str
+    """The time zone that it names at its dates."""
+    present: Mapping[str, str] = field(hash=False)
+    """The stored values, by argument."""
+
+
+@dataclass(frozen=True, slots=True)
+class Delay:
+    """How long a message or a field has waited in the page. Times are in seconds since the epoch."""
+
+    typed_at: float = 0.0
+    """When the user changed the field or sent the message, as the page says. It counts only if an instructor
+    accepts it."""
+    entered_at: float = 0.0
+    """Of a field that saves by itself: when the user last changed it, as far as the bot believes that."""
+    was_offline: bool = False
+    """The page says that it could not send this field or sign-out at first."""
+    upload_seconds: float = 0.0
+    """How long a busy bot has held up the files. Incoming.sent_at is earlier by that."""
+
+
+@dataclass(frozen=True, slots=True)
+class ProviderResponse:
+    """Comes with `/start SECRET`."""
+
+    query: str
+    """The query with which the OpenID provider has sent the browser back."""
+
+
+@dataclass(frozen=True, slots=True)
+class MiniAppLaunch:
+    """Comes with `/start` when Telegram has opened the page."""
+
+    bot_label: str
+    init_data: str
+
+
 @dataclass(frozen=True, slots=True)
 class Incoming:
-    """A message or a button press from a user."""
+    """A message or a button press from a user. What an adapter can do is in its Capabilities."""
 
     adapter: str
     chat: str
     request_id: str
     """It stays the same when the adapter delivers the message again."""
+
+    # What the user has sent.
     text: str = ""
     files: tuple[FileRef, ...] = ()
     press: str = ""
     """The data of the pressed button; text and files are empty then."""
-    pressed_on: str = ""
-    """The id of the message with the button, if the adapter can edit messages. With a text: the message whose
-    fields have written it, as those of a search or a form do."""
-    from_form: bool = False
-    """The form of the message `pressed_on` has written the text. It has all values and files."""
-    is_addition: bool = False
-    """The text is from a field that adds to the open dialog's text, so it is no request, whatever it says."""
-    form_zone: str = ""
-    """The time zone that this form names at its dates."""
-    form_present: Mapping[str, str] = field(default_factory=dict, hash=False)
-    """The stored values that this form has shown, by argument."""
-    message: str = ""
-    """The message's id, for deleting it."""
-    reply_to: str = ""
-    """The id of the bot's message that this one replies to."""
-    replied: str = ""
-    """The text of that message, if the adapter knows it."""
-    private: bool = True
-    """False in a group."""
-    group: str = ""
-    """The title of the group."""
-    sender: str = ""
-    """In a group: the id of the private chat with the person who wrote this, if the adapter knows it."""
+    form: SentForm | None = None
+    """The form of the message `pressed_on`, if that has written the text. It has all values and files."""
+    credential: ProviderResponse | MiniAppLaunch | None = field(default=None, repr=False)
+    unformatted: str = ""
+    """The text without markers such as `**`, if the service shows it with formatting instead of them. They
+    may not have been typed: pasted text keeps its formatting."""
     edited: bool = False
     """The user edited this earlier message. It comes whole, so in a draft it replaces text and files."""
     forwarded: bool = False
     """Somebody else may have written the text, so it runs no command, confirms no card, and answers a
     question only after a tap."""
-    typed_ahead: bool = False
-    """It was written before the last reply appeared, as the lines of a script are."""
-    is_declined_next: bool = False
-    """The script's next line says no to a card."""
-    draws_blocks: bool = False
-    """The sender is a page that shows the fields of blocks."""
-    at_terminal: bool = False
-    """It was typed at a terminal, and the replies are not JSON."""
-    entered_at: float = 0.0
-    """Of a field that saves by itself: when the user last changed it, as far as the bot believes that."""
-    typed_at: float = 0.0
-    """When the user changed the field or sent the message, as the page says. It counts only if an instructor
-    accepts it."""
-    upload_delay: float = 0.0
-    """For how many seconds a busy bot has held up its files. `sent_at` is earlier by that."""
-    was_offline: bool = False
-    """The page says that it could not send this field or sign-out at first."""
+    unreadable: bool = False
+    """Has neither text nor a file: for example a sticker or a location."""
+    absence: Absence | None = None
+    """Instead of a message: the bot is back, and presses of buttons may be lost."""
+
+    # What it answers.
+    pressed_on: str = ""
+    """The id of the message with the button, if the adapter can edit messages. With a text: the message whose
+    fields have written it, as those of a search or a form do."""
+    reply_to: str = ""
+    """The id of the bot's message that this one replies to."""
+    replied: str = ""
+    """The text of that message, if the adapter knows it."""
     view: View | None = None
     """None in a chat with one screen, whose lines answer whatever is open."""
     chosen_prompt: str | None = None
     """The key of the prompt that the user has chosen for the line; empty for a new message."""
-    unreadable: bool = False
-    """Has neither text nor a file: for example a sticker or a location."""
-    addressed: bool = False
-    """In a group: names the bot, as in "/ask@our_bot" or "@our_bot Why?". The latter has the text "Why?"."""
-    moved_to: str = ""
-    """The new id of this chat, if the service has changed it. There is no text then."""
+    is_addition: bool = False
+    """The text is from a field that adds to the open dialog's text, so it is no request, whatever it says."""
+    typed_ahead: bool = False
+    """It was written before the last reply appeared, as the lines of a script are."""
+    is_declined_next: bool = False
+    """The script's next line says no to a card."""
+
+    # Where and when it was sent.
+    message: str = ""
+    """The message's id, for deleting it."""
     parts: tuple[str, ...] = ()
     """The request ids of the messages that were joined into this one."""
+    group: FromGroup | None = None
+    """None in a private chat."""
+    frontend: Frontend = Frontend.OTHER
     language: str = ""
     """The user's language in the chat service, as an IETF tag; may be empty."""
-    unformatted: str = ""
-    """The text without markers such as `**`, if the service shows it with formatting instead of them. They
-    may not have been typed: pasted text keeps its formatting."""
     sent_at: float = 0.0
     """When the chat service got the message or its edit, in seconds since the epoch; 0 if unknown. For a
     press or a vote: the earliest time that is likely."""
-    absence: Absence | None = None
-    """Instead of a message: the bot is back, and presses of buttons may be lost."""
-    provider_response: str = field(default="", repr=False)
-    """With `/start SECRET`: the query with which the OpenID provider has sent the browser back."""
-    launch: tuple[str, str] | None = field(default=None, repr=False)
-    """With `/start`: the bot's label and the initData with which Telegram has opened the page."""
+    delay: Delay = Delay()
+
+    @property
+    def private(self) -> bool:
+        return self.group is None
+
+    @property
+    def sender(self) -> str:
+        """FromGroup.sender; empty in a private chat."""
+        return self.group.sender if self.group else ""
+
+    @property
+    def draws_blocks(self) -> bool:
+        return self.frontend is Frontend.PAGE
 
     @property
     def may_be_program(self) -> bool:
         """Whether a script may have sent this, and not a person. A script answers by position, so it gets no
         question that its release lacked, unless the result would be wrong."""
-        return self.adapter in {"console", "script", "web"} and not (self.draws_blocks or self.at_terminal)
+        return self.adapter in {"console", "script", "web"} and self.frontend is Frontend.OTHER
 
     @property
     def first_sent_at(self) -> float:
         """When the user sent it, also if it has then waited in a page; 0 if unknown."""
-        return self.typed_at or self.sent_at
-
-    @property
-    def has_traceback(self) -> bool:
-        return has_traceback(self.text)
+        return self.delay.typed_at or self.sent_at
 
     @property
     def ends_with_question_mark(self) -> bool:
@@ -337,6 +390,9 @@ class OutgoingFile:
     """Where the classroom has this content. A history then keeps no copy, and downloads it each time."""
     stream: Stream | None = field(default=None, compare=False)
     """It replaces `content`, which is then empty."""
+    takes_caption: bool = True
+    """Telegram may show the reply's text as its caption. Such a message cannot be edited into one without a
+    file."""
 
     @property
     def size(self) -> int:
@@ -429,37 +485,45 @@ class Unfinished:
     text: Text
 
 
-@dataclass(frozen=True, slots=True)
-class Reply:
-    text: Text
-    buttons: tuple[tuple[Button, ...], ...] = ()
-    """Rows of buttons, also those that blocks of the text have. A page offers no others."""
-    files: tuple[OutgoingFile, ...] = ()
-    secret_next: bool = False
-    """The next message is a password: the console hides it, Telegram deletes it."""
-    notice: bool = False
-    """A short answer to a button press. Telegram shows it at the button, not as a message."""
-    has_pages: bool = False
-    """Buttons replace the message by another page. Files are sent separately, because a message with a file
-    cannot become one without."""
-    free_text: bool = False
-    """The answer can be any text, so the console does not read a number as that of a button."""
-    asks_for_files: bool = False
+class Awaited(Enum):
+    """The kind of answer that a reply asks for."""
+
+    ANYTHING = "anything"
+    TEXT = "text"
+    """Any text, so the console does not read a number as that of a button."""
+    FILES = "files"
     """The console sends a typed path as a file at once."""
-    on_files: str = ""
-    """The command that gets the files of a person's next message, as button data."""
-    menu: frozenset[Role] | None = None
-    """Show the command menu of these roles from now on."""
-    refused: bool = False
-    """The user's message was rejected. The console's `--strict` stops then."""
-    saved: bool = False
-    """The user's input is stored on a majority of the nodes."""
-    is_receipt: bool = True
-    """With `saved`, a page ticks the first line. Above an answer, the tick would say that it is right."""
-    entry: int = 0
-    """The index of that write in the replicated log, for programs. People do not see it."""
-    only_repeats_input: bool = False
-    """Of a card without a warning: it is left out after a form."""
+    SECRET = "secret"  # noqa: S105
+    """A password: the console hides it, Telegram deletes it."""
+
+
+class LineBelow(Enum):
+    """Whether a plain line right below a message is offered to its Reply.on_reply."""
+
+    UNRELATED = "unrelated"
+    INVITED = "invited"
+    """The message is a person's answer to the user."""
+    ALLOWED = "allowed"
+    """The message is a thread that the user may only want to read. A question below it is for the tutor."""
+
+
+@dataclass(frozen=True, slots=True)
+class InGroup:
+    """How a group chat shows a reply."""
+
+    topic: Topic | None = None
+    """Where to show it, if the group has topics. The topic is created if it does not exist."""
+    pinned: bool = False
+    """Pin it if the bot has the right to."""
+    introduces_bot: bool = False
+    """The adapter adds how to address the bot, if plain commands may not reach it there, and which rights
+    the bot needs, if it could not pin the message."""
+
+
+@dataclass(frozen=True, slots=True)
+class ForScripts:
+    """How a reply differs from that of an earlier release. The console then adapts a script's answers."""
+
     dropped_questions: int = 0
     """How many more confirmations an earlier release may have asked for. A script still answers them."""
     if_unanswered: str = ""
@@ -470,51 +534,82 @@ class Reply:
     if_answered: str = ""
     """Of the offer of a quiz, which 0.3.0 started at once: the data of the button that starts it. The console
     presses it for a script that sends letters or a number."""
+
+
+@dataclass(frozen=True, slots=True)
+class Delivery:
+    """What the engine and the notifier tell the adapter about a reply. Commands set none of it."""
+
+    reader: str | None = None
+    """The user for whom it was written; empty for a visitor. None: whoever is signed in."""
+    classmates: frozenset[str] = frozenset()
+    """Of a notification: whose names or words it may have. See bot.client.classmates."""
+    finishes: bool = False
+    """It replaces an unfinished reply. Nobody waits for it, and nothing is sent if that message is gone."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reply:
+    """A message from the bot. Most commands get theirs from `bot.replies.card` or `saved_card`."""
+
+    # What it says.
+    text: Text
+    buttons: tuple[tuple[Button, ...], ...] = ()
+    """Rows of buttons, also those that blocks of the text have. A page offers no others."""
+    files: tuple[OutgoingFile, ...] = ()
+    chart: Callable[[], Awaitable[tuple[OutgoingFile, ...]]] | None = field(default=None, compare=False)
+    """Draws the numbers of the text as a picture. A page gets none, because it draws the blocks."""
+    unfinished: Unfinished | None = None
+    menu: frozenset[Role] | None = None
+    """Show the command menu of these roles from now on."""
+
+    # What kind of message it is.
+    refused: bool = False
+    """The user's message was rejected. The console's `--strict` stops then."""
+    saved: bool = False
+    """The user's input is stored on a majority of the nodes."""
+    entry: int = 0
+    """The index of that write in the replicated log, for programs. People do not see it."""
+    is_receipt: bool = True
+    """With `saved`, a page ticks the first line. Above an answer, the tick would say that it is right."""
+    notice: bool = False
+    """A short answer to a button press. Telegram shows it at the button, not as a message."""
+    is_summary: bool = False
+    """Many fields can cause this message. The web chat does not repeat it while it is one of the last."""
+    transient: bool = False
+    """No history may store it, or the message that it answers."""
+    is_dangerous: bool = False
+    """Of a card whose command deletes something only with these values. See Command.is_dangerous."""
+
+    # Who gets the user's next message.
+    awaits: Awaited = Awaited.ANYTHING
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""
-    invites_reply: bool = False
-    """It is a person's answer to the user. A line right below it is offered to `on_reply`."""
-    allows_reply: bool = False
-    """Like `invites_reply`, for a thread that the user may only want to read. A question below it is for the
-    tutor."""
+    line_below: LineBelow = LineBelow.UNRELATED
     next_message: str | None = None
     """The command that gets the user's next plain message, in the form of `on_reply`. It ends an open dialog.
     "" removes an earlier such command, and None keeps it."""
-    poll: Poll | None = None
-    """A poll that asks the same as the text and the buttons."""
-    pinned: bool = False
-    """In a group: pin the message if the bot has the right to."""
-    unpinned: str = ""
-    """Sent after the message if it could not be pinned."""
-    explains_commands: bool = False
-    """In a group: the adapter adds how to address the bot, if plain commands may not reach it there."""
-    topic: Topic | None = None
-    """In a group with topics: where to show the message. The topic is created if it does not exist."""
+    on_files: str = ""
+    """The command that gets the files of a person's next message, as button data."""
+
+    # The same content in a form that suits one channel better.
     brief: Text | None = None
     """A shorter text, for services that cannot edit messages, when this reply replaces an earlier one."""
-    unfinished: Unfinished | None = None
-    finishes: bool = False
-    """It replaces an unfinished reply. Nobody waits for it, and nothing is sent if that message is gone."""
+    poll: Poll | None = None
+    """A poll that asks the same as the text and the buttons."""
     document: Document | None = None
     place: PlaceLink | None = field(default=None, compare=False)
     """The place that has the same facts. The page opens it, and shows only a link in the chat."""
-    classmates: frozenset[str] = field(default=frozenset(), compare=False)
-    """Of a notification: whose names or words it may have. See bot.client.classmates."""
     hands_in: str = field(default="", compare=False)
-    """Of a draft's card: the id of its assignment."""
+    """Of a draft's card: the id of its assignment, whose hand-in sheet Telegram's Mini App can open."""
     result: object = None
     """A dataclass for the fields that have sent the command. Their page gets it instead of a message."""
-    is_summary: bool = False
-    """Many fields can cause this message. The web chat does not repeat it while it is one of the last."""
-    is_dangerous: bool = False
-    """Of a card whose command deletes something only with these values. See Command.is_dangerous."""
-    transient: bool = False
-    """No history may store it, or the message that it answers."""
-    reader: str | None = field(default=None, compare=False)
-    """The user for whom it was written; empty for a visitor. None: whoever is signed in."""
-    chart: Callable[[], Awaitable[tuple[OutgoingFile, ...]]] | None = field(default=None, compare=False)
-    """Draws the numbers of the text as a picture. A page gets none, because it draws the blocks."""
+
+    # For adapters.
+    in_group: InGroup = InGroup()
+    for_scripts: ForScripts = ForScripts()
+    delivery: Delivery = field(default=Delivery(), compare=False)
 
     async def for_sender(self, incoming: Incoming) -> Reply:
         """Keeps the buttons that are meant for this sender, and draws the chart if it needs one."""
@@ -529,6 +624,12 @@ class Reply:
         """No place has the line, so a page shows the whole reply."""
         brief = self.brief and lines(self.brief, line)
         return replace(self, text=lines(self.text, line), brief=brief, place=None)
+
+    def for_reader(self, username: str) -> Reply:
+        return replace(self, delivery=replace(self.delivery, reader=username))
+
+    def after_dropped_questions(self, count: int) -> Reply:
+        return replace(self, for_scripts=replace(self.for_scripts, dropped_questions=count))
 
     def at(self, place: str, item: str = "", words: str | None = None) -> Reply:
         return replace(self, place=PlaceLink(f"{place}/{item}" if item else place, words or ""))

@@ -135,7 +135,7 @@ def _titles(texts: list[str]) -> Iterator[tuple[str, str]]:
 
 def _texts(reply: Reply) -> list[str]:
     """The texts of the reply that have references."""
-    poll, topic, unfinished = reply.poll, reply.topic, reply.unfinished
+    poll, topic, unfinished = reply.poll, reply.in_group.topic, reply.unfinished
     others = poll and poll.description, topic and topic.title, unfinished and unfinished.text
     return [
         *filter(has_references, strings_in((reply.text, reply.buttons, reply.brief, reply.result, others)))
@@ -157,7 +157,10 @@ def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
     def spans(text: T) -> T:
         return rewritten(text, {Span: in_span, Button: in_button, str: in_string})
 
-    poll, topic, unfinished = reply.poll, reply.topic, reply.unfinished
+    poll, topic, unfinished = reply.poll, reply.in_group.topic, reply.unfinished
+    in_group = reply.in_group
+    if topic:
+        in_group = replace(in_group, topic=replace(topic, title=change(topic.title, True)))
     return replace(
         reply,
         text=spans(reply.text),
@@ -165,6 +168,6 @@ def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
         result=spans(reply.result),
         brief=reply.brief and spans(reply.brief),
         poll=poll and replace(poll, description=spans(poll.description)),
-        topic=topic and replace(topic, title=change(topic.title, True)),
+        in_group=in_group,
         unfinished=unfinished and replace(unfinished, text=spans(unfinished.text)),
     )

@@ -10,7 +10,7 @@ import asyncio
 import logging
 import time
 from collections.abc import Callable, Container, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import NoReturn
 
 from bot.client import LmsClient, LmsError
@@ -125,9 +125,7 @@ class Alerts:
     ) -> None:
         with using_locale(self.store.load(chat)):
             try:
-                await self.notifications.send(
-                    chat, replace(alert(begun, ended, survey), reader=session.username)
-                )
+                await self.notifications.send(chat, alert(begun, ended, survey).for_reader(session.username))
             except ChatGone:
                 log.info("chat %s no longer receives messages", chat)
         changed = {_key(each) for each in (*begun, *ended)}

@@ -108,7 +108,7 @@ class Approvals:
                 # An open dialog can only be one to sign in or to join.
                 state = replace(state, session=session, dialog=None, past_term=0, past_term_name="")
                 welcome = as_message(approved(user, self._ways))
-                await self._send(chat, replace(welcome, menu=session.roles, reader=user.username))
+                await self._send(chat, replace(welcome, menu=session.roles).for_reader(user.username))
         self._store.save(chat, state)
         self._engine.on_reader(chat, state.session)
         self._engine.on_session(chat, state.session)

@@ -11,7 +11,7 @@ from bot.client.classmates import classmates_in
 from bot.commands.routing import Notice, notifications
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
-from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply, Weight
+from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Delivery, LineBelow, Reply, Weight
 from bot.core.richtext import Span, Text, bold, join, lines, plain
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -29,7 +29,7 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
     notice = declared.write(event, event.item, calendar)
     if notice is None:
         return None
-    return replace(as_message(notice), classmates=classmates_in(event.item))
+    return replace(as_message(notice), delivery=Delivery(classmates=classmates_in(event.item)))
 
 
 def as_message(notice: Notice) -> Reply:
@@ -42,7 +42,7 @@ def as_message(notice: Notice) -> Reply:
         buttons,
         on_reply=notice.on_reply,
         unfinished=notice.unfinished,
-        invites_reply=notice.invites_reply,
+        line_below=LineBelow.INVITED if notice.invites_reply else LineBelow.UNRELATED,
     )
 
 
@@ -92,7 +92,8 @@ def digest(messages: Sequence[Reply]) -> Reply:
     on_replies = {each.on_reply for each in messages if each.on_reply}
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
     reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
-    reply = replace(reply, classmates=frozenset(name for each in messages for name in each.classmates))
+    classmates = frozenset(name for each in messages for name in each.delivery.classmates)
+    reply = replace(reply, delivery=Delivery(classmates=classmates))
     # None of several notifications is the next step.
     return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
 

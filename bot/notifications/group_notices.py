@@ -10,7 +10,7 @@ from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import Opens, Reply, Topic
+from bot.core.messages import InGroup, Opens, Reply, Topic
 from bot.core.phrases import quoted
 from bot.core.richtext import lines, quote
 from bot.notifications.event_messages import as_message, notification
@@ -30,12 +30,14 @@ _ASSIGNMENT_EVENTS = frozenset(
 
 def group_notice(event: Event, calendar: Calendar) -> Reply | None:
     """The notice for an event; None if the group needs none. Its buttons open the private chat."""
+    is_pinned = False
     match event.item:
         case Announcement():
             reply = notification(event, calendar)
             if reply is not None:
                 buttons = (*reply.buttons, (menu_button("ask"),))
-                reply = replace(reply, buttons=buttons, pinned=event.kind == lms_pb2.EVENT_KIND_ANNOUNCEMENT)
+                reply = replace(reply, buttons=buttons)
+                is_pinned = event.kind == lms_pb2.EVENT_KIND_ANNOUNCEMENT
         case Material() | Week():
             reply = notification(event, calendar)
         case Assignment() as assignment if event.kind == lms_pb2.EVENT_KIND_DUE_SOON and not (
@@ -52,7 +54,7 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
         return None
     rows = tuple(tuple(replace(each, opens=Opens.PRIVATE) for each in row) for row in reply.buttons)
     topic = Topic(event.item.id, event.item.label) if isinstance(event.item, Assignment) else None
-    return replace(reply, buttons=rows, topic=topic, on_reply="")
+    return replace(reply, buttons=rows, in_group=InGroup(topic, is_pinned), on_reply="")
 
 
 def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
@@ -78,6 +80,6 @@ def _answer(event: Event, query: Query, calendar: Calendar) -> Reply | None:
     text = lines(quote(query.text), answer_text(query.answers[-1], calendar))
     return replace(
         as_message(Notice(headline, text)),
-        topic=Topic(query.id),
+        in_group=InGroup(Topic(query.id)),
         unfinished=unfinished_answer(query, calendar),
     )

@@ -448,7 +448,7 @@ class ChatStream:
     async def _send(self, message: Reply) -> tuple[str, ...]:
         """A message that the chat service rejects is sent without buttons, or skipped: others wait behind
         it."""
-        message = replace(message, reader=self._session.username)
+        message = message.for_reader(self._session.username)
         for reply in (message, replace(message, buttons=(), files=())):
             try:
                 return await self._engine.send(self._chat, reply)

@@ -12,7 +12,7 @@ from bot.commands.routing import Notice
 from bot.core.chat_state import ChatStore, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import Adapter, Notifications, Refused, Reply
+from bot.core.messages import Adapter, Delivery, Notifications, Refused, Reply
 from bot.core.references import resolved
 from bot.core.richtext import lines
 from bot.notifications.event_messages import as_message
@@ -53,7 +53,7 @@ async def add_short_answers(
             continue
         try:
             if reply.text != shown.text and adapter.capabilities.edits and len(messages) == 1:
-                await adapter.edit(chat, messages[0], replace(reply, finishes=True))
+                await adapter.edit(chat, messages[0], replace(reply, delivery=Delivery(finishes=True)))
             elif reply.brief:
                 for message in await notifications.send(chat, Reply(reply.brief)):
                     store.keep_on_reply(chat, message, ASKS_ON)

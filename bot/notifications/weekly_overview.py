@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime, time, timedelta
 from typing import NoReturn
 from zoneinfo import ZoneInfo
@@ -68,7 +67,7 @@ class WeeklyOverview:
         with using_locale(state):
             reply = overview(assignments, session.role, self._calendar)
         try:
-            await self._notifications.send(chat, replace(reply, reader=session.username))
+            await self._notifications.send(chat, reply.for_reader(session.username))
         except ChatGone:
             log.info("chat %s no longer receives messages", chat)
         self._store.keep_overview_sent(chat, week)

@@ -26,6 +26,7 @@ from bot.core.messages import (
     ChatGone,
     FileRef,
     FileUnavailable,
+    FromGroup,
     Handler,
     Incoming,
     Mark,
@@ -415,7 +416,8 @@ class Chatting:
     def incoming(self, text: str = "", *names: str, chat: str = "c1", private: bool = True) -> Incoming:
         number = str(next(self.numbers))
         files = tuple(FileRef(name, "text/plain", 10, name) for name in names)
-        return Incoming("place", chat, number, text, files, message=f"message {number}", private=private)
+        group = None if private else FromGroup()
+        return Incoming("place", chat, number, text, files, message=f"message {number}", group=group)
 
     async def say(self, text: str = "", *names: str, chat: str = "c1", private: bool = True) -> list[str]:
         return as_shown(await self.hear(self.incoming(text, *names, chat=chat, private=private)))

@@ -16,7 +16,7 @@ from bot.adapters.console.input import Complete, EndOfInput, LineSource, PipedLi
 from bot.adapters.console.output import JsonPrinter, Output, TextPrinter, render, wrap
 from bot.core.engine import Engine
 from bot.core.i18n import using_language
-from bot.core.messages import Button, Incoming, OutgoingFile, Reply, StreamedReply
+from bot.core.messages import Awaited, Button, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text, bold, plain
 from bot.state.store import BotStore
 from tests.bot.place import Classroom, registry
@@ -96,7 +96,7 @@ async def test_buttons_are_numbered_and_pressed(terminal: Terminal) -> None:
 async def test_a_button_of_a_question_for_a_password_is_pressed(terminal: Terminal) -> None:
     adapter = terminal.adapter(PipedLines(io.BytesIO(b":press 2\n:help\n:press 1\n")))
     buttons = ((Button("A sign-in link", "pick:-"),),)
-    await adapter.send("me", Reply(plain("Which password?"), buttons, secret_next=True))
+    await adapter.send("me", Reply(plain("Which password?"), buttons, awaits=Awaited.SECRET))
     heard: list[tuple[str, str]] = []
 
     async def handle(incoming: Incoming) -> None:

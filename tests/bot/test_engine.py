@@ -22,7 +22,7 @@ from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import QUEUE_MAX, Engine
 from bot.core.i18n import N_
-from bot.core.messages import FileRef, Incoming, Reply, Role
+from bot.core.messages import FileRef, FromGroup, Incoming, Reply, Role
 from bot.core.richtext import plain
 from bot.state.store import BotStore
 from tests.bot.place import Chatting, Place, as_shown
@@ -88,7 +88,7 @@ async def test_a_chat_that_moves_keeps_its_session_also_if_the_move_is_delivered
     chatting: Chatting,
 ) -> None:
     await chatting.sign_in("grace")
-    move = replace(chatting.incoming(private=False), moved_to="c2")
+    move = replace(chatting.incoming(), group=FromGroup(moved_to="c2"))
     for _ in range(2):
         await chatting.hear(move)
         chat, session = chatting.sessions[-1]
@@ -181,7 +181,7 @@ async def test_whoever_says_too_much_at_once_is_told_so(tmp_path: Path) -> None:
 
 async def test_a_whole_class_can_press_in_its_group_at_once(tmp_path: Path) -> None:
     slow = Slow(tmp_path)
-    presses = [Incoming("place", "group", str(each), press="vote", private=False) for each in range(200)]
+    presses = [Incoming("place", "group", str(each), press="vote", group=FromGroup()) for each in range(200)]
     async with slow.engine.turn("group"):
         handled = asyncio.gather(*map(slow.engine.handle, presses))
         await asyncio.sleep(0)

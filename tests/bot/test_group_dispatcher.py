@@ -19,7 +19,7 @@ from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
-from bot.core.messages import Button, Incoming, Opens, Reply, Role, StreamedReply
+from bot.core.messages import Button, FromGroup, Incoming, Opens, Reply, Role, StreamedReply
 from bot.core.richtext import Text, plain
 from bot.state.store import BotStore
 from tests.bot.place import Place, as_shown
@@ -65,8 +65,8 @@ class Group:
 
     async def hear(self, text: str = "", press: str = "", *, addressed: bool = False) -> list[Reply]:
         before = len(self.place.said)
-        incoming = Incoming("place", "g1", str(next(self._numbers)), text, press=press, private=False)
-        await self._engine.handle(replace(incoming, addressed=addressed, sender="c1"))
+        incoming = Incoming("place", "g1", str(next(self._numbers)), text, press=press)
+        await self._engine.handle(replace(incoming, group=FromGroup(addressed=addressed, sender="c1")))
         return [reply for _, reply in self.place.said[before:]]
 
 

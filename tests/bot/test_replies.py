@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.core.errors import LmsError
-from bot.core.messages import AMBIGUOUS, Reply
+from bot.core.messages import AMBIGUOUS, Awaited, Reply
 from tests.bot.place import Chatting, as_shown
 
 
@@ -170,7 +170,7 @@ async def test_after_a_look_aside_a_password_is_asked_for_once_more(chatting: Ch
     await chatting.say("/login ada")
     helped, asked = await chatting.hear(chatting.incoming("/help"))
     assert as_shown([helped, asked]) == ["Done: help", "Your password?"]
-    assert asked.secret_next
+    assert asked.awaits is Awaited.SECRET
     assert await chatting.say("password of ada") == ["Welcome, ada."]
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.core.errors import LmsError
-from bot.core.messages import Incoming
+from bot.core.messages import Awaited, Incoming
 from tests.bot.place import Chatting, as_shown
 
 pytestmark = pytest.mark.slow
@@ -18,7 +18,7 @@ WRONG = "Wrong user name or password. For another user name, use /login. Your pa
 async def test_a_password_is_asked_for_separately_and_deleted_at_once(chatting: Chatting) -> None:
     (reply,) = await chatting.hear(chatting.incoming("/login ada"))
     assert as_shown([reply]) == ["Your password?"]
-    assert reply.secret_next
+    assert reply.awaits is Awaited.SECRET
     assert chatting.place.deleted == []
     (reply,) = await chatting.hear(chatting.incoming("password of ada"))
     assert as_shown([reply]) == ["Welcome, ada."]
@@ -123,7 +123,7 @@ async def test_a_password_typed_again_at_once_is_one_and_no_line_that_is_left_to
 ) -> None:
     await chatting.say("/login ada")
     assert await chatting.say("pasword of ada") == [WRONG]
-    assert chatting.place.said[-1][1].secret_next
+    assert chatting.place.said[-1][1].awaits is Awaited.SECRET
     assert await chatting.say("password of ada") == ["Welcome, ada."]
     assert chatting.place.deleted == ["message 2", "message 3"]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.core.errors import LmsError
+from bot.core.messages import Awaited
 from tests.bot.place import Chatting, as_shown
 
 pytestmark = pytest.mark.slow
@@ -63,4 +64,4 @@ async def test_after_a_refused_command_a_password_is_asked_for_once_more(chattin
     await chatting.say("/adduser bo")
     refused, asked = await chatting.hear(chatting.incoming("/submit A1"))
     assert as_shown([refused, asked]) == ["Only students can use /submit.", "Which password?"]
-    assert asked.secret_next
+    assert asked.awaits is Awaited.SECRET

@@ -21,7 +21,7 @@ from bot.core.dates import Calendar
 from bot.core.declarations.sign_in_ways import SignInWays
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
-from bot.core.messages import FileRef, Incoming
+from bot.core.messages import FileRef, Frontend, Incoming
 from bot.state.store import BotStore
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
@@ -151,7 +151,7 @@ class Course:
         return await self._send(chat, press=button.data)
 
     async def act(self, chat, call, request_id=""):
-        incoming = Incoming("place", chat, request_id or uuid4().hex, draws_blocks=True)
+        incoming = Incoming("place", chat, request_id or uuid4().hex, frontend=Frontend.PAGE)
         return await self._engine.act(incoming, call)
 
     async def _send(self, chat, **content):

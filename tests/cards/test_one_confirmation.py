@@ -130,8 +130,8 @@ async def test_a_script_need_not_confirm_that_a_score_rises():
         await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
         await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
         (card,) = await course.play("grace: /sections Lab add=linus")
-        assert card.if_unanswered == answers(card)[0].data
-        assert not card.is_answer_clear  # a script that ends here may say no in its next run
+        assert card.for_scripts.if_unanswered == answers(card)[0].data
+        assert not card.for_scripts.is_answer_clear  # a script that ends here may say no in its next run
 
 
 @pytest.mark.parametrize(("percent", "is_confirmed"), [(5, True), (50, False)])
@@ -147,7 +147,7 @@ async def test_no_falling_score_is_confirmed_for_a_script(percent, is_confirmed,
         monkeypatch.setattr(Cards, "_own_card", without_card)
         (card,) = await course.play(f"grace: /changeassignment A1 late {percent}%/day")
         assert "also changes scores" in card.text.plain
-        assert bool(card.if_unanswered) == is_confirmed
+        assert bool(card.for_scripts.if_unanswered) == is_confirmed
 
 
 @pytest.mark.parametrize(

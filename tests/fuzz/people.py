@@ -8,7 +8,7 @@ from random import Random
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.messages import FileRef, Incoming, Role
+from bot.core.messages import FileRef, FromGroup, Incoming, Role
 from tests.fuzz import sheets
 from tests.fuzz.fragments import fragment
 from tests.fuzz.grammar import Grammar
@@ -63,7 +63,7 @@ class People:
             f"{number}",
             message=f"said {number}",
             reply_to=reply_to,
-            private=chat != GROUP,
+            group=FromGroup() if chat == GROUP else None,
             language=language,
         )
 

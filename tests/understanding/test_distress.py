@@ -5,6 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from bot.core.messages import Awaited, FromGroup
 from bot.understanding.distress.examples import confusion_digest, digest
 from bot.understanding.distress.model import CONFUSION_FILE, load_distress_model
 from tests.bot.place import as_shown
@@ -149,7 +150,7 @@ async def test_before_signing_in_the_reply_has_the_contact_of_the_course(course:
     await stranger.press(WRITE)
     await stranger.say("bilal")
     assert "Nightline" in await stranger.say(CRY)
-    assert stranger.replies[-1].secret_next
+    assert stranger.replies[-1].awaits is Awaited.SECRET
     assert "What do you want to tell" in await stranger.say(password_of("bilal"))
 
 
@@ -244,7 +245,7 @@ async def test_what_staff_write_for_students_is_not_held(course: Course) -> None
 
 async def test_a_group_gets_the_reply_and_stores_nothing(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
-    group = {"private": False, "addressed": True, "sender": okonkwo.chat, "group": "Class"}
+    group = {"group": FromGroup("Class", okonkwo.chat, addressed=True)}
     await course.hear("class", text="/linkgroup", **group)
     for text in CRY, f"/unknown {CRY}":
         assert HELPLINES in "".join(as_shown(await course.hear("class", text=text, **group)))

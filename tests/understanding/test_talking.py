@@ -8,6 +8,7 @@ from unittest.mock import patch
 import pytest
 
 from bot.core.memory.known_passwords import COMPARE_SECONDS, KnownPasswords
+from bot.core.messages import FromGroup
 from lms_cluster.api.auth import Passwords
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
@@ -223,7 +224,7 @@ async def test_a_forwarded_message_can_be_work_but_decides_nothing(course: Cours
     await amara.say("S1 can win.", forwarded=True)
     for command in ("/logout", "/cancel", "/start logout", "/login bilal hunter2"):
         assert "forwarded command" in await amara.say(command, forwarded=True)
-    assert "forwarded command" in await amara.say("/help", forwarded=True, private=False)
+    assert "forwarded command" in await amara.say("/help", forwarded=True, group=FromGroup())
     for _again in range(2):
         assert (await amara.say("yes", forwarded=True)).startswith("Did you mean this draft?")
     assert [draft.words["text"] for draft in amara.state.drafts] == ["S1 can win."]
@@ -351,14 +352,8 @@ async def test_a_group_is_answered_only_if_it_names_the_bot_and_shows_nothing_pr
     okonkwo = await course.sign_in("okonkwo")
 
     async def say(text: str, *, addressed: bool = True) -> str:
-        content = {
-            "text": text,
-            "private": False,
-            "addressed": addressed,
-            "sender": okonkwo.chat,
-            "group": "Class",
-        }
-        return "\n".join(as_shown(await course.hear("class", **content)))
+        group = FromGroup("Class", okonkwo.chat, addressed)
+        return "\n".join(as_shown(await course.hear("class", text=text, group=group)))
 
     await say("/linkgroup")
     course.saved.clear()

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.core.messages import FromGroup
 from bot.understanding.intents import QUESTION, family, intents
 from tests.bot.place import as_shown
 from tests.understanding.course import Course
@@ -153,7 +154,7 @@ async def test_no_intent_that_only_reads_drops_an_addition(course: Course, addit
 
 async def test_a_group_is_told_too(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    group = {"private": False, "addressed": True, "sender": staff.chat, "group": "Class"}
+    group = {"group": FromGroup("Class", staff.chat, addressed=True)}
     await course.hear("class", text="/linkgroup", **group)
     replies = await course.hear("class", text="remind me tomorrow when hw2 is due", **group)
     assert NOT_DONE in "".join(as_shown(replies))

@@ -26,7 +26,17 @@ from bot.core.context import PROGRESS_LINE, using
 from bot.core.dispatch.completion import Suggestion
 from bot.core.errors import LmsError
 from bot.core.i18n import _, set_language, using_language
-from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
+from bot.core.messages import (
+    Awaited,
+    ChatGone,
+    FileUnavailable,
+    Frontend,
+    Handler,
+    Incoming,
+    OutgoingFile,
+    Reply,
+    StreamedReply,
+)
 from bot.core.richtext import Text
 
 Completions = Callable[[str, str], Awaitable[Sequence[Suggestion]]]
@@ -246,9 +256,8 @@ class ConsoleAdapter(local.LocalAdapter):
         return replace(incoming, text=parsed.caption, files=files)
 
     def _incoming(self) -> Incoming:
-        return Incoming(
-            self.name, self.chat, self._new_id(), language=self.language, at_terminal=self.at_terminal
-        )
+        frontend = Frontend.TERMINAL if self.at_terminal else Frontend.OTHER
+        return Incoming(self.name, self.chat, self._new_id(), language=self.language, frontend=frontend)
 
     async def _suggestions(self, line: str) -> Sequence[Suggestion]:
         if line.startswith(":"):
@@ -262,8 +271,6 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         """Prints the new text, since the old one cannot be changed."""
-        if reply.finishes and not reply.brief:
-            return (message,)
         return await self._print(chat, reply, reply.brief or reply.text)
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:
@@ -298,8 +305,8 @@ class ConsoleAdapter(local.LocalAdapter):
         self.refused = self.refused or reply.refused
         message = self._new_id()
         self._messages[chat].add(message, reply)
-        self._asked_for_files[chat] = reply.asks_for_files
-        if reply.secret_next:
+        self._asked_for_files[chat] = reply.awaits is Awaited.FILES
+        if reply.awaits is Awaited.SECRET:
             self._asked_secret[chat] = reply
         files = tuple([await self._save(chat, file) for file in reply.files])
         printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self.chat)

@@ -16,7 +16,7 @@ from prompt_toolkit.utils import get_cwidth
 
 from bot.adapters.local import is_notification
 from bot.core.i18n import _
-from bot.core.messages import ChatGone, OutgoingFile, Reply
+from bot.core.messages import Awaited, ChatGone, OutgoingFile, Reply
 from bot.core.phrases import format_size
 from bot.core.richtext import Span, Style, Text, changes_direction
 
@@ -132,7 +132,7 @@ class JsonPrinter:
                 "refused": reply.refused,
                 "saved": reply.saved,
                 "entry": reply.entry or None,
-                "secret_next": reply.secret_next,
+                "secret_next": reply.awaits is Awaited.SECRET,
             }
         )
 

@@ -40,6 +40,7 @@ from bot.adapters.telegram.update_handler import ANSWERING, Reactions, UpdateHan
 from bot.core.context import using
 from bot.core.i18n import LANGUAGES, N_, _, using_language
 from bot.core.messages import (
+    Awaited,
     Capabilities,
     ChatGone,
     FileRef,
@@ -210,13 +211,15 @@ class TelegramAdapter:
             stays_at_button = int(chat) < 0 and not reply.refused
             if await pressed.notify(reply.text.plain) or stays_at_button:
                 return ()
+        in_group = reply.in_group
         with _final_refusals(), using(PLACE, PLACE.get()):  # a topic is entered for this reply only
-            if reply.topic is not None:
-                await self._groups.enter(chat, reply.topic)
+            if in_group.topic is not None:
+                await self._groups.enter(chat, in_group.topic)
             messages = await self._sender.send(chat, reply)
-            if reply.pinned and messages and not await self._groups.pin(chat, messages[0]) and reply.unpinned:
-                await self._sender.send(chat, Reply(plain(reply.unpinned)))
-            if reply.explains_commands and not await self._groups.gets_all_messages(chat):
+            is_unpinned = in_group.pinned and messages and not await self._groups.pin(chat, messages[0])
+            if is_unpinned and in_group.introduces_bot:
+                await self._sender.send(chat, Reply(plain(_how_to_allow_pins())))
+            if in_group.introduces_bot and not await self._groups.gets_all_messages(chat):
                 await self._sender.send(chat, Reply(plain(_how_to_address(self._bot.username))))
         self._after_reply(chat, reply)
         return messages
@@ -230,8 +233,8 @@ class TelegramAdapter:
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:
         with _final_refusals():
             messages = await self._streamer.show(chat, reply)
-        if reply.final.topic is not None:
-            self._groups.remember(chat, reply.final.topic)
+        if reply.final.in_group.topic is not None:
+            self._groups.remember(chat, reply.final.in_group.topic)
         self._after_reply(chat, reply.final)
         return messages
 
@@ -247,7 +250,7 @@ class TelegramAdapter:
         if reply.menu is not None:
             self._command_menus.show(chat, reply.menu)
         if ANSWERING.get():  # after a notification, the bot still expects the same input
-            self._reactions.expect(chat, reply.secret_next)
+            self._reactions.expect(chat, reply.awaits is Awaited.SECRET)
 
     def mark(self, chat: str, messages: Sequence[str], mark: Mark) -> None:
         for message in messages:
@@ -269,6 +272,14 @@ class TelegramAdapter:
 
     def sign_in_link(self, code: str) -> str:
         return create_deep_linked_url(self._bot.username, code)
+
+
+def _how_to_allow_pins() -> str:
+    return _(
+        "I cannot pin messages here. To have announcements pinned, make me an administrator of this "
+        "group with the right to pin messages. With the right to delete messages, I also remove "
+        "passwords that somebody types here by mistake."
+    )
 
 
 def _how_to_address(bot: str) -> str:

@@ -20,7 +20,6 @@ from telegram import (
     Animation,
     Audio,
     CallbackQuery,
-    Chat,
     Document,
     Message,
     PhotoSize,
@@ -40,7 +39,7 @@ from bot.adapters.telegram.receiver import EARLIEST_DATE, WAY_SECONDS
 from bot.adapters.telegram.replies import ALBUM_FILES_MAX, poll_key
 from bot.adapters.telegram.typed_text import shown_text, typed_text
 from bot.core.memory.last_message import RecentValues
-from bot.core.messages import FileRef, Incoming, Moment, View
+from bot.core.messages import FileRef, FromGroup, Incoming, Moment, View
 from bot.core.parsing.parser import UNKNOWN_TYPE
 from bot.core.richtext import units
 
@@ -77,7 +76,7 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         return None
     chat, request_id = str(messages[0].chat.id), str(updates[0].update_id)
     if supergroup := messages[0].migrate_to_chat_id:
-        return Incoming(adapter, chat, request_id, private=False, moved_to=str(supergroup))
+        return Incoming(adapter, chat, request_id, group=FromGroup(moved_to=str(supergroup)))
     worded = _with_words(messages)[0]
     text, shown = _text(messages, typed_text), _text(messages, shown_text)
     unformatted = shown if shown != text else ""
@@ -93,6 +92,8 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
     if is_for_another or not is_for_bot or StatusUpdate.ALL.check_update(updates[0]):
         return None
     files = tuple(file for message in messages for file in _files(message))
+    # An anonymous administrator writes as the group.
+    sender = "" if worded.sender_chat else _sender(worded.from_user)
     return Incoming(
         adapter,
         chat,
@@ -108,11 +109,7 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         message=str(worded.message_id),
         reply_to=str(answered.message_id) if answered else "",
         replied=(answered.text or "") if answered else "",
-        private=private,
-        group=worded.chat.title or "",
-        addressed=not private and bool(mention or addressee),
-        # An anonymous administrator writes as the group.
-        sender="" if worded.sender_chat else _sender(worded.chat, worded.from_user),
+        group=None if private else FromGroup(worded.chat.title or "", sender, bool(mention or addressee)),
         language=_language(worded.from_user),
         parts=tuple(str(update.update_id) for update in updates) if len(updates) > 1 else (),
     )
@@ -155,8 +152,7 @@ def _pressed(update: Update, query: CallbackQuery, adapter: str) -> Incoming | N
         press=query.data,
         sent_at=earliest,
         pressed_on=str(query.message.message_id),
-        private=chat.type == ChatType.PRIVATE,
-        sender=_sender(chat, query.from_user),
+        group=None if chat.type == ChatType.PRIVATE else FromGroup(sender=_sender(query.from_user)),
         language=_language(query.from_user),
     )
 
@@ -247,9 +243,9 @@ def _language(person: User | None) -> str:
     return (person.language_code or "") if person is not None else ""
 
 
-def _sender(chat: Chat, person: User | None) -> str:
+def _sender(person: User | None) -> str:
     """The id of a private chat is that of the person."""
-    return str(person.id) if chat.type != ChatType.PRIVATE and person is not None else ""
+    return str(person.id) if person is not None else ""
 
 
 def _files(message: Message) -> tuple[FileRef, ...]:

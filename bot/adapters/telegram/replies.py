@@ -93,7 +93,7 @@ class ReplySender:
             except BadRequest as refusal:
                 log.info("a poll is sent as text with buttons: %s", refusal)
         markup = keyboard(reply.buttons, self._bot.username)
-        if len(reply.files) == 1 and not reply.has_pages and fits(reply.text, CAPTION_UNITS_MAX):
+        if len(reply.files) == 1 and reply.files[0].takes_caption and fits(reply.text, CAPTION_UNITS_MAX):
             return (await self._uploads.send(chat, reply.files[0], reply.text, markup),)
         messages = await self.write_all(chat, pieces_of(reply.text), markup)
         file = await self._uploads.send_all(chat, reply.files)
@@ -132,7 +132,7 @@ class ReplySender:
     async def _rewrite(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         first, *rest = pieces_of(reply.text) or [plain("…")]
         markup = keyboard(reply.buttons, self._bot.username)
-        if reply.finishes:
+        if reply.delivery.finishes:
             if rest:  # further messages would be below later ones
                 return await self.write_all(chat, pieces_of(reply.brief), None) if reply.brief else (message,)
             await self.edit(chat, message, first, markup)

@@ -25,7 +25,7 @@ from bot.core.dispatch.action_runner import ActionCall, ActionOutcome, run_actio
 from bot.core.i18n import _
 from bot.core.memory.listed_people import LISTED, Listed
 from bot.core.memory.recent import TICKS
-from bot.core.messages import FileRef, Incoming
+from bot.core.messages import FileRef, Frontend, Incoming
 from bot.state.history import Json
 
 _FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})
@@ -119,7 +119,7 @@ class ActionRoutes:
         if adapter.browsers.may_be_copy(browser, state, body["id"]):
             raise limits.too_busy()
         adapter.browsers.note_use(browser)
-        incoming = Incoming(adapter.name, browser.chat, body["id"], draws_blocks=True, sent_at=sent_at)
+        incoming = Incoming(adapter.name, browser.chat, body["id"], frontend=Frontend.PAGE, sent_at=sent_at)
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 with adapter.idle_time.busy():
@@ -148,7 +148,7 @@ class ActionRoutes:
                 adapter.name,
                 *key,
                 files=files,
-                draws_blocks=True,
+                frontend=Frontend.PAGE,
                 language=language_of(request),
                 sent_at=sent_at,
             )
@@ -171,7 +171,7 @@ def _admitted(request: web.Request, action: Action, body: Json) -> ChatConversat
     require_owner(body, chat.incoming.chat, chat.state)
     if not chat.roles & action.roles:
         raise Refusal(403, _("Your role in this course does not allow that."))
-    chat.incoming = replace(chat.incoming, draws_blocks=True)
+    chat.incoming = replace(chat.incoming, frontend=Frontend.PAGE)
     chat.state = replace(chat.state, language=language_of(request) or chat.state.language)
     return chat
 

@@ -42,6 +42,7 @@ from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import (
+    Awaited,
     Capabilities,
     FileRef,
     FileUnavailable,
@@ -51,6 +52,7 @@ from bot.core.messages import (
     OutgoingFile,
     Refused,
     Reply,
+    SentForm,
     StreamedReply,
     web_link,
 )
@@ -244,9 +246,9 @@ class WebAdapter:
         )
         own = {each for each in later if (sent := self._find(press.chat, each)) and sent.request in requests}
         command = self.registry.commands[draft.command]
-        if own and press.typed_at:
+        if own and press.delay.typed_at:
             last_part = max(draft.timing.sent.get(each, press.sent_at) for each in own)
-            press = replace(press, sent_at=max(last_part, press.typed_at, press.sent_at - WAIT_SECONDS))
+            press = replace(press, sent_at=max(last_part, press.delay.typed_at, press.sent_at - WAIT_SECONDS))
         return replace(press, press=draft_versions.including(press.press, command, draft, own))
 
     def added_to(self, chat: str, state: ChatState, request_id: str) -> str:
@@ -277,12 +279,7 @@ class WebAdapter:
         )
         source = self._find(chat, incoming.pressed_on) if incoming.text else None
         if source and forms.is_in(source):
-            incoming = replace(
-                incoming,
-                from_form=True,
-                form_zone=forms.zone_of(source),
-                form_present=forms.present_in(source),
-            )
+            incoming = replace(incoming, form=SentForm(forms.zone_of(source), forms.present_in(source)))
             turn.form = incoming.pressed_on
         turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
@@ -421,7 +418,7 @@ class WebAdapter:
         if turn is not None:
             turn.has_saved |= reply.saved
             # A remark, such as that another dialog has expired, can be followed by a refusal.
-            goes_on = reply.saved or reply.buttons or reply.secret_next
+            goes_on = reply.saved or reply.buttons or reply.awaits is Awaited.SECRET
             if turn.form and (forms.is_in(message) or (goes_on and not (reply.refused or reply.transient))):
                 await self.delete(chat, turn.form)
         return (str(message.id),)
@@ -429,13 +426,13 @@ class WebAdapter:
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         old = self._find(chat, message)
         if old is None or old.own:
-            return () if reply.finishes else await self.send(chat, reply)
-        if reply.saved and not reply.finishes and self._is_buried_card(chat, old):
+            return () if reply.delivery.finishes else await self.send(chat, reply)
+        if reply.saved and not reply.delivery.finishes and self._is_buried_card(chat, old):
             sent = await self.send(chat, reply)
             self.timelines.delete(chat, old.id)
             return sent
         new = replace(await self._message(chat, reply), id=old.id, opened_by=old.opened_by)
-        if reply.finishes:
+        if reply.delivery.finishes:
             classmates = sorted({*old.classmates, *new.classmates})
             new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons, classmates=classmates)
         if turn := _turn.get():
@@ -515,7 +512,7 @@ class WebAdapter:
             turn.changes_place |= reply.saved
             turn.waits |= bool(reply.next_message)
         reader = self.browsers.reader(
-            chat, self.store.username(chat) if reply.reader is None else reply.reader
+            chat, self.store.username(chat) if reply.delivery.reader is None else reply.delivery.reader
         )
         kinds = {
             "notification": is_notification(reply),
@@ -533,7 +530,7 @@ class WebAdapter:
             place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
-            classmates=sorted(reply.classmates.union(turn.classmates if turn else ())),
+            classmates=sorted(reply.delivery.classmates.union(turn.classmates if turn else ())),
             task=turn.step.stamp(reply) if turn and turn.step and not is_notification(reply) else None,
         )
 

@@ -44,7 +44,7 @@ from bot.core.dialogs.access import signs_in
 from bot.core.dispatch.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.memory.last_message import RecentValues
-from bot.core.messages import FileRef, Incoming, Moment, View
+from bot.core.messages import Delay, FileRef, Frontend, Incoming, Moment, View
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, clean_line, link_as_command
 from bot.state.history import IDS_PER_SECOND, Json, Message
 from protos.limits import FILE_BYTES_MAX
@@ -304,9 +304,11 @@ class ChatRoutes:
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
         incoming = replace(
             incoming,
-            draws_blocks=field_of(body, "blocks", False),
-            was_offline=field_of(body, "wasOffline", False),
-            typed_at=typed_at(body, sent_at) if "waitedMs" in body else 0.0,
+            frontend=Frontend.PAGE if field_of(body, "blocks", False) else Frontend.OTHER,
+            delay=Delay(
+                was_offline=field_of(body, "wasOffline", False),
+                typed_at=typed_at(body, sent_at) if "waitedMs" in body else 0.0,
+            ),
         )
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
@@ -327,8 +329,9 @@ class ChatRoutes:
             incoming = replace(incoming, is_addition=field_of(body, "adds", False))
             left = field_of(field_of(body, "view", dict[str, object]()), "left", "")
             incoming = adapter.recipients.addressed(incoming, state, left)
-            delay = adapter.arrivals.take_delay(file.handle for file in files)
-            incoming = replace(incoming, sent_at=sent_at - delay, upload_delay=delay)
+            seconds = adapter.arrivals.take_delay(file.handle for file in files)
+            delay = replace(incoming.delay, upload_seconds=seconds)
+            incoming = replace(incoming, sent_at=sent_at - seconds, delay=delay)
             if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect
                 raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
         # The fields of a card add the lines that one could type below it.
@@ -470,7 +473,7 @@ def require_owner(body: Json, chat: str, state: ChatState) -> None:
 
 
 def _leaves_dialog(incoming: Incoming) -> bool:
-    is_button = incoming.press or incoming.pressed_on or incoming.provider_response
+    is_button = incoming.press or incoming.pressed_on or incoming.credential
     return bool(is_button) or incoming.text.strip() == "/cancel"
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.adapters.web.responses import field_of
 from bot.core.memory.last_message import RecentValues
-from bot.core.messages import Incoming
+from bot.core.messages import Delay, Incoming
 from bot.state.history import Json
 
 WAIT_SECONDS = 15.0
@@ -27,9 +27,8 @@ class FieldTimes:
         """Raises Refusal."""
         claimed = typed_at(body, incoming.sent_at)
         believed = max(claimed, self._unsaved_since(incoming.chat, incoming.sent_at) - WAIT_SECONDS)
-        return replace(
-            incoming, entered_at=believed, typed_at=claimed, was_offline=field_of(body, "wasOffline", False)
-        )
+        delay = Delay(typed_at=claimed, entered_at=believed, was_offline=field_of(body, "wasOffline", False))
+        return replace(incoming, delay=delay)
 
     def note_outage(self, chat: str, sent_at: float) -> None:
         self._outages[chat] = (self._unsaved_since(chat, sent_at), self._clock())

@@ -15,7 +15,7 @@ from bot.adapters.web.static import StaticFile
 from bot.adapters.web.texts import PAGE
 from bot.adapters.web.visitors import ADAPTER, browser_of, language_of, renew_cookie
 from bot.client import LmsError, Session
-from bot.core.messages import Incoming
+from bot.core.messages import Frontend, Incoming, MiniAppLaunch
 
 WEB_CLIENT = "https://web.telegram.org"
 """The origin that may show the Mini App in a frame."""
@@ -63,8 +63,8 @@ async def _launch(request: web.Request) -> web.Response:
             secrets.token_hex(16),
             press="start",
             language=language_of(request),
-            draws_blocks=True,
-            launch=launch,
+            frontend=Frontend.PAGE,
+            credential=MiniAppLaunch(*launch),
         )
         await asyncio.shield(adapter.receive(start))
         found = await _checked(request, launch)

@@ -13,7 +13,7 @@ from aiohttp import web
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.visitors import ADAPTER, browser_of, cookie_attributes, cookie_name, signed_in
 from bot.core.i18n import _
-from bot.core.messages import Incoming
+from bot.core.messages import Incoming, ProviderResponse
 from protos.limits import PROVIDER_RESPONSE_CHARACTERS_MAX
 
 SECRET_BYTES = 32
@@ -73,7 +73,7 @@ def returned(request: web.Request, incoming: Incoming, query: str) -> Incoming:
         )
     # The nodes check the state. If none fits, their refusal comes with a button to try again.
     secret, _state = max(attempts, key=lambda attempt: attempt[1] == _state_in(query))
-    return replace(incoming, text=f"/start {secret}", provider_response=query)
+    return replace(incoming, text=f"/start {secret}", credential=ProviderResponse(query))
 
 
 async def _link_telegram(request: web.Request) -> web.Response:

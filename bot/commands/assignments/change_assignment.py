@@ -104,7 +104,7 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     files = await upload_files(chat, values["files"])
     field, changes = values["field"], _changes(values)
-    is_attached = chat.began_plainly and not (field or values["nofiles"] or chat.incoming.from_form)
+    is_attached = chat.began_plainly and not (field or values["nofiles"] or chat.incoming.form)
     if files and (is_attached or changes.get("files") == ADD):
         names = {file.name for file in files}
         files = (*(file for file in assignment.rules.files if file.name not in names), *files)
@@ -419,7 +419,7 @@ def _described(chat: Chat, changed: ChangedAssignment, before: Assignment | None
 
 
 def _points_follow_rubric(chat: Chat, assignment: Assignment, current: AssignmentContent) -> str:
-    if chat.incoming.from_form:
+    if chat.incoming.form:
         return _("The rubric adds up to {points}. Change it too.", points=current.points)
     return _(
         "The points of {assignment} come from its rubric. Change that instead: {command}",

@@ -104,12 +104,13 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     content = _content(values, default, group.name)
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
-    shown = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
+    shown, has_remarks = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
     if values["group"] is None and (group.name or group.notes):
-        shown = replace(shown, only_repeats_input=False)
+        has_remarks = True
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
         shown = shown.with_line(_("To add instructions, send text or files now."))
-    return Card(shown, default_penalty.encoded(default) + (group.name and f"\n{group.name}"))
+    prepared = default_penalty.encoded(default) + (group.name and f"\n{group.name}")
+    return Card(shown, prepared, only_repeats_input=not has_remarks)
 
 
 @router.command(
@@ -179,7 +180,9 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
     quiz = await chat.lms.quiz(template.id) if template.questions else None
     doubts = await doubts_about_copy(chat, content.title, template)
-    shown = _publication_card(chat, content, template.rules.files, notes, template.questions, doubts)
+    shown, _has_remarks = _publication_card(
+        chat, content, template.rules.files, notes, template.questions, doubts
+    )
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
     for line in await _teams_of_copy(chat, template):
@@ -187,7 +190,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     if values["resit"] is not None:
         shown = shown.with_line(await resit_line(chat, template, values["resit"]))
     content = default_penalty.for_request(content, await default_penalty.read(chat.lms))
-    return Card(replace(shown, only_repeats_input=False), encoded_assignment(content, quiz))
+    return Card(shown, encoded_assignment(content, quiz))
 
 
 @router.command(
@@ -262,7 +265,8 @@ def _publication_card(
     notes: Sequence[str],
     questions: int = 0,
     doubts: Sequence[str] = (),
-) -> Reply:
+) -> tuple[Reply, bool]:
+    """Also returns whether the card has a remark or a warning."""
     has_task = content.instructions or files or questions or content.rules.on_paper
     remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
     warnings = [*readable_exam(content, chat.calendar.now(), has_files=bool(files)), *doubts]
@@ -277,7 +281,7 @@ def _publication_card(
         *([quote(content.instructions)] if content.instructions else []),
         *map(bold, warnings),
     )
-    return replace(shown, only_repeats_input=not (remarks or warnings))
+    return shown, bool(remarks or warnings)
 
 
 async def _published(chat: Chat, receipt: Receipt[Assignment], in_total: str | None = None) -> Reply:

@@ -36,7 +36,7 @@ def first_sent(chat: Chat, assignment_id: str) -> datetime | None:
     drafts = (each for each in chat.drafts if assignment_of(each) in {"", assignment_id})
     seconds = [
         chat.incoming.sent_at,
-        chat.incoming.typed_at,
+        chat.incoming.delay.typed_at,
         *(at for draft in drafts for at in claimed_times(draft)),
     ]
     return min(filter(None, (sent_earlier.sent_time(each, chat.calendar) for each in seconds)), default=None)

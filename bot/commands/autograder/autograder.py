@@ -40,7 +40,7 @@ from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero
-from bot.core.messages import Button, FileRef, Reply, file_too_large
+from bot.core.messages import Awaited, Button, FileRef, Reply, file_too_large
 from bot.core.richtext import Content
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card, upload_files
 from protos.errors import FIELD_ERRORS
@@ -134,7 +134,7 @@ async def _present(chat: Chat, values: TestsArgs) -> Present | None:
     if (action := _action(values)) not in {SET, ""}:
         return None
     _current, base = await _stored_settings(chat, values)
-    if not (base or action or chat.incoming.from_form or values["assignment"] == NONE):
+    if not (base or action or chat.incoming.form or values["assignment"] == NONE):
         return None
     words = {name: each.typed(base) if base else "" for name, each in OPTIONS.items()}
     return Present(words | {"files": base.tests.name if base else ""}, implied=("action",))
@@ -243,7 +243,7 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
             _("Send a zip of the exercise's repository as it is, or only the files of its tests."),
             buttons=[add, action_button(_("For an unpublished assignment"), NONE)],
         )
-        return replace(reply, asks_for_files=True, on_files=add.data)
+        return replace(reply, awaits=Awaited.FILES, on_files=add.data)
     tests = await chat.lms.autograder(assignment.id)
     changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
     return card(

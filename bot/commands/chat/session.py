@@ -36,7 +36,7 @@ from bot.core.declarations.roles import (
 from bot.core.dispatch.prompts import words_of_call
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
-from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
+from bot.core.messages import PERMISSIONS, Button, MiniAppLaunch, Opens, ProviderResponse, Reply, Role
 from bot.replies import button, card, saved_card
 from bot.replies.drafts import offer_to_delete
 from bot.replies.links import also_in_browser
@@ -163,11 +163,12 @@ async def _session_has_ended(chat: Chat) -> bool:
     title=N_("Welcome"),
 )
 async def start(chat: Chat, values: StartArgs) -> Reply:
-    if chat.incoming.launch:
-        await chat.before_sign_in()
-        return await signed_in(chat, await chat.client.login_by_launch(*chat.incoming.launch))
-    if chat.incoming.provider_response:
-        return await _sign_in_by_provider(chat, values["code"] or "")
+    match chat.incoming.credential:
+        case MiniAppLaunch(bot_label, init_data):
+            await chat.before_sign_in()
+            return await signed_in(chat, await chat.client.login_by_launch(bot_label, init_data))
+        case ProviderResponse(query):
+            return await _sign_in_by_provider(chat, values["code"] or "", query)
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
     if values.get(PREPARED):  # The code was only in the memory of the bot that asked.
@@ -258,14 +259,12 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     return welcome.with_line(warning)
 
 
-async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
+async def _sign_in_by_provider(chat: Chat, secret: str, response: str) -> Reply:
     """After an unknown outcome, the token to join stays, and the check of approvals finds its session."""
     client = chat.lms if chat.signed_in else chat.client
     try:
         await chat.before_sign_in()
-        done = await client.finish_provider_sign_in(
-            secret, chat.incoming.provider_response, chat.begin_joining()
-        )
+        done = await client.finish_provider_sign_in(secret, response, chat.begin_joining())
     except LmsError as error:
         is_outage = error.code in {"UNAVAILABLE", "UNKNOWN"}
         why = (
@@ -416,7 +415,7 @@ def _has_other_way(chat: Chat, user: User) -> bool:
 
 async def _warn_without_password(chat: Chat, values: object) -> Reply | None:
     """People sign out as a matter of course."""
-    if chat.incoming.was_offline:
+    if chat.incoming.delay.was_offline:
         return None  # The next person at the computer would get the question, and the account.
     can_answer = chat.has_history or not chat.incoming.may_be_program
     with suppress(LmsError, TimeoutError):

@@ -14,7 +14,7 @@ from bot.core.chat_state import Session
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.errors import NotSignedIn, ignoring
 from bot.core.i18n import N_, _, current_language
-from bot.core.messages import Button, Opens, Reply, Role
+from bot.core.messages import Button, InGroup, Opens, Reply, Role
 from bot.replies import card
 
 TITLE_CHARACTERS_MAX = 60
@@ -50,7 +50,8 @@ async def link_group(chat: Chat, values: object) -> Reply:
     instructor = await instructor_in_group(chat)
     if await _is_linked(chat):
         raise BadValue(_("This group is already linked to the course."))
-    title = phrases.shorten(chat.incoming.group, TITLE_CHARACTERS_MAX) or "Group"
+    group = chat.incoming.group
+    title = phrases.shorten(group.title if group else "", TITLE_CHARACTERS_MAX) or "Group"
     token = await chat.client.as_user(instructor.token).link_group(chat.request_id, title)
     chat.sign_in(Session(token, title, Role.GROUP, await chat.client.as_user(token).latest_cursor()))
     # Otherwise the notices would be in the language of whoever wrote last.
@@ -61,16 +62,7 @@ async def link_group(chat: Chat, values: object) -> Reply:
         _("Everybody can ask the tutor here, for example: /ask When is the next assignment due?"),
         buttons=[menu_button("assignments"), menu_button("materials")],
     )
-    return replace(
-        reply,
-        pinned=True,
-        explains_commands=True,
-        unpinned=_(
-            "I cannot pin messages here. To have announcements pinned, make me an administrator of this "
-            "group with the right to pin messages. With the right to delete messages, I also remove "
-            "passwords that somebody types here by mistake."
-        ),
-    )
+    return replace(reply, in_group=InGroup(pinned=True, introduces_bot=True))
 
 
 @router.command(

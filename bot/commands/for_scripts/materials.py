@@ -11,7 +11,7 @@ from bot.content.reading.display import published_materials
 from bot.core.chat_state import Dialog
 from bot.core.dialogs.dialog import values
 from bot.core.dialogs.questions import choice_data
-from bot.core.messages import Reply
+from bot.core.messages import ForScripts, Reply
 
 
 @scripts.reply
@@ -27,4 +27,4 @@ async def _new_material_by_default(chat: Chat, dialog: Dialog, reply: Reply) -> 
     title = values(command, dialog, {})["title"]
     titles = {each.title.casefold() for each in await published_materials(chat)}
     is_unused = title is not None and title.casefold() not in titles
-    return replace(reply, if_unanswered=as_new, is_answer_clear=is_unused)
+    return replace(reply, for_scripts=ForScripts(if_unanswered=as_new, is_answer_clear=is_unused))

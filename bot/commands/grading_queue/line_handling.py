@@ -31,7 +31,7 @@ from bot.core.dialogs.answers import OLD_BUTTON
 from bot.core.dispatch.prompts import may_be_unseen
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, words_in_all_languages
-from bot.core.messages import Reply
+from bot.core.messages import Awaited, Reply
 from bot.core.parsing.grader_words import asks_to_go_back, is_for_bot
 from bot.core.previews.effects import CONSENT, EffectsChanged
 from bot.core.richtext import plain
@@ -117,7 +117,7 @@ class _Handler:
         if is_for_bot(line):
             hint = _("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(work, self.part))
             return Reply(
-                plain(_HOW_TO_ANSWER if work.scope.is_regrade else hint), refused=True, free_text=True
+                plain(_HOW_TO_ANSWER if work.scope.is_regrade else hint), refused=True, awaits=Awaited.TEXT
             )
         if await self._is_request(line):
             raise MayBeAnswer(_("Which do you mean?"), _("It is for this student"), work.call(self.shown))

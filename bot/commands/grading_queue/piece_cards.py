@@ -27,7 +27,7 @@ from bot.content.files.previews import preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, in_panel
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button, Document, Reply
+from bot.core.messages import Awaited, Button, Document, Reply
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content, Text, italic, lines, quote, rewritten, with_formulas
 from bot.replies import button, card, file_buttons
@@ -147,7 +147,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         document=_document(chat, submission),
     )
     typed = work.call(piece.effects_digest)
-    return replace(reply, next_message=typed, on_reply=typed, free_text=True)
+    return replace(reply, next_message=typed, on_reply=typed, awaits=Awaited.TEXT)
 
 
 def _other_result(piece: Piece, work: Work) -> Button:
@@ -265,7 +265,7 @@ async def way_back(chat: Chat, work: Work) -> Reply:
         _("To take back a comment, press its button again."),
         buttons=buttons,
     )
-    return replace(reply, free_text=True)
+    return replace(reply, awaits=Awaited.TEXT)
 
 
 def _comment_pages(known: Sequence[Comment], chosen: Sequence[Comment]) -> list[list[Comment]]:

@@ -18,7 +18,7 @@ from bot.commands.grading_queue.work import Work
 from bot.core import phrases
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import AnyText, _
-from bot.core.messages import Reply
+from bot.core.messages import Awaited, Reply
 from bot.core.previews.effects import digest_in, with_digest
 from bot.core.richtext import plain
 from bot.replies import card
@@ -46,7 +46,7 @@ def shown_digest(chat: Chat, work: Work) -> int:
 def _remembering_line(reply: Reply, work: Work, line: str, shown: int) -> Reply:
     call = work.call(shown)
     return replace(
-        reply, next_message=f"{call}:unapplied={quote(line, safe='')}", on_reply=call, free_text=True
+        reply, next_message=f"{call}:unapplied={quote(line, safe='')}", on_reply=call, awaits=Awaited.TEXT
     )
 
 

@@ -308,7 +308,7 @@ async def _page(
             *_withdraw_button(chat.role, material),
             *earlier_button("materials", material),
         ],
-        files=shown.pictures,
+        files=[replace(each, takes_caption=False) for each in shown.pictures],
         document=material_document(material),
     )
     # A page with pictures is not replaced by the next one, so that they stay below their text.
@@ -316,7 +316,7 @@ async def _page(
     pager = pager_buttons(number, number < len(pages), "materials", material.id, arg=arg)
     original = [button(_("Original file"), "materials", "file=yes", material.id)] if material.file else []
     rows = pager, *reply.buttons, (*original, menu_button("materials"))
-    return replace(reply, buttons=tuple(filter(None, rows)), has_pages=True)
+    return replace(reply, buttons=tuple(filter(None, rows)))
 
 
 def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> list[Content]:

@@ -89,12 +89,12 @@ async def _present(chat: Chat, values: WhichPoll) -> Present:
 )
 async def change_poll(chat: Chat, values: ChangeArgs) -> Reply:
     text, choices = values["question"] or "", values["choices"] or ()
-    if not (text or choices or chat.incoming.form_present):
+    if not (text or choices or (chat.incoming.form and chat.incoming.form.present)):
         stored = await chat.lms.prepared_poll(values["poll"])
         if chat.incoming.draws_blocks:  # the form opens in the place of this card
             return card(_("Prepared poll"), with_choices(stored.question))
         raise BadArgument("question", _("Send the new question. New choices can follow its question mark."))
-    if not (choices or chat.incoming.from_form):
+    if not (choices or chat.incoming.form):
         text, choices = split_sentence(text)
     change = lms.NewPreparedPoll(prepared_poll_id=values["poll"], text=text, choices=choices)
     receipt = await chat.lms.prepare_poll(chat.request_id, change)

@@ -23,7 +23,7 @@ from bot.core.declarations.args import ButtonOption, Option
 from bot.core.declarations.roles import SIGNED_IN, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Awaited, Button, Reply, Role
 from bot.core.richtext import Text, lines, plain
 from bot.replies import as_saved, button, card, in_rows
 from protos import lms_pb2 as lms
@@ -138,7 +138,7 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
     if own.needs_code:
         said += [_("That is not the room code.")] if code else []
         text, call = lines(*said, _("To be marked present, type the room code.")), _TAKES_CODE
-        return Reply(text, on_reply=call, next_message=call, free_text=True)
+        return Reply(text, on_reply=call, next_message=call, awaits=Awaited.TEXT)
     if own.present or not said:
         said.append(_("You are marked present.") if own.present else _("Staff have entered your attendance."))
     return as_saved(Reply(lines(*said), notice=True, next_message="" if code else None), receipt)

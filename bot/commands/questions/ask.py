@@ -49,7 +49,7 @@ from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
-from bot.core.messages import Button, FileRef, Reply, Role, StreamedReply, Topic
+from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, italic, lines, quote
 from bot.replies import as_saved, button, card, in_rows, saved_card
 from bot.replies.code_check import Finding, check_code, is_python
@@ -145,7 +145,7 @@ def _tutor_reply(
         )
         if in_group:
             sources = in_rows(source_buttons(query.id, query.answers))
-            reply.final = shown_reply(lines(*remarks, outcome), sources, topic=Topic(query.id))
+            reply.final = shown_reply(lines(*remarks, outcome), sources, in_group=InGroup(Topic(query.id)))
             return
         above.extend(if_unsure if all(each.abstained for each in query.answers) else ())
         is_explained = any(each.generated and not each.abstained for each in query.answers)

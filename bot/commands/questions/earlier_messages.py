@@ -10,7 +10,7 @@ from bot.client import LmsError, Query, Rating
 from bot.commands.questions.suggestions import before_handover
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
-from bot.core.messages import Button
+from bot.core.messages import Button, ForScripts
 from bot.core.richtext import Text, plain, quote
 from bot.replies import card
 
@@ -51,4 +51,5 @@ async def handover_card(chat: Chat, query: Query, added: str = "") -> Card | Non
     alone = alone_button(chat)
     shown = card(headline, *details, buttons=[alone])
     # Scripts for 0.6.0 expect no card, so nobody has seen the earlier messages.
-    return Card(replace(shown, if_unanswered=alone.data, is_answer_clear=True), WITH_CONVERSATION)
+    for_scripts = ForScripts(if_unanswered=alone.data, is_answer_clear=True)
+    return Card(replace(shown, for_scripts=for_scripts), WITH_CONVERSATION)

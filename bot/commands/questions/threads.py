@@ -34,7 +34,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Tone
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, AnyText, _
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Button, LineBelow, Reply, Role
 from bot.core.richtext import Content, Text, code, italic, lines, quote
 from bot.replies import PAGE_ITEMS, button, card, in_rows, paginate
 from bot.replies.disabled_students import REPLY_NOT_READ
@@ -229,12 +229,17 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
     is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
     is_in_chat = not (chat.incoming.may_be_program or chat.incoming.draws_blocks)
     has_readers = query is None or query.with_instructors
+    if is_answered:
+        line_below = LineBelow.INVITED
+    elif chat.role is Role.STUDENT and is_in_chat and has_readers and thread.may_reply:
+        line_below = LineBelow.ALLOWED
+    else:
+        line_below = LineBelow.UNRELATED
     return replace(
         shown,
         buttons=(*await command_buttons(chat, thread), *shown.buttons),
         on_reply=reply_call(chat.role, thread.id),
-        invites_reply=is_answered,
-        allows_reply=chat.role is Role.STUDENT and is_in_chat and has_readers and thread.may_reply,
+        line_below=line_below,
     )
 
 

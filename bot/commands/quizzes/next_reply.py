@@ -22,7 +22,7 @@ from bot.content.quiz_formats.pictures import picture_files
 from bot.core import phrases
 from bot.core.blocks import Facts, facts
 from bot.core.i18n import AnyText, _
-from bot.core.messages import Reply
+from bot.core.messages import ForScripts, Reply
 from bot.core.richtext import Text
 from bot.replies import button, card
 from bot.replies.quiz_rules import require_practice
@@ -132,7 +132,7 @@ def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
         _about(chat, assignment, quiz),
         buttons=[start, button(_("Practise instead"), "quiz", PRACTICE)],
     )
-    return replace(offer, if_answered=start.data)
+    return replace(offer, for_scripts=ForScripts(if_answered=start.data))
 
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:

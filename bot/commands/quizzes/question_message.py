@@ -25,7 +25,7 @@ from bot.content.quiz_formats.display import (
 )
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import AnyText, _
-from bot.core.messages import Poll, Reply
+from bot.core.messages import Awaited, Poll, Reply
 from bot.core.richtext import Text, bold, join, lines, units
 
 QUESTION_UNITS_MAX = 300
@@ -71,7 +71,7 @@ def ask_question(
     return Reply(
         lines(introduction, to_answer(question, quiz.questions)),
         (choices, *ways) if choices else ways,
-        free_text=not choices,
+        awaits=Awaited.ANYTHING if choices else Awaited.TEXT,
         on_reply=text_answers.as_draft(answer, question) if may_go_on else answer,
         next_message=text_answers.as_draft(answer, question) if question.takes_text else answer,
         poll=poll and replace(poll, buttons=ways),
@@ -83,7 +83,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[
     ways = review.ways_from(assignment, quiz, place, is_chosen=False)
     if ways and review.is_last_answer(quiz):
         reply = reply.with_line(_("Saving it hands in the quiz. To check first, press “Review”."))
-    return replace(reply, buttons=(*reply.buttons, *ways), free_text=True)
+    return replace(reply, buttons=(*reply.buttons, *ways), awaits=Awaited.TEXT)
 
 
 def _poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:

@@ -132,7 +132,7 @@ async def hand_in_quiz(chat: Chat, request: HandInQuiz) -> Nothing:
 async def save_answer(chat: Chat, request: SaveAnswer) -> SavedAnswer:
     words = chat.without_passwords(request.words)
     try:
-        with using(MADE_AT, chat.incoming.entered_at or MADE_AT.get()):
+        with using(MADE_AT, chat.incoming.delay.entered_at or MADE_AT.get()):
             saved = await _save(chat, replace(request, words=words))
     except LmsError as error:
         if error.code not in {"FAILED_PRECONDITION", "ABORTED"}:
@@ -164,8 +164,8 @@ async def _save(chat: Chat, request: SaveAnswer) -> SavedAnswer:
             replaces=request.replaces,
             clear=is_empty,
             open_items=given.open_items,
-            typed_at=chat.incoming.typed_at,
-            was_offline=chat.incoming.was_offline,
+            typed_at=chat.incoming.delay.typed_at,
+            was_offline=chat.incoming.delay.was_offline,
         )
     except LmsError as error:
         return await _after_refusal(chat, request, given, error)

@@ -24,7 +24,7 @@ from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Sense
 from bot.core.dispatch.plain_messages import SURE
 from bot.core.i18n import N_, _
-from bot.core.messages import Reply
+from bot.core.messages import Awaited, Reply
 from bot.core.parsing.vocabulary import cancels
 from bot.core.phrases import item_label
 from bot.core.richtext import Content, quote
@@ -272,7 +272,7 @@ def _given(chat: Chat, ratings: TeamRatings) -> list[Content]:
 
 def _awaiting(reply: Reply, ratings: TeamRatings, option: str) -> Reply:
     call = f"rateteam:{ratings.id}:{option}"
-    return replace(reply, next_message=call, on_reply=call, free_text=True)
+    return replace(reply, next_message=call, on_reply=call, awaits=Awaited.TEXT)
 
 
 def _title(ratings: TeamRatings) -> str:

@@ -193,7 +193,7 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     if Role.ASSISTANT in chat.roles:
         raise BadValue(_("Only instructors and administrators can change sections."))
     if values["section"] is None:
-        if chat.incoming.from_form:
+        if chat.incoming.form:
             raise BadArgument("section", _("This is required."))
         raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
     name = _section_name(values["section"], values, [each.id for each in await chat.lms.sections()])

@@ -16,7 +16,7 @@ from bot.core.declarations.confirmation import AMEND
 from bot.core.dialogs.dialog import tag
 from bot.core.drafts.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _
-from bot.core.messages import ATTACHMENT_BYTES_MAX, Button, FileUnavailable, OutgoingFile, Reply
+from bot.core.messages import ATTACHMENT_BYTES_MAX, Button, FileUnavailable, Frontend, OutgoingFile, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import bold, label, lines, plain
 from bot.replies.drafts import assignment_of
@@ -182,7 +182,8 @@ def _with_buttons(chat: Chat, draft: Dialog, card: Reply) -> Reply:
         remove = label(_("Remove {name}", name=shorten(names[chosen], BUTTON_CHARACTERS_MAX)))
         rows.append(tuple(_button(draft, words, line) for is_possible, words, line in steps if is_possible))
         rows.append((_button(draft, remove, f"remove {file}").dangerous,))
-    if not chat.incoming.at_terminal:  # there, a typed number presses a button, and the first hands in
+    # At a terminal, a typed number presses a button, and the first hands in.
+    if chat.incoming.frontend is not Frontend.TERMINAL:
         numbers = [
             _button(draft, _("File {number}", number=at), f"{_LIST} #{key}") for at, key in enumerate(keys, 1)
         ]

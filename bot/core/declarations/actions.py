@@ -43,7 +43,7 @@ class Action:
     """Changes the result, the refusal or the question before its references become titles."""
     is_field: bool = False
     """A write that a field sends by itself, before a deadline. It neither waits for the chat's turn nor
-    changes the chat's state, and gets Incoming.entered_at."""
+    changes the chat's state, and gets Delay.entered_at."""
 
     @cached_property
     def request_type(self) -> Any:

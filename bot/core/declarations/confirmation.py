@@ -23,6 +23,8 @@ class Card:
 
     reply: Reply
     prepared: str
+    only_repeats_input: bool = False
+    """It says nothing that the user has not entered, so it is left out after a form."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -198,8 +198,8 @@ class AnswerHandler:
         if file_error:
             errors.append((file_error, None))
             self._runner.forms.reject(steps.files_arg(command), None, file_error)
-        elif self._incoming.from_form and (files := steps.files_arg(command)):
-            only_names_item = command.present and not (self._incoming.form_present or files.unasked)
+        elif (form := self._incoming.form) and (files := steps.files_arg(command)):
+            only_names_item = command.present and not (form.present or files.unasked)
             dialog = replace(dialog, files_done=bool(dialog.files) or not (files.required or only_names_item))
         elif _is_ready_for_card(command, dialog):
             # The card takes more files. A script answers the question for them.

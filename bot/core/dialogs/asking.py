@@ -20,7 +20,7 @@ from bot.core.dialogs.questions import Questions, choice_values
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _, ngettext
-from bot.core.messages import Reply
+from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
 from bot.core.references import reference
 from bot.core.richtext import lines, plain
@@ -129,14 +129,7 @@ class Asking:
         if command.collects and not arg.files:
             question = lines(question, *_collected(command, dialog))
         await self._runner.suspended.drop()
-        reply = Reply(
-            question,
-            buttons,
-            secret_next=arg.secret,
-            free_text=arg.rest,
-            asks_for_files=arg.files,
-            refused=refused and bool(error),
-        )
+        reply = Reply(question, buttons, awaits=_awaited(arg), refused=refused and bool(error))
         if choices:
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
@@ -162,7 +155,7 @@ class Asking:
         if shown is None:
             return dialog, question
         card, digest = shown
-        return replace(dialog, effects=digest, asks_about_effects=True), replace(card, dropped_questions=1)
+        return replace(dialog, effects=digest, asks_about_effects=True), card.after_dropped_questions(1)
 
     async def ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
@@ -183,6 +176,14 @@ class Asking:
             self._runner.forms.reject(files, None, error)
             dialog = replace(dialog, files_done=False)
             await self.ask(command, dialog, files, error, repeats_question=repeats_question)
+
+
+def _awaited(arg: Arg) -> Awaited:
+    if arg.secret:
+        return Awaited.SECRET
+    if arg.files:
+        return Awaited.FILES
+    return Awaited.TEXT if arg.rest else Awaited.ANYTHING
 
 
 def _item_line(word: str, prompt: AnyText) -> list[str]:

@@ -198,6 +198,7 @@ class Cards:
             dialog = steps.new_request(dialog) if is_other else dialog
             dialog = replace(dialog, words={**dialog.words, PREPARED: own.prepared})
         card = own.reply if isinstance(own, Card) else own
+        only_repeats_input = isinstance(own, Card) and own.only_repeats_input
         # A plain message saves nothing without a card.
         reader = self._conversation.registry.understanding if dialog.intent else None
         if isinstance(card, Reply):
@@ -205,7 +206,7 @@ class Cards:
             if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
             incoming = self._conversation.incoming
-            repeats = card.only_repeats_input and incoming.from_form and not incoming.may_be_program
+            repeats = only_repeats_input and incoming.form is not None and not incoming.may_be_program
             return Drawn(
                 dialog, card, command.confirm_label, tuple(previews), is_own=True, repeats_form=repeats
             )

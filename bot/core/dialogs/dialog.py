@@ -301,7 +301,7 @@ def with_time(dialog: Dialog, incoming: Incoming) -> Dialog:
     is_dated = incoming.sent_at and not incoming.edited
     sent = {**dialog.timing.sent, incoming.message: incoming.sent_at} if is_dated else dialog.timing.sent
     sent = {each: sent[each] for each in source_messages(dialog) if each in sent}
-    typed = {**dialog.timing.typed, incoming.message: incoming.typed_at}
+    typed = {**dialog.timing.typed, incoming.message: incoming.delay.typed_at}
     return dialog.with_timing(sent=sent, typed={each: typed[each] for each in sent if typed.get(each)})
 
 

@@ -38,7 +38,7 @@ class DialogReplies:
         self._registry = conversation.registry
         self._conversation = conversation
         self._now = now
-        self._waiting_since = time.monotonic() - conversation.incoming.upload_delay
+        self._waiting_since = time.monotonic() - conversation.incoming.delay.upload_seconds
         self._drafts = Drafts(conversation)
         self.forms = Forms(conversation)
         self.suspended = SuspendedDialog(conversation, secrets)
@@ -74,7 +74,7 @@ class DialogReplies:
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
         if drawn.only_raises_scores:
-            card = replace(card, if_unanswered=answers[0].data)
+            card = replace(card, for_scripts=replace(card.for_scripts, if_unanswered=answers[0].data))
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))

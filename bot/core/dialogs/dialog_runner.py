@@ -353,7 +353,7 @@ class DialogRunner(DialogReplies):
                 await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
             reply = with_score_changes(reply, changes, for_staff=is_staff)
-            reply = replace(reply, dropped_questions=self._dropped_questions) if reply.saved else reply
+            reply = reply.after_dropped_questions(self._dropped_questions) if reply.saved else reply
             await self._show(dialog, await self.forms.for_result(command, dialog, reply))
         else:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)

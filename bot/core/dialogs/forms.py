@@ -143,7 +143,8 @@ class Forms:
 
     def check_zone(self, dialog: Dialog, arg: Arg) -> None:
         """Raises BadValue for a date of a form that was shown before the chat got another time zone."""
-        if not (named := self._conversation.incoming.form_zone):
+        form = self._conversation.incoming.form
+        if not (form and (named := form.zone)):
             return
         zone = self._conversation.calendar.zone.key
         if named != zone and arg.kind is Kind.DATE and dialog.words.get(arg.name) != arg.none_word:
@@ -154,7 +155,8 @@ class Forms:
     ) -> list[tuple[str, Arg]]:
         """A text or list is sent whole, so it would undo a change made while the form was open. Returns such
         fields with the reasons. The next form knows the change, so the user can send them again."""
-        shown = self._conversation.incoming.form_present
+        form = self._conversation.incoming.form
+        shown = form.present if form else {}
         texts = [arg for arg in command.args if _is_sent_whole(arg) and arg.name in words.keys() & shown]
         if not texts or (present := await self._present(command, dialog)) is None:
             return []
@@ -174,7 +176,7 @@ class Forms:
             name: [each.word, each.why]
             for name, each in self._rejections(dialog).items()
             if each.word and name not in dialog.words
-            if self._conversation.incoming.from_form or name in dialog.rejected
+            if self._conversation.incoming.form or name in dialog.rejected
         }
         return replace(dialog, rejected=rejected).with_shown(form=_tag(dialog))
 
@@ -231,7 +233,7 @@ class Forms:
 
     async def for_refusal(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
         """What a form has sent comes back in it."""
-        if not self._conversation.incoming.from_form:
+        if not self._conversation.incoming.form:
             return reply
         form = await self._form(command, dialog, Stage.ENDED, reply.text.plain)
         return replace(reply, text=lines(replace(form, question=reply.text))) if form else reply
@@ -304,10 +306,10 @@ class Forms:
         if arg.known and not value:
             with suppress(LmsError):
                 value = await arg.known(self._conversation, values) or ""
-        if not (value or self._conversation.incoming.from_form):
+        if not (value or self._conversation.incoming.form):
             value = arg.preset
         error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
-        if self._conversation.incoming.from_form and arg.required and not error:
+        if self._conversation.incoming.form and arg.required and not error:
             is_missing = not (dialog.files if arg.files else value)
             error = _("This is required.") if is_missing else ""
         is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error

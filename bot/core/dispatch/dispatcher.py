@@ -117,8 +117,7 @@ class Dispatcher:
         chat, incoming = self._conversation, self._incoming
         if self._dialog is not None or not chat.state.later:
             return
-        empty = replace(incoming, text="", files=(), press="", pressed_on="", message="")
-        chat.incoming = replace(empty, from_form=False, form_zone="", form_present={})
+        chat.incoming = replace(incoming, text="", files=(), press="", pressed_on="", message="", form=None)
         try:
             runner = DialogRunner(chat, self._secrets, self._now)
             starter = CommandStarter(chat, runner, AnswerHandler(chat, runner, self._secrets), self._now)

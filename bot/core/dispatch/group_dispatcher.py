@@ -47,6 +47,7 @@ class GroupDispatcher:
         self._commands = conversation.registry.commands
         self._conversation = conversation
         self._incoming = conversation.incoming
+        self._is_addressed = bool(self._incoming.group and self._incoming.group.addressed)
         self._now = now
         self._on_reply = on_reply
         self._secrets: dict[str, str] = {}
@@ -57,7 +58,7 @@ class GroupDispatcher:
         try:
             if self._incoming.press:
                 await self._press(parser.clean_line(self._incoming.press))
-            elif self._incoming.text or self._incoming.addressed:
+            elif self._incoming.text or self._is_addressed:
                 await self._line(self._incoming.text.strip())
         except BadLine as bad:
             await self._runner.refuse(str(bad))
@@ -67,7 +68,7 @@ class GroupDispatcher:
         if call is not None and may_hold_secret(call, line, self._registry):
             await self._remove_secret(line)
             return
-        is_for_bot = self._incoming.addressed or (call.name in self._commands if call else self._on_reply)
+        is_for_bot = self._is_addressed or (call.name in self._commands if call else self._on_reply)
         if is_for_bot and await distress.holds(self._conversation, call, self._on_reply):
             return
         if call is not None and call.name in self._commands and self._incoming.forwarded:
@@ -75,7 +76,7 @@ class GroupDispatcher:
         elif call is not None:
             parser.clean_line(line)  # raises BadLine
             await self._start(call)
-        elif self._incoming.addressed or (self._on_reply and self._incoming.ends_with_question_mark):
+        elif self._is_addressed or (self._on_reply and self._incoming.ends_with_question_mark):
             # Other replies to the bot's messages are probably meant for classmates.
             await self._plain(parser.clean_line(line))
 
@@ -123,7 +124,7 @@ class GroupDispatcher:
     async def _start(self, call: Call, unused: tuple[str, ...] = ()) -> None:
         command = self._commands.get(call.name)
         if command is None:
-            if self._incoming.addressed:  # other bots of the group have commands too
+            if self._is_addressed:  # other bots of the group have commands too
                 await self._runner.refuse(NOT_UNDERSTOOD)
             return
         error = access.permission_error(command, self._conversation.state, self._incoming, self._now)
@@ -196,8 +197,9 @@ class GroupDispatcher:
         rows = reply.keeping_buttons(self._works_without_dialog).buttons
         buttons = tuple(tuple(map(self._button, row)) for row in rows)
         running = self._conversation.running
-        explains = reply.explains_commands or (running is not None and running.command in _INTRODUCTIONS)
-        return replace(reply, buttons=buttons, menu=None, next_message=None, explains_commands=explains)
+        if running is not None and running.command in _INTRODUCTIONS:
+            reply = replace(reply, in_group=replace(reply.in_group, introduces_bot=True))
+        return replace(reply, buttons=buttons, menu=None, next_message=None)
 
     def _works_without_dialog(self, button: Button) -> bool:
         has_command = self._registry.command_of(button.data) or self._repeated_by(button.data)

@@ -1,6 +1,6 @@
 """Handles a message that is no command: passes it to the open dialog or quiz, or has its meaning followed.
 
-The first line below a person's answer (Reply.invites_reply) gets the card of a reply to that thread, and the
+The first line below a person's answer (LineBelow.INVITED) gets the card of a reply to that thread, and the
 tutor is offered as a button. A request, or a script's question, is followed as usual, and the reply is
 offered.
 """
@@ -36,6 +36,7 @@ from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
 from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short
 from protos.shared.scripts import word_count
+from protos.shared.typed_text import has_traceback
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 
@@ -158,7 +159,7 @@ class PlainMessages:
             await self.conversation.send(
                 draft_questions.whether_work(self.conversation, line, self.now, *others)
             )
-        elif collector and is_work and is_too_long and not (is_code or self._incoming.has_traceback):
+        elif collector and is_work and is_too_long and not (is_code or has_traceback(self._incoming.text)):
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
             await self.guesses.ask_whether_work(collector, line, reading)

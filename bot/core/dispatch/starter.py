@@ -89,7 +89,9 @@ class CommandStarter:
         code = any(arg.inline and arg.name in given.words for arg in command.args)
         if code or (takes_secret and given.surplus):
             await self._conversation.delete_incoming()
-        is_continued = self._incoming.from_form and expired is not None and expired.command == command.name
+        is_continued = (
+            self._incoming.form is not None and expired is not None and expired.command == command.name
+        )
         if expired is not None and expired.username and not is_continued:
             await self._runner.send(
                 _("{command} expired after ten minutes; nothing was saved.", command=f"/{expired.command}")
@@ -169,7 +171,7 @@ class CommandStarter:
         if dialog is None:
             return
         self._runner.suspended.suspend()
-        is_own_form = self._incoming.from_form and self._incoming.pressed_on == dialog.shown.card
+        is_own_form = self._incoming.form is not None and self._incoming.pressed_on == dialog.shown.card
         if dialog.command == command.name and (is_own_form or not _loses_input(command, dialog, words)):
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:

@@ -12,7 +12,7 @@ from bot.adapters.web import drawing
 from bot.client import RosterRow
 from bot.core.blocks import InPanel, Listing, Search
 from bot.core.declarations.confirmation import PREPARED
-from bot.core.messages import Reply, Weight
+from bot.core.messages import Frontend, Reply, Weight
 from bot.core.parsing import parser
 from bot.core.phrases import names_together
 from bot.core.richtext import Style, Text
@@ -65,7 +65,7 @@ async def search(chat: Chat, reply: Reply, words: str) -> Reply:
 
 
 async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Chat, chat: Chats) -> None:
-    grace.incoming = replace(grace.incoming, draws_blocks=True)
+    grace.incoming = replace(grace.incoming, frontend=Frontend.PAGE)
     lists = {
         "pending": {"assignment": "A1"},
         "progress": {},

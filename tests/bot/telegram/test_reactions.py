@@ -7,7 +7,7 @@ import asyncio
 import pytest
 
 from bot.adapters.telegram import update_handler
-from bot.core.messages import Incoming, Mark, Reply
+from bot.core.messages import Awaited, Incoming, Mark, Reply
 from bot.core.richtext import plain
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Json, Refusal, flood
@@ -89,7 +89,7 @@ async def test_nothing_is_shown_on_a_password(
 
     async def answer(incoming: Incoming) -> None:
         if incoming.text == "login":
-            await listener.adapter.send(incoming.chat, Reply(plain("Password?"), secret_next=True))
+            await listener.adapter.send(incoming.chat, Reply(plain("Password?"), awaits=Awaited.SECRET))
         else:
             await listener.adapter.delete(incoming.chat, incoming.message)
             typed.set()
