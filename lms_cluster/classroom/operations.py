@@ -95,9 +95,9 @@ class CommandType:
 
     def __call__(self, handler: _Handler) -> _Handler:
         self.handler = handler
-        _register(COMMANDS, self.name, self)
+        register(COMMANDS, self.name, self)
         for name in self.posted:
-            _register(POSTS, name, self)
+            register(POSTS, name, self)
         return handler
 
     @property
@@ -162,8 +162,6 @@ class Collection:
     """Whether clients can request a part of the list by position."""
     files: Callable[[lms.Item, Search], ItemFiles] | None = None
     """Returns the files of an item that the reader may download."""
-    events: Iterable[lms.EventKind.ValueType] = ()
-    """The events that carry such an item."""
     find: Finder = field(init=False)
 
     def __post_init__(self) -> None:
@@ -172,9 +170,7 @@ class Collection:
 
     def __call__(self, find: _Finder) -> _Finder:
         self.find = find
-        _register(COLLECTIONS, self.kind, self)
-        for event in self.events:
-            _register(EVENTS, event, EventItems(self.kind, find))
+        register(COLLECTIONS, self.kind, self)
         return find
 
     @property
@@ -197,34 +193,17 @@ class Collection:
         return Search(reader, own=not reader.roles & self.see_all, now_ms=now_ms)
 
 
-class EventItems(NamedTuple):
-    kind: lms.Kind.ValueType
-    """The collection whose ids and visibility apply."""
-    find: Finder
-
-
 COMMANDS: dict[str, CommandType] = {}
 """By the field of Command."""
 POSTS: dict[str, CommandType] = {}
 """By the field of PostRequest."""
 COLLECTIONS: dict[lms.Kind.ValueType, Collection] = {}
-EVENTS: dict[lms.EventKind.ValueType, EventItems] = {}
 
 command = CommandType
 collection = Collection
 
 
-def event_items(event: lms.EventKind.ValueType, *, of: lms.Kind.ValueType) -> Callable[[_Finder], _Finder]:
-    """Declares the function that finds the items of an event, if it is not that of their collection."""
-
-    def declare(find: _Finder) -> _Finder:
-        _register(EVENTS, event, EventItems(of, find))
-        return find
-
-    return declare
-
-
-def _register(registry: dict[_Key, _Value], key: _Key, value: _Value) -> None:
+def register(registry: dict[_Key, _Value], key: _Key, value: _Value) -> None:
     if key in registry:
         raise ValueError(f"{key} is declared twice")
     registry[key] = value

@@ -11,8 +11,9 @@ from functools import cache
 from itertools import accumulate
 
 from lms_cluster.classroom.context import Key, Search
+from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
-from lms_cluster.classroom.operations import COLLECTIONS, EVENTS, Collection, ItemFiles
+from lms_cluster.classroom.operations import COLLECTIONS, Collection, ItemFiles
 from lms_cluster.classroom.permissions import ASSISTANT, GROUP, Principal
 from lms_cluster.classroom.section_members import sections_of
 from lms_cluster.classroom.times import timestamp
@@ -266,7 +267,7 @@ def _event_query(role: lms.Role.ValueType, may_extend: bool, has_sections: bool)
 
 def _events_for(role: lms.Role.ValueType) -> list[int]:
     """The kinds of events whose items this role may see."""
-    return [int(event) for event, items in EVENTS.items() if role in COLLECTIONS[items.kind].readers]
+    return [kind for kind, declared in EVENTS.items() if role in COLLECTIONS[declared.collection].readers]
 
 
 def event_items_of(
@@ -276,8 +277,9 @@ def event_items_of(
     ids_by_kind = grouped((event.kind, event.item_id) for event in events)
     found = {}
     for event_kind, item_ids in ids_by_kind.items():
-        kind, find = EVENTS[lms.EventKind.ValueType(event_kind)]
-        collection = COLLECTIONS[kind]
+        declared = EVENTS[event_kind]
+        collection = COLLECTIONS[declared.collection]
+        find = declared.find or collection.find
         keys = tuple(key for key in map(collection.key, item_ids) if key is not None)
         search = replace(collection.search(principal, now_ms), keys=keys, limit=len(keys))
         for item in find(search):

@@ -8,11 +8,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
+from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.mail.notifications import Happening
 from lms_cluster.mail.message import Letter, one_line
-from protos.lms_pb2 import EventKind
 from protos.shared.name_order import as_spoken
 
 ENGLISH: Final = "en"
@@ -21,7 +21,7 @@ _DAY_MINUTES: Final = 24 * 60
 
 
 @cache
-def texts() -> dict[str, dict[str, Any]]:
+def texts() -> dict[str, dict[str, str]]:
     return tomllib.loads(Path(__file__).with_name("texts.toml").read_text("utf-8"))
 
 
@@ -33,7 +33,7 @@ def known_language(*tags: str) -> str:
 def happening_lines(happenings: Sequence[Happening], language: str, lines_max: int) -> list[str]:
     """Equal happenings share a line. A further line says if some are left out."""
     words = texts()[language]
-    counts = Counter(_line(happening, words) for happening in happenings)
+    counts = Counter(_line(happening, language) for happening in happenings)
     lines = [
         line if count == 1 else words["repeated"].format(line=line, count=count)
         for line, count in counts.items()
@@ -41,12 +41,11 @@ def happening_lines(happenings: Sequence[Happening], language: str, lines_max: i
     return lines if len(lines) <= lines_max else [*lines[:lines_max], words["more"]]
 
 
-def _line(happening: Happening, words: dict[str, Any]) -> str:
-    name = EventKind.Name(happening.kind).removeprefix("EVENT_KIND_")
-    event: str = words["events"].get(name) or words["other_event"]
+def _line(happening: Happening, language: str) -> str:
+    event: str = getattr(EVENTS[happening.kind].mail, language)
     if not happening.title:
         return event
-    return str(words["titled"]).format(event=event, title=one_line(happening.title))
+    return texts()[language]["titled"].format(event=event, title=one_line(happening.title))
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,4 +101,4 @@ class Letters:
             "name": as_spoken(one_line(self.name)),
             "username": self.username,
         }
-        return str(texts()[self.language][key]).format(**names, **values)
+        return texts()[self.language][key].format(**names, **values)

@@ -21,12 +21,12 @@ from google.protobuf.message import Message
 
 from bot.client import LmsClient
 from lms_cluster.api.auth import Passwords, digest, new_token
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.config import DEFAULT_LIMITS, ClusterConfig, HourlyLimits, MailConfig, SignInConfig
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.node import Services, UnregisteredMethods
 from lms_cluster.node.replication import new_command
-from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2
 from protos.command_pb2 import (
     AddFirstAdministrator,

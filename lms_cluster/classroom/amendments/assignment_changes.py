@@ -36,6 +36,7 @@ from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.gradebook.weights import move_to_group
 from lms_cluster.classroom.grading.moved_essays import move_comments
@@ -73,6 +74,17 @@ from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import tuples
+
+declare_event(
+    lms.EVENT_KIND_ASSIGNMENT_CHANGED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="An assignment has changed", de="Eine Aufgabe wurde geändert"),
+)
+declare_event(
+    lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="An assignment was withdrawn", de="Eine Aufgabe wurde zurückgezogen"),
+)
 
 
 def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostResponse:

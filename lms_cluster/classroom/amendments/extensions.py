@@ -15,6 +15,7 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates, due_ms_for
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -27,6 +28,17 @@ from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, ExtraAttempt
 from storage.state.models.peer_review import ReviewerLimit
+
+declare_event(
+    lms.EVENT_KIND_ATTEMPT_ALLOWED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="You can hand in again", de="Du kannst noch einmal abgeben"),
+)
+declare_event(
+    lms.EVENT_KIND_EXTENSION_GRANTED,
+    of=lms.KIND_EXTENSION,
+    mail=MailText(en="Your due date has changed", de="Deine Frist hat sich geändert"),
+)
 
 
 @command(

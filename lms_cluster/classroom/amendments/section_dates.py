@@ -15,6 +15,7 @@ from lms_cluster.classroom.assignments.assignments import assignment_item, edita
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import due_messages, partner_groups, section_dues
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled, is_in_class
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -30,6 +31,12 @@ from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.sets import insert_rows, values
+
+declare_event(
+    lms.EVENT_KIND_SECTION_DUE_CHANGED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="Your due date has changed", de="Deine Frist hat sich geändert"),
+)
 
 
 def _move_cutoff(data: lms.NewSectionDue, zone: ZoneInfo) -> lms.PostResponse:

@@ -8,6 +8,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import due_dates
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -31,6 +32,17 @@ from storage.state.models.attempts import Attempt, LateAnswer
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
+
+declare_event(
+    lms.EVENT_KIND_SENT_TIME_ACCEPTED,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="News about your work", de="Neues zu deiner Abgabe"),
+)
+declare_event(
+    lms.EVENT_KIND_SENT_TIME_DECLINED,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="News about your work", de="Neues zu deiner Abgabe"),
+)
 
 
 @command(

@@ -10,6 +10,7 @@ from lms_cluster.classroom.assignments.assignments import assignment_for_work, e
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates, due_ms_for
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -27,6 +28,12 @@ from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.submissions import Submission
+
+declare_event(
+    lms.EVENT_KIND_SUBMITTED_BY_STAFF,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="News about your work", de="Neues zu deiner Abgabe"),
+)
 
 
 class PlannedWork(NamedTuple):

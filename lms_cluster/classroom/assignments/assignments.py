@@ -31,6 +31,7 @@ from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.deadlines.section_dues import due_messages, section_dues
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.deadlines.time_requests import grant_fulfilled_request
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_of
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import ItemFiles, collection, command
@@ -118,6 +119,12 @@ NEW_CONTENT_FIELDS = {
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
 
+declare_event(
+    lms.EVENT_KIND_ASSIGNMENT_PUBLISHED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="New assignment", de="Neue Aufgabe"),
+)
+
 
 def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, search: Search) -> None:
     """Adds the lateness of work that the student hands in now."""
@@ -177,7 +184,6 @@ def extend_due_date(
     see_own=STUDENT,
     action="see extensions",
     filters=["assignment_id", "sections", "since", "student"],
-    events=[lms.EVENT_KIND_EXTENSION_GRANTED],
 )
 def find_extensions(search: Search) -> list[lms.Item]:
     query = Extension.select()
@@ -394,19 +400,6 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     see_all=READERS,
     filters=["assignment_id", "lacks_zeros", "sections", "since", "state_of", "without_counts"],
     files=_files_of_item,
-    events=[
-        lms.EVENT_KIND_ASSIGNMENT_PUBLISHED,
-        lms.EVENT_KIND_ASSIGNMENT_OPENED,
-        lms.EVENT_KIND_ASSIGNMENT_CHANGED,
-        lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
-        lms.EVENT_KIND_DUE_SOON,
-        lms.EVENT_KIND_SECTION_DUE_CHANGED,
-        lms.EVENT_KIND_ATTEMPT_ALLOWED,
-        lms.EVENT_KIND_TEAM_SIZE_CHANGED,
-        lms.EVENT_KIND_RATINGS_REQUESTED,
-        lms.EVENT_KIND_ZERO_ENDED,
-        lms.EVENT_KIND_TIME_LOST,
-    ],
 )
 def find_assignments(search: Search) -> list[lms.Item]:
     """Before an assignment opens, students see its title and dates, but no instructions, rubric and files.

@@ -6,10 +6,17 @@ from enum import IntFlag
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.autograding import Autograder
+
+declare_event(
+    lms.EVENT_KIND_TESTS_BLOCKED,
+    of=lms.KIND_AUTOGRADER,
+    mail=MailText(en="Tests need your attention", de="Tests brauchen deine Aufmerksamkeit"),
+)
 
 
 class Cause(IntFlag):

@@ -43,7 +43,6 @@ CHANGES_SHOWN = 100
     noun="autograder",
     see_all=STAFF,
     action="see autograders",
-    events=[lms.EVENT_KIND_RERUN_FINISHED, lms.EVENT_KIND_TESTS_BLOCKED],
 )
 def find_autograders(search: Search) -> list[lms.Item]:
     items = []

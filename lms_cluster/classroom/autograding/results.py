@@ -16,6 +16,7 @@ from lms_cluster.classroom.autograding.reports import check_report, proves_tests
 from lms_cluster.classroom.autograding.settings import existing_autograder, part_of, settings_for_runner
 from lms_cluster.classroom.autograding.trials import finish_trial, judge_checks, learn_from_trials
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
@@ -32,6 +33,18 @@ TRIES = 3
 FIRST_PAUSE_MS = 60_000
 """Afterwards it is repeated with pauses that double."""
 PAUSE_MS_MAX = 3_600_000
+
+declare_event(
+    lms.EVENT_KIND_RERUN_FINISHED,
+    of=lms.KIND_AUTOGRADER,
+    mail=MailText(en="The tests have run again", de="Die Tests sind erneut gelaufen"),
+)
+declare_event(lms.EVENT_KIND_TEST_RUN_DELAYED, of=lms.KIND_TEST_RUN, mail=None)
+declare_event(
+    lms.EVENT_KIND_TEST_RUN_FINISHED,
+    of=lms.KIND_TEST_RUN,
+    mail=MailText(en="Your work was tested", de="Deine Abgabe wurde getestet"),
+)
 
 
 class _Member(NamedTuple):

@@ -34,7 +34,6 @@ from storage.state.sets import among
     see_own=STUDENT,
     action="see test runs",
     filters=["assignment_id", "student"],
-    events=[lms.EVENT_KIND_TEST_RUN_FINISHED, lms.EVENT_KIND_TEST_RUN_DELAYED],
 )
 def find_test_runs(search: Search) -> list[lms.Item]:
     work = Submission.number, Submission.assignment, Submission.student, Submission.attempt

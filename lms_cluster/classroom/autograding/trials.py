@@ -26,6 +26,7 @@ from lms_cluster.classroom.autograding.settings import (
 )
 from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF
@@ -39,6 +40,12 @@ from storage.state.sets import insert_rows, values
 
 TRIALS_KEPT = 10
 """Of each author."""
+
+declare_event(
+    lms.EVENT_KIND_TRIAL_FINISHED,
+    of=lms.KIND_TRIAL,
+    mail=MailText(en="Your trial of the tests has finished", de="Dein Probelauf der Tests ist fertig"),
+)
 
 
 @command(
@@ -164,9 +171,7 @@ def learn_from_trials(autograder: Autograder) -> bool:
     return before != (autograder.proven, autograder.tried_score)
 
 
-@collection(
-    lms.KIND_TRIAL, ids=TRIAL, see_own=STAFF, action="see trials", events=[lms.EVENT_KIND_TRIAL_FINISHED]
-)
+@collection(lms.KIND_TRIAL, ids=TRIAL, see_own=STAFF, action="see trials")
 def find_trials(search: Search) -> list[lms.Item]:
     rows = Trial.select().where(Trial.author == search.principal.username, Trial.number > (search.after or 0))
     if search.keys is not None:

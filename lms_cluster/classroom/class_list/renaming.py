@@ -10,6 +10,7 @@ from peewee import Expression, Field
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.class_list.roster import import_roster
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import (
     ACCOUNT_EVENTS,
@@ -35,6 +36,12 @@ from storage.state.sets import among, insert_rows, tuples, update_rows, values
 
 _ABOUT_NODES = ("record_transfer", "record_backup")
 """The objects of these audit records are nodes."""
+
+declare_event(
+    lms.EVENT_KIND_USER_RENAMED,
+    of=lms.KIND_ACCOUNT,
+    mail=MailText(en="Your name in the course has changed", de="Dein Name im Kurs hat sich geändert"),
+)
 
 
 @command(

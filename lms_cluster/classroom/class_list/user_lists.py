@@ -15,7 +15,6 @@ from lms_cluster.classroom.mail.notifications import is_unsubscribed
 from lms_cluster.classroom.mail.outbox import has_refused_mail
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
 from lms_cluster.classroom.people.accounts import (
-    ACCOUNT_EVENTS,
     current_username,
     former_usernames,
     is_in_class,
@@ -54,7 +53,6 @@ _account = CompiledSelect(User.select().where(User.username == PARAMETER))
     lms.KIND_ACCOUNT,
     noun="user",
     see_own=EVERYONE,
-    events=ACCOUNT_EVENTS,
 )
 def find_account(search: Search) -> list[lms.Item]:
     """Finds the reader's own account, with a compiled query because clients read it often."""

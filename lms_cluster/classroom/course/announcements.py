@@ -12,6 +12,7 @@ from peewee import JOIN, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
@@ -53,6 +54,17 @@ _count_recipients = CompiledSelect(
     AnnouncementRecipient.select(fn.COUNT(AnnouncementRecipient.user)).where(
         AnnouncementRecipient.announcement == PARAMETER
     )
+)
+
+declare_event(
+    lms.EVENT_KIND_ANNOUNCEMENT,
+    of=lms.KIND_ANNOUNCEMENT,
+    mail=MailText(en="An announcement", de="Eine Ankündigung"),
+)
+declare_event(
+    lms.EVENT_KIND_ANNOUNCEMENT_EDITED,
+    of=lms.KIND_ANNOUNCEMENT,
+    mail=MailText(en="An announcement was corrected", de="Eine Ankündigung wurde korrigiert"),
 )
 
 
@@ -179,7 +191,6 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     see_all=READERS,
     filters=["since"],
     windows=True,
-    events=[lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_ANNOUNCEMENT_EDITED],
 )
 def find_announcements(search: Search) -> list[lms.Item]:
     query, total = readable_announcements(search)

@@ -10,6 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions, due_ms_for
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list, is_in_class
 from lms_cluster.classroom.people.groups import linked_groups
@@ -19,6 +20,7 @@ from lms_cluster.classroom.rules_versions import (
     RESIT_REMINDERS_VERSION,
     STANDING_VERSION,
 )
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.times import REMIND_AHEAD_MS
@@ -32,6 +34,13 @@ from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
 from storage.state.sets import values
+
+declare_event(
+    lms.EVENT_KIND_ASSIGNMENT_OPENED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="New assignment", de="Neue Aufgabe"),
+)
+declare_event(lms.EVENT_KIND_DUE_SOON, of=lms.KIND_ASSIGNMENT, mail=MailText(en="Due soon", de="Bald fällig"))
 
 
 def assignments_to_announce(now_ms: int) -> list[str]:
@@ -133,6 +142,11 @@ def _is_reminded(assignment: int, student: str, due_ms: int) -> bool:
     return Reminder.get_or_none(assignment=assignment, student=student, due_ms=due_ms) is not None
 
 
+@when_due("announce_opening", Stage.NOTIFY)
+def _due_openings(now_ms: int) -> list[AnnounceOpening]:
+    return [AnnounceOpening(assignment_id=id_) for id_ in assignments_to_announce(now_ms)]
+
+
 @command(
     "announce_opening",
     roles=CLUSTER,
@@ -147,6 +161,11 @@ def announce_opening(data: AnnounceOpening, context: ApplyContext) -> lms.PostRe
     Assignment.update(announced_ms=context.now_ms).where(Assignment.number == assignment.number).execute()
     context.notify(lms.EVENT_KIND_ASSIGNMENT_OPENED, data.assignment_id, Audience.STUDENTS, "")
     return context.accepted()
+
+
+@when_due("remind_of_due", Stage.NOTIFY)
+def _reminders_to_propose(now_ms: int) -> list[RemindOfDue]:
+    return [RemindOfDue(assignment_id=id_, student=student) for id_, student in due_reminders(now_ms)]
 
 
 @command(

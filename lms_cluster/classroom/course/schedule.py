@@ -23,6 +23,7 @@ from lms_cluster.classroom.course.announcements import (
 )
 from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
 from lms_cluster.classroom.course.sync_records import move_origin
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, own_files
 from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
 from lms_cluster.classroom.materials.materials import (
@@ -43,6 +44,7 @@ from lms_cluster.classroom.permissions import (
 )
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms, timestamp
 from lms_cluster.classroom.week_members import change_item_id, member_id, put_in_week
@@ -59,6 +61,12 @@ from storage.state.sets import tuples
 SCHEDULED_MAX: Final = 2_000
 _WITHOUT_HIDDEN_PARTS: Final = (".pdf", ".docx", ".pptx", ".odt", ".odp", ".txt")
 """Apply depends on this list, so it must not change."""
+
+declare_event(
+    lms.EVENT_KIND_SCHEDULED_STOPPED,
+    of=lms.KIND_SCHEDULED,
+    mail=MailText(en="A scheduled item was not published", de="Etwas Geplantes wurde nicht veröffentlicht"),
+)
 
 
 def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
@@ -253,6 +261,14 @@ def publication_ms(at_ms: int, periods: Sequence[tuple[int, int]]) -> int:
     return at_ms
 
 
+@when_due("publish_scheduled", Stage.PUBLISH)
+def _due_publications(now_ms: int) -> list[PublishScheduled]:
+    return [
+        PublishScheduled(scheduled_id=id_, awaited_id=awaited_by(id_, now_ms))
+        for id_ in due_for_publication(now_ms)
+    ]
+
+
 @command(
     "publish_scheduled",
     roles=CLUSTER,
@@ -374,7 +390,6 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
     see_all=STAFF,
     action="see what is scheduled",
     files=_files_of_item,
-    events=[lms.EVENT_KIND_SCHEDULED_STOPPED],
 )
 def find_scheduled(search: Search) -> list[lms.Item]:
     query = Scheduled.select(Scheduled, User).join(User).where(is_waiting())

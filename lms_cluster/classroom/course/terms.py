@@ -14,6 +14,7 @@ from lms_cluster.classroom.autograding.autograders import copy_autograder
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.weights import copy_weights
 from lms_cluster.classroom.grading.comments import copy_comments
 from lms_cluster.classroom.invitations.invitation import end_invitation
@@ -50,6 +51,17 @@ from storage.state.search import delete_known_answers
 from storage.state.sets import values
 
 _NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "withdrawn_ms", "past_term"})
+
+declare_event(
+    lms.EVENT_KIND_TERM_ENDED,
+    of=lms.KIND_TERM,
+    mail=MailText(en="The term has ended", de="Das Semester ist zu Ende"),
+)
+declare_event(
+    lms.EVENT_KIND_TERM_STARTED,
+    of=lms.KIND_TERM,
+    mail=MailText(en="A new term has begun", de="Ein neues Semester hat begonnen"),
+)
 
 
 @command(
@@ -188,7 +200,6 @@ def _dated_faq() -> list[int]:
     ids=ids.TERM,
     see_all=STAFF | ADMINISTRATOR,
     see_own=STUDENT,
-    events=[lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED],
 )
 def find_terms(search: Search) -> list[lms.Item]:
     query = CourseTerm.select()

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.letters import BORDER_MAX, check_name
 from lms_cluster.classroom.gradebook.weights import WEIGHTS_ID
-from lms_cluster.classroom.operations import command, event_items
+from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
@@ -61,8 +62,15 @@ def final_grades(past_term: int) -> dict[str, lms.FinalGrade]:
     }
 
 
-@event_items(lms.EVENT_KIND_FINAL_GRADE_SET, of=lms.KIND_GRADE_WEIGHTS)
 def find_own_final_grade(search: Search) -> list[lms.Item]:
     """The item of the notification. Its id is not the username, which could change."""
     grade = final_grades(search.past_term).get(search.principal.username, lms.FinalGrade())
     return [lms.Item(id=WEIGHTS_ID, final_grade=grade)]
+
+
+declare_event(
+    lms.EVENT_KIND_FINAL_GRADE_SET,
+    of=lms.KIND_GRADE_WEIGHTS,
+    mail=MailText(en="Your final grade has changed", de="Deine Endnote hat sich geändert"),
+    find=find_own_final_grade,
+)

@@ -7,13 +7,15 @@ from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.course_total import course_total
 from lms_cluster.classroom.gradebook.group_shares import lowest_percentages
 from lms_cluster.classroom.gradebook.statistics import results_of
 from lms_cluster.classroom.names import shown_names
-from lms_cluster.classroom.operations import command, event_items
+from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.standing.stored_rules import grade_groups, newest_weights
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReviewTotals
@@ -29,6 +31,11 @@ CORRECTIONS_SHOWN = 20
 
 def totals_need_review() -> bool:
     return bool(GradeWeights.select().where(~GradeWeights.reviewed).exists())
+
+
+@when_due("review_totals", Stage.GRADE)
+def _due_reviews(now_ms: int) -> list[ReviewTotals]:
+    return [ReviewTotals()] if totals_need_review() else []
 
 
 @command(
@@ -72,7 +79,6 @@ def _has_different_maxima(group: lms.GradeGroup) -> bool:
     return len({row.maximum for row in Assignment.select().where(among(Assignment.number, numbers))}) > 1
 
 
-@event_items(lms.EVENT_KIND_TOTALS_CORRECTED, of=lms.KIND_GRADE_WEIGHTS)
 def find_corrected_totals(search: Search) -> list[lms.Item]:
     """The items of the notifications. Their keys are the numbers of GradeWeights rows."""
     items = []
@@ -92,3 +98,11 @@ def find_corrected_totals(search: Search) -> list[lms.Item]:
         )
         items.append(lms.Item(id=str(row.number), corrected_totals=data))
     return items
+
+
+declare_event(
+    lms.EVENT_KIND_TOTALS_CORRECTED,
+    of=lms.KIND_GRADE_WEIGHTS,
+    mail=MailText(en="A notification", de="Eine Benachrichtigung"),
+    find=find_corrected_totals,
+)

@@ -10,6 +10,7 @@ from collections.abc import Container, Mapping, Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.total_groups import weights_with
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.group_shares import weight_of
 from lms_cluster.classroom.gradebook.letters import scale_of
 from lms_cluster.classroom.gradebook.total_rules import check_rules, counted_by_rules, with_assignments
@@ -39,6 +40,15 @@ WEIGHTS_ID = "weights"
 """The id of the only item."""
 _unpublished = CompiledSelect(
     Assignment.select(Assignment.number).where(Assignment.past_term == PARAMETER, ~IS_PUBLISHED)
+)
+
+declare_event(
+    lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED,
+    of=lms.KIND_GRADE_WEIGHTS,
+    mail=MailText(
+        en="The calculation of the course total has changed",
+        de="Die Berechnung des Gesamtergebnisses hat sich geändert",
+    ),
 )
 
 
@@ -190,9 +200,7 @@ def _check_groups(
     fields.done()
 
 
-@collection(
-    lms.KIND_GRADE_WEIGHTS, noun="weights", see_all=EVERYONE, events=[lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED]
-)
+@collection(lms.KIND_GRADE_WEIGHTS, noun="weights", see_all=EVERYONE)
 def find_weights(search: Search) -> list[lms.Item]:
     row = newest_weights(search.past_term)
     if row is None or not search.includes(WEIGHTS_ID):

@@ -17,6 +17,7 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.autograding.points import criterion_points, missed_in_tests
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached, file_message
 from lms_cluster.classroom.grading.typed_totals import with_kept_scores
 from lms_cluster.classroom.names import shown_name, shown_names
@@ -94,6 +95,12 @@ _files = CompiledSelect(
     .order_by(FeedbackFile.submission, FeedbackFile.version, FeedbackFile.place)
 )
 
+declare_event(
+    lms.EVENT_KIND_GRADE_RELEASED,
+    of=lms.KIND_GRADE,
+    mail=MailText(en="A grade was released", de="Eine Bewertung wurde freigegeben"),
+)
+
 
 def _details_of(grades: Sequence[GradeVersion]) -> Mapping[int, lms.Grade]:
     """Returns the feedback, marks, rubric scores and files, by submission number. `grades` has one version of
@@ -129,7 +136,6 @@ def _add_other_graders(grades: Sequence[GradeVersion], details: Mapping[int, lms
     see_own=STUDENT,
     action="see grades",
     filters=["assignment_id", "comment_id", "people", "sections", "since", "student", "with_ended"],
-    events=[lms.EVENT_KIND_GRADE_RECALCULATED, lms.EVENT_KIND_GRADE_RELEASED],
 )
 def find_grades(search: Search) -> list[lms.Item]:
     """Instructors see the newest version, students their newest released one. `since` compares the time of

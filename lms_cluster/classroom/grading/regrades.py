@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
@@ -29,6 +30,17 @@ from storage.state.sets import among, tuples
 
 MESSAGES_MAX = 20
 """Per request, so that a thread fits into one message."""
+
+declare_event(
+    lms.EVENT_KIND_REGRADE_REPLIED,
+    of=lms.KIND_REGRADE,
+    mail=MailText(en="A reply to your regrade request", de="Eine Antwort auf deine Bitte um Durchsicht"),
+)
+declare_event(
+    lms.EVENT_KIND_REGRADE_REQUESTED,
+    of=lms.KIND_REGRADE,
+    mail=MailText(en="A regrade was requested", de="Eine Bitte um Durchsicht"),
+)
 
 
 @command(
@@ -152,7 +164,6 @@ def _add_message(regrade: Regrade, text: str, context: ApplyContext) -> int:
     action="see regrade requests",
     filters=["assignment_id", "pending", "sections", "since", "student"],
     windows=True,
-    events=[lms.EVENT_KIND_REGRADE_REQUESTED, lms.EVENT_KIND_REGRADE_REPLIED],
 )
 def find_regrades(search: Search) -> list[lms.Item]:
     """`pending`: unresolved requests."""

@@ -18,6 +18,7 @@ from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
 from lms_cluster.classroom.rules_versions import PROOF_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -243,6 +244,11 @@ def expired_requests(now_ms: int) -> list[str]:
     """The ids of the requests that have waited too long."""
     is_old = ~JoinRequest.rejected & (JoinRequest.asked_ms <= now_ms - WAITING_MAX_MS)
     return list(map(JOIN_REQUEST.id, values(JoinRequest.select(JoinRequest.number).where(is_old))))
+
+
+@when_due("expire_join_requests", Stage.CLEAN_UP)
+def _due_expiries(now_ms: int) -> list[ExpireJoinRequests]:
+    return [ExpireJoinRequests()] if expired_requests(now_ms) else []
 
 
 @command(

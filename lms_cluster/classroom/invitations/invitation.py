@@ -6,7 +6,8 @@ import hmac
 import re
 
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.operations import collection, command, event_items
+from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.arrivals import has_arrived, is_expected
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
@@ -124,9 +125,16 @@ def find_invitation(search: Search) -> list[lms.Item]:
     return _items(current_invitation(), search)
 
 
-@event_items(lms.EVENT_KIND_JOIN_REQUESTED, of=lms.KIND_INVITATION)
 def find_waiting(search: Search) -> list[lms.Item]:
     return _items(invitation_of_requests(), search)
+
+
+declare_event(
+    lms.EVENT_KIND_JOIN_REQUESTED,
+    of=lms.KIND_INVITATION,
+    mail=MailText(en="Somebody asks to join", de="Jemand möchte beitreten"),
+    find=find_waiting,
+)
 
 
 def _items(row: Invitation | None, search: Search) -> list[lms.Item]:

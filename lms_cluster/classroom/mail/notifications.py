@@ -11,6 +11,7 @@ from peewee import Expression
 
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.mail.outbox import MailKind, mailed_since, owe
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import existing_user
@@ -33,16 +34,6 @@ from storage.state.models.people import User
 from storage.state.sets import among, tuples, update_rows, values
 
 EVENTS_AT_ONCE: Final = 200
-_PASSING: Final = frozenset(
-    {
-        lms.EVENT_KIND_TUTOR_DELAYED,
-        lms.EVENT_KIND_TUTOR_OFF,
-        lms.EVENT_KIND_EXPLANATION_ENDED,
-        lms.EVENT_KIND_TEST_RUN_DELAYED,
-        lms.EVENT_KIND_POLL_OPENED,
-    }
-)
-"""They matter only to somebody who is waiting in the chat."""
 _WITHDRAWALS: Final = frozenset({lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, lms.EVENT_KIND_MATERIAL_WITHDRAWN})
 _unsubscribed = CompiledStatement(
     Mailbox.select(Mailbox.user).where(Mailbox.user == PARAMETER, Mailbox.is_unsubscribed)
@@ -78,7 +69,7 @@ def unseen_events(principal: Principal, recipient: Recipient, after_index: int) 
             is_wanted = topic is not None and topic not in recipient.settings.muted
             if event.kind == lms.EVENT_KIND_THREAD_STARTED:
                 is_wanted &= bool(recipient.settings.digest_at)
-            if is_wanted and event.kind not in _PASSING and not recipient.has_seen(cursor):
+            if is_wanted and EVENTS[event.kind].mail is not None and not recipient.has_seen(cursor):
                 yield event
         if len(events) < EVENTS_AT_ONCE:
             return

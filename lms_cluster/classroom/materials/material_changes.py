@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, captions_columns
 from lms_cluster.classroom.materials.materials import checked_version, columns_of, material_item
 from lms_cluster.classroom.operations import command
@@ -21,6 +22,12 @@ from storage.state.models.weeks import WeekItem
 from storage.state.search import replace_passages
 
 _NOTICES = (lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED)
+
+declare_event(
+    lms.EVENT_KIND_MATERIAL_UPDATED,
+    of=lms.KIND_MATERIAL,
+    mail=MailText(en="A material was updated", de="Ein Material wurde aktualisiert"),
+)
 
 
 @command(

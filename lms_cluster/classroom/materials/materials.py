@@ -10,6 +10,7 @@ from peewee import Expression, ModelSelect
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.materials.captions import (
     CAPTIONS_FIELD,
@@ -20,7 +21,7 @@ from lms_cluster.classroom.materials.captions import (
 )
 from lms_cluster.classroom.materials.solution_names import solved_assignments
 from lms_cluster.classroom.names import shown_name, shown_names
-from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection, command, event_items
+from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection, command
 from lms_cluster.classroom.past_terms import last_ended_term, material_existed_in
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, READERS
 from lms_cluster.classroom.placements import Placements, embedded_files
@@ -75,6 +76,12 @@ _NEW_EXTRACTIONS = (
     CODE_PAGES_VERSION,
 )
 """The versions of the rules that came with the next version of the text extraction."""
+
+declare_event(
+    lms.EVENT_KIND_MATERIAL_PUBLISHED,
+    of=lms.KIND_MATERIAL,
+    mail=MailText(en="New material", de="Neues Material"),
+)
 
 
 @command(
@@ -184,7 +191,6 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
     see_all=READERS,
     filters=["assignment_id", "since", "words"],
     files=_files_of_item,
-    events=[lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED],
 )
 def find_materials(search: Search) -> list[lms.Item]:
     """A read `in_full` has the text. Only staff see withdrawn materials, and by id those of other terms."""
@@ -238,13 +244,20 @@ def _may_solve(row: Material, assignment: int | None) -> bool:
     return any(each.number == assignment for each in solved_assignments(named, row.published_ms))
 
 
-@event_items(lms.EVENT_KIND_MATERIAL_WITHDRAWN, of=lms.KIND_MATERIAL)
 def find_withdrawn(search: Search) -> list[lms.Item]:
     """Notifications get only what students already know of a withdrawn material: the id and the title."""
     return [
         lms.Item(id=ids.MATERIAL.id(row.number), material=lms.Material(title=row.title, withdrawn=True))
         for row in search.page(Material.select().where(Material.withdrawn), Material.number)
     ]
+
+
+declare_event(
+    lms.EVENT_KIND_MATERIAL_WITHDRAWN,
+    of=lms.KIND_MATERIAL,
+    mail=MailText(en="A material was withdrawn", de="Ein Material wurde zurückgezogen"),
+    find=find_withdrawn,
+)
 
 
 def _earlier_files(material: Material) -> list[lms.EarlierFile]:

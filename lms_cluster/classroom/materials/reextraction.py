@@ -9,8 +9,9 @@ from itertools import accumulate, takewhile
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.materials.materials import TEXT_BYTES_MAX
-from lms_cluster.classroom.operations import command, event_items
+from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, store_citations
 from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, SCRIPTS_VERSION, UNCLEAR_PARTS_VERSION
@@ -122,7 +123,6 @@ def _report_hidden_parts(context: ApplyContext) -> None:
         context.notify(lms.EVENT_KIND_HIDDEN_PARTS_FOUND, id_, Audience.INSTRUCTORS_ONLY, "")
 
 
-@event_items(lms.EVENT_KIND_HIDDEN_PARTS_FOUND, of=lms.KIND_MATERIAL)
 def find_with_hidden_parts(search: Search) -> list[lms.Item]:
     if not search.principal.is_staff:
         return []
@@ -133,6 +133,14 @@ def find_with_hidden_parts(search: Search) -> list[lms.Item]:
         found = lms.MaterialsWithHiddenParts(titles=titles[:TITLES_MAX], count=len(titles))
         items.append(lms.Item(id=ids.MATERIAL.id(int(notice)), materials_with_hidden_parts=found))
     return items
+
+
+declare_event(
+    lms.EVENT_KIND_HIDDEN_PARTS_FOUND,
+    of=lms.KIND_MATERIAL,
+    mail=MailText(en="A notification", de="Eine Benachrichtigung"),
+    find=find_with_hidden_parts,
+)
 
 
 def _move_citations(material: int, before: str) -> None:

@@ -54,7 +54,6 @@ def _is_about(student: str) -> Expression:
     action="see peer reviews",
     filters=["assignment_id", "student"],
     files=lambda item, search: ItemFiles(item.peer_review.files),
-    events=[lms.EVENT_KIND_REVIEW_RECEIVED],
 )
 def find_reviews(search: Search) -> list[lms.Item]:
     """Filter.student selects the reviews by and of a student. For students it is ignored, because it would

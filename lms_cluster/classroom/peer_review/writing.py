@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.peer_review.pool import Pool
 from lms_cluster.classroom.permissions import STAFF, STUDENT
@@ -14,6 +15,12 @@ from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX
 from storage.state.models.peer_review import PeerReview, ReviewScore
 from storage.state.sets import insert_rows
+
+declare_event(
+    lms.EVENT_KIND_REVIEW_RECEIVED,
+    of=lms.KIND_PEER_REVIEW,
+    mail=MailText(en="Your work has a new peer review", de="Deine Abgabe hat ein neues Peer-Review"),
+)
 
 
 def own_review(review_id: str, context: ApplyContext) -> PeerReview:

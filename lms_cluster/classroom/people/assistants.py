@@ -6,6 +6,7 @@ Responses show an assistant as an instructor with a flag, because clients of 0.2
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import existing_user, unlink_groups, user_item
 from lms_cluster.classroom.permissions import (
@@ -24,6 +25,15 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.people import User
+
+declare_event(
+    lms.EVENT_KIND_ACCOUNT_CHANGED,
+    of=lms.KIND_ACCOUNT,
+    mail=MailText(
+        en="Your sections or permissions have changed",
+        de="Deine Übungsgruppen oder Rechte haben sich geändert",
+    ),
+)
 
 
 @command(

@@ -9,6 +9,7 @@ from typing import Final
 from peewee import Expression, fn
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_connected, is_person
 from lms_cluster.classroom.people.arrivals import has_arrived
@@ -50,6 +51,15 @@ IDENTITY_FIELDS: Final = {
         "display_name",
     )
 }
+
+declare_event(
+    lms.EVENT_KIND_PROVIDER_CONNECTED,
+    of=lms.KIND_ACCOUNT,
+    mail=MailText(
+        en="A university account was connected to your account",
+        de="Ein Hochschulkonto wurde mit deinem Konto verbunden",
+    ),
+)
 
 
 def _connection(identity: ProviderIdentity) -> ProviderAccount | None:

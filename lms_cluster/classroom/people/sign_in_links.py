@@ -7,6 +7,7 @@ from collections.abc import Collection, Sequence
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
 from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.times import timestamp
@@ -20,6 +21,15 @@ from storage.state.sets import among, delete_rows, insert_rows, values
 
 LINK_DAYS = 7
 LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
+
+declare_event(
+    lms.EVENT_KIND_DEVICE_ADDED,
+    of=lms.KIND_ACCOUNT,
+    mail=MailText(
+        en="A new device has signed in to your account",
+        de="Ein neues Gerät hat sich bei deinem Konto angemeldet",
+    ),
+)
 
 
 def users_without_access(now_ms: int) -> list[str]:

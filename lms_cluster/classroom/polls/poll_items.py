@@ -9,7 +9,8 @@ from peewee import ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.attempts import entries_of
 from lms_cluster.classroom.context import Search
-from lms_cluster.classroom.operations import ItemFiles, collection, event_items
+from lms_cluster.classroom.events import declare_event
+from lms_cluster.classroom.operations import ItemFiles, collection
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
 from lms_cluster.classroom.polls.lectures import LECTURE, Seat, seat_of
 from lms_cluster.classroom.quiz_content.quiz_questions import (
@@ -74,10 +75,12 @@ def find_polls(search: Search) -> list[lms.Item]:
     return [poll_item(row, search.principal, search.now_ms) for row in _rows(search)]
 
 
-@event_items(lms.EVENT_KIND_POLL_OPENED, of=lms.KIND_LIVE_POLL)
-@event_items(lms.EVENT_KIND_POLL_CHANGED, of=lms.KIND_LIVE_POLL)
 def _find_for_class(search: Search) -> list[lms.Item]:
     return [poll_item(row, None, search.now_ms) for row in _rows(search)]
+
+
+declare_event(lms.EVENT_KIND_POLL_CHANGED, of=lms.KIND_LIVE_POLL, mail=None, find=_find_for_class)
+declare_event(lms.EVENT_KIND_POLL_OPENED, of=lms.KIND_LIVE_POLL, mail=None, find=_find_for_class)
 
 
 def lectures_of(student: str) -> ModelSelect[Lecture]:

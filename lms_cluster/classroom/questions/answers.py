@@ -8,6 +8,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.questions.attachments import attach
 from lms_cluster.classroom.questions.faq import add_to_faq, publish_newest, require_public, set_wording
@@ -43,6 +44,22 @@ from storage.state.search import (
     store_known_answer,
 )
 from storage.state.sets import among, tuples
+
+declare_event(
+    lms.EVENT_KIND_ANSWER_EDITED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="An answer was corrected", de="Eine Antwort wurde korrigiert"),
+)
+declare_event(
+    lms.EVENT_KIND_ANSWER_REVIEWED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="An answer was reviewed", de="Eine Antwort wurde geprüft"),
+)
+declare_event(
+    lms.EVENT_KIND_QUERY_ANSWERED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="A reply for you", de="Eine Antwort für dich"),
+)
 
 
 def reply_as_staff(thread: Thread, data: lms.NewReply, context: ApplyContext) -> None:

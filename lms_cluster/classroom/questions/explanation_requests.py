@@ -8,6 +8,7 @@ from peewee import ModelSelect
 from documents.model import DOUBTFUL
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
 from lms_cluster.classroom.questions.model_server import model_server
@@ -39,6 +40,8 @@ _oldest_pending = CompiledSelect(
     .order_by(Explanation.requested_ms, Explanation.thread)
     .limit(PARAMETER)
 )
+
+declare_event(lms.EVENT_KIND_EXPLANATION_ENDED, of=lms.KIND_QUERY, mail=None)
 
 
 @command(

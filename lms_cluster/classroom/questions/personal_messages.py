@@ -8,6 +8,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment, r
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_ms_for
 from lms_cluster.classroom.deadlines.time_requests import WAITING, close_request, waiting_request
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -22,6 +23,12 @@ from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.threads import Thread
 
 GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLINED
+
+declare_event(
+    lms.EVENT_KIND_TIME_REQUEST_DECIDED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="A reply for you", de="Eine Antwort für dich"),
+)
 
 
 def add_time_request(

@@ -14,6 +14,7 @@ from lms_cluster.classroom.deadlines.time_requests import (
     time_requests_of,
     waiting_requests,
 )
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import students_named_in
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.past_terms import last_ended_term
@@ -86,6 +87,24 @@ ASKED_MAX_IN_GROUP = 100
 """Questions of one group chat in an hour. Many students share it."""
 QUESTIONS_SEARCHED_MAX = 1_000
 """The newest questions that a search compares."""
+
+declare_event(
+    lms.EVENT_KIND_ANSWER_DOUBTED,
+    of=lms.KIND_QUERY,
+    mail=MailText(
+        en="A student doubts an answer of the tutor", de="Jemand zweifelt an einer Antwort des Tutors"
+    ),
+)
+declare_event(
+    lms.EVENT_KIND_QUERY_ASKED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="A message from a student", de="Eine Nachricht aus dem Kurs"),
+)
+declare_event(
+    lms.EVENT_KIND_QUERY_FOLLOWED_UP,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="A message from a student", de="Eine Nachricht aus dem Kurs"),
+)
 
 
 @command(
@@ -380,20 +399,6 @@ def require_below_limit(
     filters=["pending", "since", "words"],
     windows=True,
     files=thread_files,
-    events=[
-        lms.EVENT_KIND_QUERY_ASKED,
-        lms.EVENT_KIND_QUERY_ANSWERED,
-        lms.EVENT_KIND_MESSAGE_RECEIVED,
-        lms.EVENT_KIND_TUTOR_DELAYED,
-        lms.EVENT_KIND_TUTOR_OFF,
-        lms.EVENT_KIND_QUERY_FOLLOWED_UP,
-        lms.EVENT_KIND_ANSWER_REVIEWED,
-        lms.EVENT_KIND_ANSWER_DOUBTED,
-        lms.EVENT_KIND_ANSWER_EDITED,
-        lms.EVENT_KIND_ANSWER_COMPLETED,
-        lms.EVENT_KIND_EXPLANATION_ENDED,
-        lms.EVENT_KIND_TIME_REQUEST_DECIDED,
-    ],
 )
 def find_questions(search: Search) -> list[lms.Item]:
     """The filter `pending` selects unanswered questions, and for instructors those that wait for them. The

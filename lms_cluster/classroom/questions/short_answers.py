@@ -13,6 +13,7 @@ from operator import attrgetter
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.questions.posts import change_post, posts_of
@@ -30,6 +31,8 @@ from storage.state.models.tutor import AnswerPart, Endorsement, ShortAnswerSlot,
 SLOTS_MAX = 10
 SLOT_BYTES_MAX = 32 * 1024
 SHORT_ANSWER_CHARACTERS_MAX = 2_000
+
+declare_event(lms.EVENT_KIND_ANSWER_COMPLETED, of=lms.KIND_QUERY, mail=None)
 
 
 @dataclass(frozen=True, slots=True)

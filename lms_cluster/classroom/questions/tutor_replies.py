@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.questions.answers import mark_answered, notify_asker
@@ -54,6 +55,8 @@ from storage.state.models.tutor import AnswerCitation, AnswerPart, TutorAnswer, 
 CITATIONS_MAX = 20
 PARTS_MAX = 10
 QUOTE_MAX = 2_000
+
+declare_event(lms.EVENT_KIND_TUTOR_DELAYED, of=lms.KIND_QUERY, mail=None)
 
 
 @command(

@@ -13,6 +13,7 @@ from peewee import JOIN, Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning, indexed_key
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
@@ -74,6 +75,8 @@ TUTORING_ID = "tutor"
 
 
 _policy = CompiledSelect(Tutoring.select(Tutoring.policy))
+
+declare_event(lms.EVENT_KIND_TUTOR_OFF, of=lms.KIND_QUERY, mail=None)
 
 
 def tutor_policy() -> lms.TutorPolicy.ValueType:

@@ -13,6 +13,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
@@ -42,6 +43,7 @@ from lms_cluster.classroom.quizzes.quiz_grades import (
 )
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
 from lms_cluster.classroom.rules_versions import QUIZ_DRAFTS_VERSION
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
@@ -65,6 +67,12 @@ DECISION_MS = DAY_MS
 """So long after an outage, an attempt waits for staff to give its time back."""
 _newest_held = NEWEST_ATTEMPT.order_by(Submission.attempt)
 HOLD_ANSWERS = CompiledStatement(QuizAnswer.update(submission=_newest_held).where(IS_UNFINISHED))
+
+declare_event(
+    lms.EVENT_KIND_QUIZ_HANDED_IN,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="Your time for a quiz is up", de="Deine Zeit für ein Quiz ist um"),
+)
 
 
 def quizzes_to_close(now_ms: int) -> list[str]:
@@ -150,6 +158,12 @@ def fate_of_repeat(
 
 
 # Without `since`: there are quizzes only if all nodes know them.
+@when_due("close_quiz", Stage.GRADE)
+def _due_closings(now_ms: int) -> list[CloseQuiz]:
+    """Answers that were given in time may still be on their way."""
+    return [CloseQuiz(assignment_id=id_) for id_ in quizzes_to_close(now_ms - ANSWER_DELAY_MAX_MS)]
+
+
 @command(
     "close_quiz",
     roles=CLUSTER,

@@ -15,10 +15,12 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, section_dues
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
 from lms_cluster.classroom.quizzes.attempt_rows import deadline_of, timed_attempts
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from protos import lms_pb2 as lms
 from protos.command_pb2 import MarkUptime
 from protos.limits import OUTAGE_MIN_MS
@@ -54,6 +56,15 @@ _last_change = CompiledSelect(
 RECONNECT_MS = 5_000
 """Answers that arrive so shortly before the reported end have waited for it."""
 
+declare_event(
+    lms.EVENT_KIND_TIME_LOST,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(
+        en="The course servers were down during a quiz",
+        de="Die Kursserver sind während eines Quiz ausgefallen",
+    ),
+)
+
 
 def _overdue_starts(since_ms: int, now_ms: int) -> Iterator[tuple[Assignment, int]]:
     """The quizzes in which a later start has meant less time during this period, because they close for the
@@ -82,6 +93,11 @@ def needs_mark(now_ms: int) -> bool:
     return bool(_hit_after.first(since_ms) or any(_overdue_starts(since_ms, now_ms))) or bool(
         Attempt.select().join(Assignment).where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()).exists()
     )
+
+
+@when_due("mark_uptime", Stage.RECORD_OUTAGES)
+def _due_marks(now_ms: int) -> list[MarkUptime]:
+    return [MarkUptime()] if needs_mark(now_ms) else []
 
 
 @command(

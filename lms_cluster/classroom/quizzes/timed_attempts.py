@@ -12,6 +12,7 @@ from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
@@ -41,6 +42,12 @@ from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import among, tuples, update_rows
 
 _ATTEMPT = ids.IdKind("", "attempt")
+
+declare_event(
+    lms.EVENT_KIND_TIME_ADDED,
+    of=lms.KIND_TIMED_ATTEMPT,
+    mail=MailText(en="You have more time for a quiz", de="Du hast mehr Zeit für ein Quiz"),
+)
 
 
 @command(
@@ -128,7 +135,6 @@ def _prolong(
     assistants=lms.PERMISSION_EXTENSIONS,
     action="see who is writing",
     filters=["assignment_id", "student", "lost_time"],
-    events=[lms.EVENT_KIND_TIME_ADDED],
 )
 def find_timed_attempts(search: Search) -> list[lms.Item]:
     """The end of an attempt shows extra time, so an assistant needs the permission to set that."""

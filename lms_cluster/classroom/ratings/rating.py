@@ -5,11 +5,13 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
 from lms_cluster.classroom.ratings.rated_grades import with_released_factor
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
 from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.classroom.validation import Fields
@@ -21,6 +23,12 @@ from protos.shared.team_ratings import COMMENT_CHARACTERS_MAX, SCORE_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.team_ratings import RatingRequest, TeamComment, TeammateScore
 from storage.state.sets import among, delete_rows, insert_rows, tuples
+
+declare_event(
+    lms.EVENT_KIND_RATINGS_REQUESTED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="Please rate your teammates", de="Die Einschätzung des Teams steht an"),
+)
 
 
 def accepts_ratings(assignment: Assignment, now_ms: int) -> bool:
@@ -94,6 +102,11 @@ def ratings_to_request(now_ms: int, version: int = RULES_VERSION) -> list[str]:
         if accepts_ratings(row, now_ms) and asked.get(row.number, 0) < last_request_ms(row, now_ms)
         if rated_teams(row, version=version)
     ]
+
+
+@when_due("request_ratings", Stage.NOTIFY)
+def _due_requests(now_ms: int) -> list[RequestRatings]:
+    return [RequestRatings(assignment_id=id_) for id_ in ratings_to_request(now_ms)]
 
 
 @command(

@@ -4,7 +4,8 @@ them all."""
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.operations import command, event_items
+from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.rules_versions import (
     KEPT_REASONS_VERSION,
@@ -80,7 +81,6 @@ def _recalculation() -> Recalculation:
     return Recalculation(numbers)
 
 
-@event_items(lms.EVENT_KIND_GRADES_OUTDATED, of=lms.KIND_COURSE_RULES)
 def find_outdated_grades(search: Search) -> list[lms.Item]:
     outdated = lms.ScoreChanges()
     if search.principal.is_staff:
@@ -89,6 +89,14 @@ def find_outdated_grades(search: Search) -> list[lms.Item]:
         outdated = changes_message(changes)
         outdated.earlier_work = len(times_of_affected_work())
     return [lms.Item(id=_ITEM_ID, score_changes=outdated)]
+
+
+declare_event(
+    lms.EVENT_KIND_GRADES_OUTDATED,
+    of=lms.KIND_COURSE_RULES,
+    mail=MailText(en="A notification", de="Eine Benachrichtigung"),
+    find=find_outdated_grades,
+)
 
 
 @command(

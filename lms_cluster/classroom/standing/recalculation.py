@@ -12,6 +12,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.rules_versions import MISSING_WORK_VERSION
 from lms_cluster.classroom.standing.grade_versions import counting_attempt
@@ -44,6 +45,17 @@ _graded_work = CompiledSelect(
 KEPT_COLUMNS = KeptPenalty._meta.sorted_fields
 _kept_penalties = CompiledSelect(
     KeptPenalty.select(*KEPT_COLUMNS).where(KeptPenalty.submission.in_(LIST_PARAMETER))
+)
+
+declare_event(
+    lms.EVENT_KIND_GRADE_RECALCULATED,
+    of=lms.KIND_GRADE,
+    mail=MailText(en="A grade has changed", de="Eine Bewertung hat sich geändert"),
+)
+declare_event(
+    lms.EVENT_KIND_ZERO_ENDED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="A grade has changed", de="Eine Bewertung hat sich geändert"),
 )
 
 

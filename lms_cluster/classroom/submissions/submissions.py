@@ -27,6 +27,7 @@ from lms_cluster.classroom.context import ApplyContext, Row, Search, without_ind
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached, check_descriptions, files_of
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
@@ -108,6 +109,12 @@ _with_file = CompiledSelect(
     )
     .join(Submission)
     .where(SubmissionFile.file.in_(LIST_PARAMETER) & (Submission.attempt >= 0))
+)
+
+declare_event(
+    lms.EVENT_KIND_SUBMISSION_RECEIVED,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="Work was handed in", de="Eine Abgabe ist eingegangen"),
 )
 
 
@@ -401,14 +408,6 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     ],
     windows=True,
     files=_files_of_item,
-    events=[
-        lms.EVENT_KIND_SUBMISSION_RECEIVED,
-        lms.EVENT_KIND_TEAM_SUBMITTED,
-        lms.EVENT_KIND_SENT_TIME_ACCEPTED,
-        lms.EVENT_KIND_SENT_TIME_DECLINED,
-        lms.EVENT_KIND_SUBMITTED_BY_STAFF,
-        lms.EVENT_KIND_QUIZ_HANDED_IN,
-    ],
 )
 def find_submissions(search: Search) -> list[lms.Item]:
     if search.window is None:

@@ -8,13 +8,14 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.assignments.late_policies import check_policy, stored_policy
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.letters import check_scale, scale_of
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
 from lms_cluster.classroom.gradebook.statistics import students_on_page
 from lms_cluster.classroom.gradebook.total_rules import check_letters
 from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.operations import collection, command, event_items
+from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.stored_rules import course_rules, store_rules
@@ -29,6 +30,19 @@ from storage.state.models.syllabus import ExtraLateDays
 
 RULES_ID = "rules"
 """The id of the only item."""
+
+declare_event(
+    lms.EVENT_KIND_LATE_DAYS_CHANGED,
+    of=lms.KIND_COURSE_RULES,
+    mail=MailText(
+        en="The rules for late days have changed", de="Die Regeln für Kulanztage haben sich geändert"
+    ),
+)
+declare_event(
+    lms.EVENT_KIND_LETTERS_CHANGED,
+    of=lms.KIND_COURSE_RULES,
+    mail=MailText(en="The grading scale has changed", de="Die Notenskala hat sich geändert"),
+)
 
 
 @command(
@@ -103,7 +117,6 @@ def _rules_item(rules: lms.CourseRules) -> lms.Item:
     lms.KIND_COURSE_RULES,
     noun="rules",
     see_all=EVERYONE,
-    events=[lms.EVENT_KIND_LATE_DAYS_CHANGED, lms.EVENT_KIND_LETTERS_CHANGED],
 )
 def find_course_rules(search: Search) -> list[lms.Item]:
     return [_rules_item(course_rules(search.past_term))] if search.includes(RULES_ID) else []
@@ -147,11 +160,18 @@ def find_late_days(search: Search) -> list[lms.Item]:
     return _items(students_on_page(search), search.past_term)
 
 
-@event_items(lms.EVENT_KIND_LATE_DAYS_GRANTED, of=lms.KIND_COURSE_RULES)
 def find_own_late_days(search: Search) -> list[lms.Item]:
     """The item of the notification. Its id is not the username, which could change."""
     items = _items([User.get_by_id(search.principal.username)], search.past_term)
     return [lms.Item(id=RULES_ID, late_days=item.late_days) for item in items]
+
+
+declare_event(
+    lms.EVENT_KIND_LATE_DAYS_GRANTED,
+    of=lms.KIND_COURSE_RULES,
+    mail=MailText(en="Your late days have changed", de="Deine Kulanztage haben sich geändert"),
+    find=find_own_late_days,
+)
 
 
 def _items(students: Sequence[User], past_term: int) -> list[lms.Item]:

@@ -10,6 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import due_dates, due_ms_for, lateness_at
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.grading.grades import existing_submission, grade
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_in_class
@@ -55,6 +56,12 @@ _owners = CompiledSelect(
     Submission.select(PIECE, Submission.student).where(
         Submission.number.in_(LIST_PARAMETER) | Submission.team_submission.in_(LIST_PARAMETER)
     )
+)
+
+declare_event(
+    lms.EVENT_KIND_TEAM_SUBMITTED,
+    of=lms.KIND_SUBMISSION,
+    mail=MailText(en="Your team has handed in", de="Dein Team hat abgegeben"),
 )
 
 

@@ -22,6 +22,7 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list, enrolled_among, is_in_class
@@ -58,6 +59,17 @@ from storage.state.sets import delete_rows, insert_rows, next_number, tuples, va
 
 CHANGES_PER_HOUR = 30
 """The limit for one student, because each change notifies others."""
+
+declare_event(
+    lms.EVENT_KIND_TEAM_CHANGED,
+    of=lms.KIND_TEAM,
+    mail=MailText(en="News about your team", de="Neues zu deinem Team"),
+)
+declare_event(
+    lms.EVENT_KIND_TEAM_SIZE_CHANGED,
+    of=lms.KIND_ASSIGNMENT,
+    mail=MailText(en="The size of teams has changed", de="Die Teamgröße hat sich geändert"),
+)
 
 
 def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostResponse:
@@ -399,7 +411,6 @@ def _notify(team: Team, usernames: Iterable[str], context: ApplyContext) -> None
     action="see teams",
     filters=["assignment_id", "people", "sections"],
     windows=True,
-    events=[lms.EVENT_KIND_TEAM_CHANGED],
 )
 def find_teams(search: Search) -> list[lms.Item]:
     """Lists leave out teams with a single member."""

@@ -15,7 +15,8 @@ from peewee import JOIN, Expression, ModelSelect, Tuple, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.time_requests import waiting_requests
-from lms_cluster.classroom.operations import ItemFiles, collection, event_items
+from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.operations import ItemFiles, collection
 from lms_cluster.classroom.permissions import STAFF, STUDENT, Principal
 from lms_cluster.classroom.questions.posts import HELD
 from lms_cluster.classroom.questions.questions import awaits_instructors, similar_questions, waiting_since
@@ -68,11 +69,6 @@ def _thread_files(item: lms.Item, search: Search) -> ItemFiles:
     filters=["similar", "student", "subject_id", "threads", "words"],
     windows=True,
     files=_thread_files,
-    events=[
-        lms.EVENT_KIND_THREAD_REPLIED,
-        lms.EVENT_KIND_THREAD_MODERATED,
-        lms.EVENT_KIND_THREAD_NEEDS_REVIEW,
-    ],
 )
 def find_threads(search: Search) -> list[lms.Item]:
     if search.keys is not None:
@@ -93,8 +89,6 @@ def find_threads(search: Search) -> list[lms.Item]:
     return [items[number] for number in numbers if number in items]
 
 
-@event_items(lms.EVENT_KIND_THREAD_STARTED, of=lms.KIND_THREAD)
-@event_items(lms.EVENT_KIND_THREAD_CHANGED, of=lms.KIND_THREAD)
 def find_titles(search: Search) -> list[lms.Item]:
     """These items are the same for the whole class, so that they are read once for all its streams."""
     rows = Thread.select(Thread.number, of_question(Post.text), Thread.subject_id)
@@ -105,6 +99,15 @@ def find_titles(search: Search) -> list[lms.Item]:
         thread.audience = lms.THREAD_AUDIENCE_CLASS
         items.append(lms.Item(id=ids.QUERY.id(number), thread=thread))
     return items
+
+
+declare_event(lms.EVENT_KIND_THREAD_CHANGED, of=lms.KIND_THREAD, mail=None, find=find_titles)
+declare_event(
+    lms.EVENT_KIND_THREAD_STARTED,
+    of=lms.KIND_THREAD,
+    mail=MailText(en="A new thread in the class", de="Ein neuer Thread im Kurs"),
+    find=find_titles,
+)
 
 
 @collection(lms.KIND_FORUM, noun="forum", see_all=STAFF | STUDENT, action="see threads")

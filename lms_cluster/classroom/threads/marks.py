@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
 from lms_cluster.classroom.questions.posts import HELD, SHOWN, LoadedThread
@@ -15,6 +16,17 @@ from storage.state.models.forum import AllThreadsRead, ThreadMark
 from storage.state.models.people import User
 from storage.state.models.threads import Post
 from storage.state.sets import among, insert_rows, records, values
+
+declare_event(
+    lms.EVENT_KIND_THREAD_NEEDS_REVIEW,
+    of=lms.KIND_THREAD,
+    mail=MailText(en="A post waits for review", de="Ein Beitrag wartet auf Prüfung"),
+)
+declare_event(
+    lms.EVENT_KIND_THREAD_REPLIED,
+    of=lms.KIND_THREAD,
+    mail=MailText(en="A reply for you", de="Eine Antwort für dich"),
+)
 
 
 def own_mark(number: int, context: ApplyContext) -> ThreadMark:

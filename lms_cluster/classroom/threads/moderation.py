@@ -10,6 +10,7 @@ from typing import Final
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
@@ -54,6 +55,12 @@ from storage.state.models.threads import Post, Thread
 from storage.state.models.tutor import Endorsement
 
 REPORTS_AN_HOUR: Final = 10
+
+declare_event(
+    lms.EVENT_KIND_THREAD_MODERATED,
+    of=lms.KIND_THREAD,
+    mail=MailText(en="News about a thread", de="Neues zu einem Thread"),
+)
 
 
 @command(

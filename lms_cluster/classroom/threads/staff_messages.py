@@ -12,6 +12,7 @@ from typing import Final
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.chosen_students import chosen_students
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, Principal
@@ -25,6 +26,12 @@ from storage.state.sets import values
 
 ALL_COPIES_CHARACTERS_MAX: Final = 2_000_000
 """Each thread stores and indexes the text, and other writes wait meanwhile."""
+
+declare_event(
+    lms.EVENT_KIND_MESSAGE_RECEIVED,
+    of=lms.KIND_QUERY,
+    mail=MailText(en="A message for you", de="Eine Nachricht für dich"),
+)
 
 
 @command(

@@ -6,8 +6,10 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.early_solutions import awaited_in_week
 from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_silently
+from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
+from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import stored_week, unpublished_assignments, unpublished_materials
@@ -19,6 +21,20 @@ from storage.state.events import Audience
 from storage.state.models.people import User
 from storage.state.models.weeks import Week, WeekItem
 from storage.state.sets import among
+
+declare_event(
+    lms.EVENT_KIND_WEEK_PUBLISHED, of=lms.KIND_WEEK, mail=MailText(en="New materials", de="Neue Materialien")
+)
+declare_event(
+    lms.EVENT_KIND_WEEK_STOPPED,
+    of=lms.KIND_WEEK,
+    mail=MailText(en="A week was not published", de="Eine Woche wurde nicht veröffentlicht"),
+)
+declare_event(
+    lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED,
+    of=lms.KIND_WEEK,
+    mail=MailText(en="New coursework", de="Neue Kursinhalte"),
+)
 
 
 def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
@@ -132,6 +148,7 @@ def with_solutions(request: lms.NewWeekPublication, now_ms: int) -> lms.NewWeekP
     return data
 
 
+@when_due("publish_scheduled_week", Stage.PUBLISH)
 def due_weeks(now_ms: int) -> list[lms.NewWeekPublication]:
     """The publications to propose now. Like scheduled materials, they wait for work that is on its way."""
     weeks = list(Week.select().where(Week.publish_ms <= now_ms).order_by(Week.position, Week.number))

@@ -98,11 +98,6 @@ def order_weeks(data: lms.NewWeekOrder, context: ApplyContext) -> lms.PostRespon
     lms.KIND_WEEK,
     ids=ids.WEEK,
     see_all=READERS,
-    events=[
-        lms.EVENT_KIND_WEEK_PUBLISHED,
-        lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED,
-        lms.EVENT_KIND_WEEK_STOPPED,
-    ],
 )
 def find_weeks(search: Search) -> list[lms.Item]:
     if search.principal.left_term:

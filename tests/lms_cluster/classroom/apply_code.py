@@ -14,7 +14,7 @@ from pathlib import Path
 PACKAGES = ("lms_cluster", "documents", "storage", "protos")
 ROOTS = ("lms_cluster.classroom.state_machine.apply_command", "storage.state.classroom._Batch")
 FIXED = "protos.shared.fixed_unicode."
-READ_DECORATORS = {"collection", "event_items"}
+READ_DECORATORS = {"collection", "when_due"}
 """Any other decorator of ours may register a function for apply, as `command` does."""
 
 STABLE_IMPORTS = """

@@ -15,8 +15,9 @@ import pytest
 from google.protobuf.descriptor import Descriptor, FieldDescriptor
 
 from lms_cluster.api.entry_labels import label_of
-from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, EVENTS, POSTS
-from lms_cluster.classroom.permissions import EVERYONE, principal_of
+from lms_cluster.classroom.events import EVENTS
+from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, POSTS
+from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
     EIGHTH_RULES_VERSION,
     FIFTH_RULES_VERSION,
@@ -28,11 +29,13 @@ from lms_cluster.classroom.rules_versions import (
     SIXTH_RULES_VERSION,
     THIRD_RULES_VERSION,
 )
+from lms_cluster.classroom.scheduled_work import SCHEDULED
 from lms_cluster.errors import LmsError
 from lms_cluster.generate import ROOT, generated_files
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
+from protos.shared.topics import TOPIC_OF_EVENT
 from raft import Entry, EntryKind
 from tests.lms_cluster.course import Course, token
 
@@ -63,7 +66,22 @@ def test_everything_in_the_contract_is_declared() -> None:
     assert COMMANDS.keys() == COMMAND_FIELDS.keys()
     assert POSTS.keys() == {field.name for field in lms.PostRequest.DESCRIPTOR.oneofs_by_name["data"].fields}
     assert COLLECTIONS.keys() == set(lms.Kind.values()) - {0}
-    assert EVENTS.keys() == set(lms.EventKind.values()) - {0}
+
+
+def test_every_kind_of_event_is_declared_and_only_notifications_are_mailed() -> None:
+    missing = [name for name, kind in lms.EventKind.items() if kind and kind not in EVENTS]
+    assert not missing, f"Call declare_event for {missing} in the module that sends it."
+    for kind, declared in EVENTS.items():
+        assert declared.collection in COLLECTIONS
+        if declared.mail is not None:
+            assert kind in TOPIC_OF_EVENT, f"Give {lms.EventKind.Name(kind)} a topic in lms.proto."
+
+
+def test_scheduled_work_is_a_command_of_the_cluster_and_keeps_its_order() -> None:
+    assert all(COMMANDS[name].roles is CLUSTER for name in SCHEDULED)
+    order = [work.command for work in sorted(SCHEDULED.values())]
+    for earlier, later in (("mark_uptime", "close_quiz"), ("publish_scheduled_week", "announce_opening")):
+        assert order.index(earlier) < order.index(later)
 
 
 @pytest.mark.slow

@@ -11,6 +11,7 @@ from string import Formatter
 import pytest
 
 from bot.core.i18n import LANGUAGES
+from lms_cluster.classroom.events import MailText
 from lms_cluster.classroom.mail.notifications import Happening
 from lms_cluster.mail.letters import LINES_MAX, Letters, texts
 from lms_cluster.mail.message import Party, as_bytes
@@ -69,18 +70,17 @@ def test_only_one_plain_address_is_mailable(address: str) -> None:
 
 def test_every_language_of_the_chat_has_all_texts() -> None:
     def shape(language: str) -> object:
-        own = dict(texts()[language])
-        events = own.pop("events")
-        assert {f"EVENT_KIND_{name}" for name in events} <= set(lms.EventKind.keys())
-        return set(events), {key: {part[1] for part in Formatter().parse(own[key])} - {None} for key in own}
+        own = texts()[language]
+        return {key: {part[1] for part in Formatter().parse(own[key])} - {None} for key in own}
 
     assert all(shape(language) == shape("en") for language in LANGUAGES)
+    assert set(MailText._fields) == set(LANGUAGES)
 
 
 def test_equal_lines_are_counted_and_a_long_list_is_cut() -> None:
     materials = [Happening(lms.EVENT_KIND_MATERIAL_PUBLISHED, f"Week {n}") for n in range(LINES_MAX)]
-    unknown = Happening(lms.EVENT_KIND_UNSPECIFIED)
-    letter = Letters("Raft", URL, "Ann", "ann", "en").notifications([*NEWS, unknown, *NEWS, *materials], "")
+    general = Happening(lms.EVENT_KIND_TOTALS_CORRECTED)
+    letter = Letters("Raft", URL, "Ann", "ann", "en").notifications([*NEWS, general, *NEWS, *materials], "")
     assert letter.subject == f"Raft: {LINES_MAX + 3} new notifications"
     lines = [line for line in letter.text.splitlines() if line.startswith("- ")]
     assert lines[:3] == ["- An announcement (2 times)", "- A notification", "- New material: “Week 0”"]

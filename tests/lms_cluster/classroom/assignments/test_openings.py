@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.node.scheduler import scheduled_commands
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos.command_pb2 import AnnounceOpening, Command, RemindOfDue
 from protos.lms_pb2 import (
     EVENT_KIND_ASSIGNMENT_OPENED,

@@ -11,8 +11,8 @@ from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import file_of
 from lms_cluster.classroom.questions.tutoring import passages_for
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.errors import LmsError
-from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ScheduleMaterial, Section
 from storage.state.blobs import unused_files

@@ -10,7 +10,7 @@ import pytest
 from lms_cluster.api.calendars import calendar_of
 from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.node.scheduler import scheduled_commands
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
 from tests.lms_cluster.course import START_MS, Course, at, token

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
-from lms_cluster.node.scheduler import scheduled_commands
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos.command_pb2 import Command, ReviewTotals
 from protos.lms_pb2 import (
     EVENT_KIND_GRADE_WEIGHTS_CHANGED,

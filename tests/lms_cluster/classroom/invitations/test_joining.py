@@ -10,9 +10,9 @@ import pytest
 from lms_cluster.classroom.invitations import join_requests, matching
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import LmsError
-from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, CreateSession, EndSession
 from storage.state.models.invitations import JoinRequest

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.node.scheduler import scheduled_commands
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos.command_pb2 import CloseQuiz, Command
 from protos.limits import ANSWER_DELAY_MAX_MS
 from protos.lms_pb2 import (
@@ -77,7 +77,7 @@ def seen(course: Course, username: str = "ann") -> Quiz:
     return course.one(username, KIND_QUIZ, "A1").quiz
 
 
-def scheduled(course: Course) -> list[Command]:
+def when_due(course: Course) -> list[Command]:
     with course.classroom.reading():
         return scheduled_commands(course.now_ms)
 

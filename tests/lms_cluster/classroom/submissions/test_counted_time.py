@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from lms_cluster.classroom.rules_versions import RULES_VERSION
-from lms_cluster.node.scheduler import scheduled_commands
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Outcome
 from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS

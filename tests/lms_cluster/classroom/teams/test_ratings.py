@@ -13,8 +13,8 @@ from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.classroom.ratings.factors import factors_of
+from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.errors import LmsError
-from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.course import START_MS, Course, at, token
