@@ -1,16 +1,21 @@
-"""An effect of a write: something that a person decides about, and that the request alone does not say."""
+"""An effect of a write: something that a person decides about, and that the request alone does not say.
+
+A feature declares its effects with `@effects_of`, beside the command or in the `effects.py` of its domain.
+"""
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
-from typing import Any
+from typing import Any, TypeVar
 
 from google.protobuf.message import Message
 
+from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_names
-from lms_cluster.errors import shortened, translatable
+from lms_cluster.classroom.operations import COMMANDS, POSTS, register
+from lms_cluster.errors import LmsError, shortened, translatable
 from protos import lms_pb2 as lms
 from protos.effects import LISTED, digest_of
 from protos.limits import EFFECTS_DESCRIBED_MAX
@@ -23,7 +28,7 @@ class Effect:
     """Its digest is part of the rules of apply: other values or details need a new version of the rules."""
 
     def __init__(self, reason: str, *details: object, **values: int | str | datetime | Sequence[str]) -> None:
-        """`reason` is a key in protos/effects.py, whose sentence names the `values`. "student" and "author"
+        """`reason` is a key in protos/effects/, whose sentence names the `values`. "student" and "author"
         are usernames, "students" several. `details` count for the digest, but are not in the sentence.
 
         A digest can be guessed, so the author of the write must be allowed to read all of this."""
@@ -36,6 +41,47 @@ class Effect:
     def usernames(self) -> Sequence[str]:
         one = self.values.get("student") or self.values.get("author")
         return [one] if one else list(self.values.get("students", ()))
+
+
+FindEffects = Callable[[Any, ApplyContext], Iterable[Effect]]
+_Find = TypeVar("_Find", bound=FindEffects)
+
+EFFECTS: dict[str, FindEffects] = {}
+"""By the field of Command."""
+
+
+def effects_of(*commands: str) -> Callable[[_Find], _Find]:
+    """Declares the function that finds the effects of these commands. It runs before the command, and only
+    reads. It leaves out the clock, new ids, the request's files, and all that would not change a decision.
+    The state machine adds the scores that change as a consequence, and held work that a release ignores."""
+
+    def declare(find: _Find) -> _Find:
+        for command in commands:
+            register(EFFECTS, command, find)
+        return find
+
+    return declare
+
+
+def require_declared_effects() -> None:
+    """Raises ValueError unless each command that clients post either has effects or says that it has none."""
+    expected = {each.name for each in POSTS.values() if each.has_effects}
+    if missing := sorted(expected - EFFECTS.keys()):
+        raise ValueError(
+            f'Add a function with @effects_of("{missing[0]}"), or has_effects=False to that @command.'
+        )
+    if surplus := sorted(EFFECTS.keys() - expected):
+        raise ValueError(f'@effects_of("{surplus[0]}") needs a @command with `posted`, and with effects.')
+
+
+def find_effects(command: str, data: Message, context: ApplyContext) -> list[Effect]:
+    """An invalid request has no effects. The command itself says why it is refused."""
+    if not COMMANDS[command].has_effects:
+        return []
+    try:
+        return list(EFFECTS[command](data, context))
+    except LmsError:
+        return []
 
 
 def _encoded(value: Any) -> str:

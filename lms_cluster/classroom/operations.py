@@ -69,6 +69,8 @@ class CommandType:
     label: str
     """For the live view, which the whole class may watch. It can contain {author}, and fields of the message
     that are named after a Kind, such as {assignment_id}."""
+    has_effects: bool = True
+    """A command that clients post needs an `@effects_of`, unless its request says all that it does."""
     audit: AuditPolicy = AuditPolicy.BY_NAME
     """For commands of the cluster, which have no author, BY_NAME means NOT."""
     once: bool = True

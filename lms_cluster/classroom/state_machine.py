@@ -12,11 +12,9 @@ from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.autograding.points import follow_persons_grades
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.effect import Effect, preview_message
-from lms_cluster.classroom.effects.grades import score_effect
-from lms_cluster.classroom.effects.registry import find_effects
-from lms_cluster.classroom.effects.work import AFTER_CUTOFF
+from lms_cluster.classroom.effect import Effect, find_effects, preview_message
 from lms_cluster.classroom.grading.draft_guard import require_no_draft
+from lms_cluster.classroom.grading.effects import score_effect
 from lms_cluster.classroom.names import names_by_rules
 from lms_cluster.classroom.old_logs.conversion import convert_state
 from lms_cluster.classroom.old_logs.handlers import handler_for
@@ -37,6 +35,7 @@ from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_r
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
 from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
 from lms_cluster.classroom.submissions.second_look import note_press, refused_press
+from lms_cluster.classroom.teams.effects import AFTER_CUTOFF
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error

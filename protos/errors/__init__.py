@@ -16,22 +16,10 @@ The tutor answers only to nodes. Its reasons are in tutor/service/server.py, and
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
-from protos.shared.discovery import import_modules
+from protos.shared.discovery import merged_table
 
 DOMAIN = "homeroom"
 
-
-def _of_all_modules(table: str) -> dict[str, Any]:
-    merged: dict[str, Any] = {}
-    for module in import_modules(__name__):
-        part = getattr(module, table, {})
-        if repeated := merged.keys() & part.keys():
-            raise ValueError(f"{module.__name__} repeats {sorted(repeated)} in {table}")
-        merged |= part
-    return merged
-
-
-ERRORS: Mapping[str, tuple[int, str]] = _of_all_modules("ERRORS")
-FIELD_ERRORS: Mapping[str, str] = _of_all_modules("FIELD_ERRORS")
+ERRORS: Mapping[str, tuple[int, str]] = merged_table(__name__, "ERRORS")
+FIELD_ERRORS: Mapping[str, str] = merged_table(__name__, "FIELD_ERRORS")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType
+from typing import Any
 
 
 def import_modules(package: str) -> list[ModuleType]:
@@ -14,3 +15,14 @@ def import_modules(package: str) -> list[ModuleType]:
         name = f"{package}.{found.name}"
         modules += import_modules(name) if found.ispkg else [import_module(name)]
     return modules
+
+
+def merged_table(package: str, table: str) -> dict[str, Any]:
+    """Merges the dictionaries named `table` of a package's modules. Raises ValueError for a repeated key."""
+    merged: dict[str, Any] = {}
+    for module in import_modules(package):
+        part = getattr(module, table, {})
+        if repeated := merged.keys() & part.keys():
+            raise ValueError(f"{module.__name__} repeats {sorted(repeated)} in {table}")
+        merged |= part
+    return merged

@@ -52,6 +52,8 @@ declare_event(
     assistants=lms.PERMISSION_EXTENSIONS,
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
+    # A time is accepted only for the newest attempt.
+    has_effects=False,
     since=9,
     new_fields={"NewSentTimeAcceptance.decline": 12},
 )

@@ -3,6 +3,7 @@ the cut-off nor the limit of attempts stops them."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
@@ -10,16 +11,21 @@ from lms_cluster.classroom.assignments.assignments import assignment_for_work, e
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates, due_ms_for
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.standing.late_days import load_late_days
+from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.classroom.submissions.submissions import (
     attempt_count,
     copy_for_members,
+    newest_submission,
     store_content,
     submissions_with_keys,
 )
+from lms_cluster.classroom.teams.effects import replaced_attempt_effects
 from lms_cluster.classroom.teams.team_submissions import gets_new_work, joined_members, team_of
 from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.classroom.validation import Fields
@@ -96,3 +102,16 @@ def submit_for_student(data: lms.NewStaffSubmission, context: ApplyContext) -> l
     context.notify_each(lms.EVENT_KIND_SUBMITTED_BY_STAFF, list(events))
     search = Search(context.author, own=False, now_ms=context.now_ms, keys=(submission.number,))
     return context.accepted(submissions_with_keys(search)[0])
+
+
+@effects_of("submit_for_student")
+def _submit_for_student_effects(data: lms.NewStaffSubmission, context: ApplyContext) -> Iterator[Effect]:
+    assignment, student, dates, time_ms, teammates = plan_work(data, context)
+    newest = filter(None, (newest_submission(assignment, each) for each in (*teammates, student)))
+    for earlier in {piece_of(each): each for each in newest}.values():
+        yield from replaced_attempt_effects(earlier)
+    lateness = load_late_days(assignment.past_term, [student]).lateness(assignment, student, dates, time_ms)
+    if lateness.late:
+        yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
+    if teammates:
+        yield Effect("FOR_TEAM", students=[student, *teammates])

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from peewee import fn
 
 from lms_cluster.classroom import ids
@@ -33,6 +35,7 @@ from lms_cluster.classroom.autograding.trials import (
     start_checks,
 )
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
@@ -78,6 +81,12 @@ def set_autograder(data: SetAutograder, context: ApplyContext) -> lms.PostRespon
     if autograder is None or autograder.settings != settings:
         autograder = _store(autograder, assignment, settings, data.archive.has_setup_script, context)
     return context.accepted(autograder_item(autograder, assignment, context.version))
+
+
+@effects_of("set_autograder", "rerun_tests")
+def _autograder_effects(data: SetAutograder | lms.NewRerun, context: ApplyContext) -> Iterator[Effect]:
+    id_ = (data.request if isinstance(data, SetAutograder) else data).assignment_id
+    return current_tests(existing_assignment(id_))
 
 
 def _accept_checks(
@@ -167,3 +176,9 @@ def copy_autograder(assignment: Assignment, copy: Assignment) -> None:
         kept = ["tests", "environment", "content", "has_setup_script", "version", "author"]
         kept += ["proven", "tried_score", "exercise", "failed_checks"]
         Autograder.create(assignment=copy, **{name: row.__data__[name] for name in kept})
+
+
+def current_tests(assignment: Assignment) -> Iterator[Effect]:
+    if tests := autograder_of(assignment):
+        id_, file = ids.ASSIGNMENT.id(assignment.number), tests.settings.tests.name
+        yield Effect("CURRENT_TESTS", tests.settings, assignment=id_, file=file, author=tests.author_id)

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR
 from lms_cluster.classroom.validation import require_text
@@ -26,6 +29,12 @@ def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> l
     if data.text.strip():
         SupportContact.create(id=1, text=data.text)
     return context.accepted()
+
+
+@effects_of("set_support_contact")
+def _set_support_contact_effects(data: lms.NewSupportContact, context: ApplyContext) -> Iterator[Effect]:
+    if row := SupportContact.get_or_none():
+        yield Effect("REPLACES_CONTACT", text=row.text)
 
 
 def support_contact() -> str:

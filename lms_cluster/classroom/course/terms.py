@@ -6,16 +6,20 @@ number 0.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import current_version
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_rules
+from lms_cluster.classroom.assignments.effects import last_change
 from lms_cluster.classroom.assignments.review_settings import move_review_date
-from lms_cluster.classroom.autograding.autograders import copy_autograder
+from lms_cluster.classroom.autograding.autograders import copy_autograder, current_tests
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.gradebook.weights import copy_weights
+from lms_cluster.classroom.gradebook.weights import copy_weights, current_rules
 from lms_cluster.classroom.grading.comments import copy_comments
 from lms_cluster.classroom.invitations.invitation import end_invitation
 from lms_cluster.classroom.operations import collection, command
@@ -26,7 +30,7 @@ from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest, is_superseded
-from lms_cluster.classroom.standing.stored_rules import course_rules, store_rules
+from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups, store_rules
 from lms_cluster.classroom.submissions.submissions import awaits_grade
 from lms_cluster.classroom.threads.answers import delete_provisional_answers
 from lms_cluster.classroom.times import timestamp
@@ -44,11 +48,12 @@ from storage.state.models.grading import GradeVersion, Regrade
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, is_waiting
+from storage.state.models.sections import SectionMember
 from storage.state.models.submissions import Submission
 from storage.state.models.threads import IS_BY_TUTOR, Post, Thread
 from storage.state.models.tutor import AnswerCitation
 from storage.state.search import delete_known_answers
-from storage.state.sets import values
+from storage.state.sets import tuples, values
 
 _NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "withdrawn_ms", "past_term"})
 
@@ -115,6 +120,33 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     context.notify(lms.EVENT_KIND_TERM_STARTED, started_id, Audience.INSTRUCTORS, context.author.username)
     context.detail = data.name
     return context.accepted(_item(started), term_effects=effects)
+
+
+@effects_of("start_term")
+def _start_term_effects(data: lms.NewTerm, context: ApplyContext) -> Iterator[Effect]:
+    left = left_behind()
+    yield Effect(
+        "ENDS_TERM",
+        left.materials,
+        count=left.students,
+        ungraded=left.ungraded,
+        drafts=left.drafts,
+        unanswered=left.unanswered,
+        scheduled=left.scheduled,
+    )
+    for assignment in list(assignments_in_term(0)):
+        yield from last_change(assignment)
+        yield from current_tests(assignment)
+        if assignment.team_max > 1:
+            yield Effect(
+                "COPIES_TEAM_SIZE", assignment=ids.ASSIGNMENT.id(assignment.number), count=assignment.team_max
+            )
+    yield Effect("COPIES_RULES", grade_groups(0), course_rules(0), *current_rules())
+    members = SectionMember.select(SectionMember.section, SectionMember.user).where(
+        SectionMember.past_term == 0
+    )
+    if rows := sorted(tuples(members)):
+        yield Effect("ENDS_SECTIONS", rows, sections=", ".join(dict(rows)))
 
 
 def _with_dates(

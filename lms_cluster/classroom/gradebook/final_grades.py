@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.letters import BORDER_MAX, check_name
 from lms_cluster.classroom.gradebook.weights import WEIGHTS_ID
@@ -50,6 +53,13 @@ def set_final_grade(data: lms.NewFinalGrade, context: ApplyContext) -> lms.PostR
         context.notify(lms.EVENT_KIND_FINAL_GRADE_SET, WEIGHTS_ID, Audience.PERSON, student)
     # The outcome is stored for retries, so it has no copy of the reason that an erasure would miss.
     return context.accepted(lms.Item(id=WEIGHTS_ID, final_grade=lms.FinalGrade()))
+
+
+@effects_of("set_final_grade")
+def _set_final_grade_effects(data: lms.NewFinalGrade, context: ApplyContext) -> Iterator[Effect]:
+    if grade := final_grades(0).get(data.student):
+        value = grade.letter or f"{points_text(grade.percent_hundredths)} %"
+        yield Effect("REPLACES_FINAL_GRADE", student=data.student, text=f"{value} ({grade.reason})")
 
 
 def final_grades(past_term: int) -> dict[str, lms.FinalGrade]:

@@ -6,16 +6,18 @@ new comment is no conflict, and a page can send several edits of one cell withou
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from peewee import fn
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     existing_assignment,
     require_not_withdrawn,
     require_published,
 )
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.gradebook.cells import (
     EXCUSED,
     NO_GRADE,
@@ -24,6 +26,7 @@ from lms_cluster.classroom.gradebook.cells import (
     load_cells,
     value_of,
 )
+from lms_cluster.classroom.grading.effects import left_out_marks
 from lms_cluster.classroom.grading.typed_totals import TypedTotals, adjust_wholes, version_with_scores
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import command
@@ -73,6 +76,13 @@ def enter_scores(data: lms.NewScores, context: ApplyContext) -> lms.PostResponse
     response.changed, response.unchanged = len(response.undo), len(data.edits) - len(response.undo)
     context.object = next(iter(by_column)) if len(by_column) == 1 else ""
     return response
+
+
+@effects_of("enter_scores")
+def _enter_scores_effects(data: lms.NewScores, context: ApplyContext) -> Iterator[Effect]:
+    """Each edit names the value, the attempt and the maximum that its author has seen."""
+    graded = (each for each in data.edits if each.value >= 0)
+    return left_out_marks({(ids.ASSIGNMENT.number(each.assignment_id) or 0, each.student) for each in graded})
 
 
 def _check(edits: Sequence[lms.ScoreEdit], assignment: Assignment, *, bonus: bool) -> None:

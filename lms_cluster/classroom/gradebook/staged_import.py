@@ -8,9 +8,12 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from google.protobuf.message import DecodeError
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.files import check_description
 from lms_cluster.classroom.gradebook.grade_import import VIOLATIONS_MAX, import_rows
+from lms_cluster.classroom.grading.effects import left_out_marks, maximum_effect
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.rules_versions import COUNTED_ENTRIES_VERSION
@@ -72,6 +75,16 @@ def import_grades(data: lms.NewGradeImport, context: ApplyContext) -> lms.PostRe
         touched |= _attach(staged.feedback, response, context, dry_run=data.dry_run)
     context.detail = _ids_of(touched)
     return response
+
+
+@effects_of("import_grades")
+def _import_grades_effects(data: lms.NewGradeImport, context: ApplyContext) -> Iterator[Effect]:
+    """Each row names the grade that it replaces. A zero means the same with any maximum."""
+    rows = staged_rows(data, context).grades if data.staged_sha256 else data.grades
+    graded = {row.assignment_id for row in rows if row.points or row.hundredths or row.score_hundredths}
+    yield from (maximum_effect(existing_assignment(id_)) for id_ in sorted(graded))
+    numbers = {id_: ids.ASSIGNMENT.number(id_) or 0 for id_ in {row.assignment_id for row in rows}}
+    yield from left_out_marks({(numbers[row.assignment_id], row.student) for row in rows})
 
 
 def _require_count(field: str, count: int, most: int) -> None:

@@ -5,11 +5,12 @@ Every definition is kept. The newest one of a term applies.
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.total_groups import weights_with
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.group_shares import weight_of
 from lms_cluster.classroom.gradebook.letters import scale_of
@@ -24,7 +25,12 @@ from lms_cluster.classroom.rules_versions import (
     RULES_VERSION,
     SCALES_VERSION,
 )
-from lms_cluster.classroom.standing.stored_rules import course_rules, newest_weights, stored_weights
+from lms_cluster.classroom.standing.stored_rules import (
+    course_rules,
+    grade_groups,
+    newest_weights,
+    stored_weights,
+)
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
@@ -77,6 +83,15 @@ def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostRes
     context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
     _notify_class(before, context)
     return context.accepted(_item(row, shown_name(context.author)))
+
+
+@effects_of("set_grade_weights")
+def _set_grade_weights_effects(data: lms.NewGradeWeights, context: ApplyContext) -> Iterator[Effect]:
+    if groups := grade_groups(0):
+        names = ", ".join(f"{each.name} {points_text(weight_of(each))} %" for each in groups)
+        yield Effect("REPLACES_WEIGHTS", groups, groups=names)
+    if rules := current_rules():
+        yield Effect("REPLACES_TOTAL_RULES", rules, count=len(rules))
 
 
 def move_to_group(assignment_id: str, name: str, context: ApplyContext) -> bool:

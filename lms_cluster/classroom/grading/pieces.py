@@ -35,6 +35,7 @@ from storage.state.models.submissions import Submission
     roles=STAFF,
     action="claim work to grade",
     label="a grader claims a submission",
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=9,
     new_fields={

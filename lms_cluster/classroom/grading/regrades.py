@@ -49,6 +49,7 @@ declare_event(
     roles=STUDENT,
     action="ask for a regrade",
     label="a student asks for a regrade",
+    has_effects=False,
     new_fields={"NewRegrade.mark_id": 12},
 )
 def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResponse:
@@ -104,6 +105,7 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
     roles=STUDENT,
     action="withdraw a regrade request",
     label="a student withdraws a regrade request",
+    has_effects=False,
     since=13,
 )
 def withdraw_regrade(data: lms.NewRegradeWithdrawal, context: ApplyContext) -> lms.PostResponse:

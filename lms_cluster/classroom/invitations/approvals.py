@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 
 from peewee import Expression
 
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.invitations.invitation import admission_of, invitation_of_requests
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, NewStudents
 from lms_cluster.classroom.invitations.matching import Fit, Match, Student, matcher_for
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
 from lms_cluster.classroom.people.arrivals import is_expected, is_former_student, is_unused
+from lms_cluster.classroom.people.effects import people_named, person_effect
 from lms_cluster.classroom.people.enrolment_changes import before_enrolment_changes
 from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
@@ -155,6 +157,22 @@ def decide_join_requests(data: lms.NewJoinDecisions, context: ApplyContext) -> l
     added, rejected = len(admitted), _reject(data.rejections, invitation.requests)
     context.detail = ", ".join(admitted)
     return context.accepted(added=added, changed=rejected, unchanged=count - added - rejected)
+
+
+@effects_of("decide_join_requests")
+def _decide_join_requests_effects(data: lms.NewJoinDecisions, context: ApplyContext) -> Iterator[Effect]:
+    """Several people can approve at once, because the command skips what is decided already."""
+    if context.author.roles & ADMINISTRATOR:
+        for user in people_named([each.username for each in data.approvals if each.take_over]):
+            yield person_effect(user, user.disabled)
+    requests = JoinRequest.select(JoinRequest.number, JoinRequest.is_revoked).where(~JoinRequest.rejected)
+    waiting = {JOIN_REQUEST.id(number): is_revoked for number, is_revoked in tuples(requests)}
+    wanted = [each.username for each in data.approvals if each.id in waiting and not each.take_over]
+    used = User.select(User.username).where(among(User.username, wanted), is_in_class(), ~is_unused())
+    for username in sorted(values(used)):
+        yield Effect("SKIPS_USED_ACCOUNT", student=username)
+    for id_ in sorted({each.id for each in data.approvals if waiting.get(each.id)}):
+        yield Effect("SKIPS_REVOKED_REQUEST", request=id_)
 
 
 def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> list[str]:

@@ -5,9 +5,11 @@ The leader creates the code when it sends the mail. Only the code's hash is stor
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Final
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.mail.addresses import (
     accept_restored_addresses,
     has_own_address,
@@ -22,6 +24,7 @@ from lms_cluster.classroom.mail.outbox import (
 )
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import people_among, user_items
+from lms_cluster.classroom.people.effects import people_named, person_effect
 from lms_cluster.classroom.people.mailboxes import add_mailboxes, is_address_doubtful, with_doubtful_address
 from lms_cluster.classroom.people.passwords import enabled_users
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, cannot_sign_in, with_valid_link
@@ -68,6 +71,12 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
     people = people_among(skipped[:SKIPPED_SHOWN_MAX])
     shown = user_items([people[each] for each in skipped[:SKIPPED_SHOWN_MAX]])
     return context.accepted(added=len(invited), unchanged=len(skipped), items=shown)
+
+
+@effects_of("mail_invitations")
+def _mail_invitations_effects(data: lms.NewMailInvitations, context: ApplyContext) -> Iterator[Effect]:
+    for user in people_named(uninvited(context.now_ms) if data.newcomers else data.usernames):
+        yield person_effect(user, user.email)
 
 
 def uninvited(now_ms: int) -> list[str]:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, captions_columns
+from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, captions_columns, only_joins
 from lms_cluster.classroom.materials.materials import checked_version, columns_of, material_item
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -13,7 +16,7 @@ from lms_cluster.classroom.questions.outdated_answers import current_text, mark_
 from lms_cluster.classroom.rules_versions import SCRIPTS_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import PublishMaterial, ReplaceMaterial
+from protos.command_pb2 import PublishMaterial, ReplaceMaterial, ScheduleMaterial
 from storage.state.events import Audience
 from storage.state.models.course import Audit
 from storage.state.models.log import Event
@@ -53,6 +56,14 @@ def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) ->
     return context.accepted(material_item(material))
 
 
+@effects_of("withdraw_material")
+def current_material_effects(
+    data: lms.NewMaterialWithdrawal | ScheduleMaterial, context: ApplyContext
+) -> Iterator[Effect]:
+    material = published_material(data.material_id)
+    yield Effect("CURRENT_MATERIAL", material.version, material=data.material_id, file=material.file_name)
+
+
 def hide(material: Material) -> None:
     material.withdrawn = True
     material.save()
@@ -83,6 +94,19 @@ def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostRe
         id_ = ids.MATERIAL.id(material.number)
         context.notify(lms.EVENT_KIND_MATERIAL_UPDATED, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material))
+
+
+@effects_of("replace_material")
+def _replace_material_effects(data: ReplaceMaterial, context: ApplyContext) -> Iterator[Effect]:
+    old, new = published_material(data.material_id), data.version.material
+    if only_joins(new, old.file_id, old.captions_id):
+        return
+    reason, name = "REPLACES_MATERIAL", old.file_name
+    if old.captions_id and new.file.sha256 == old.file_id and new.captions.sha256 != old.captions_id:
+        name = old.captions_name
+        if not new.HasField("captions"):
+            reason = "CURRENT_MATERIAL"
+    yield Effect(reason, old.version, material=data.material_id, file=name)
 
 
 def put_version(material: Material, version: PublishMaterial, author: str, context: ApplyContext) -> None:

@@ -91,6 +91,7 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="publish materials",
     label="{author} publishes a material",
+    has_effects=False,
     fingerprint=lambda data: data.material,
     new_fields=CAPTIONS_FIELD,
 )
@@ -166,6 +167,7 @@ def extraction_of(context: ApplyContext) -> int:
     roles=EVERYONE,
     action="read materials",
     label="somebody reads a material",
+    has_effects=False,
     audit=AuditPolicy.NOT,
 )
 def read_material(data: lms.NewReading, context: ApplyContext) -> lms.PostResponse:

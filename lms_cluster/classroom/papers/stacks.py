@@ -26,7 +26,15 @@ STACK = ids.IdKind("", "stack")
 _SURE = (lms.PAGE_FINDING_UNSPECIFIED, lms.PAGE_FINDING_BLANK, lms.PAGE_FINDING_TURNED)
 
 
-@command("add_papers", posted="papers", roles=STAFF, action="upload scans", label="scans arrive", since=13)
+@command(
+    "add_papers",
+    posted="papers",
+    roles=STAFF,
+    action="upload scans",
+    label="scans arrive",
+    has_effects=False,
+    since=13,
+)
 def add_papers(data: lms.NewPapers, context: ApplyContext) -> lms.PostResponse:
     assignment, sent = assignment_for_work(data.assignment_id), data.stack
     context.object = ids.ASSIGNMENT.id(assignment.number)

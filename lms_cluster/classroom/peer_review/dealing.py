@@ -5,11 +5,13 @@ The audit log and the live view name no reviewer, because the time would tell th
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from hashlib import sha256
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.peer_review.pool import Pool
 from lms_cluster.classroom.peer_review.spreading import Demand, least_reviewed
@@ -60,6 +62,17 @@ def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostRes
         limit = ReviewerLimit.insert(assignment=pool.assignment, student=member, attempts_max=used)
         limit.on_conflict_replace().execute()
     return context.accepted(lms.Item(id=ids.REVIEW.id(number)))
+
+
+@effects_of("claim_review")
+def _claim_review_effects(data: lms.NewReviewClaim, context: ApplyContext) -> Iterator[Effect]:
+    (pool, _), student = plan_claim(data, context), context.author.username
+    if pool.can_change(student):
+        yield Effect("ENDS_OWN_ATTEMPTS", pool.newest[student].attempt)
+    if others := [
+        member for member in pool.team_of(student) if member != student and pool.can_change(member)
+    ]:
+        yield Effect("ENDS_TEAM_ATTEMPTS", students=others)
 
 
 def _choose(pool: Pool, reviewer: str, context: ApplyContext) -> int | None:

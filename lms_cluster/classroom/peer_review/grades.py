@@ -9,6 +9,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, changeable_assignment, check_task
 from lms_cluster.classroom.assignments.review_settings import reviews_end_ms
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.gradebook.grade_import import import_rows
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.peer_review.pool import Pool
@@ -140,3 +141,12 @@ def grade_reviews(data: lms.NewReviewGrades, context: ApplyContext) -> lms.PostR
     ReviewGrading.create(assignment=reviewed, target=target, graded_ms=context.now_ms)
     import_rows(grades, lms.NewGradeImport(), context)
     return context.accepted(lms.Item(id=id_), changed=len(grades))
+
+
+@effects_of("grade_reviews")
+def _grade_reviews_effects(data: lms.NewReviewGrades, context: ApplyContext) -> Iterator[Effect]:
+    """The sentences for attendance fit all calculated grades."""
+    plan = plan_grades(data, context)
+    yield Effect("GRADES_ATTENDANCE", plan.grades, count=len(plan.grades))
+    if plan.kept:
+        yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)

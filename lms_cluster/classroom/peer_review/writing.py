@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.peer_review.pool import Pool
@@ -64,12 +67,22 @@ def write_review(data: lms.NewPeerReview, context: ApplyContext) -> lms.PostResp
     return context.accepted(lms.Item(id=id_))
 
 
+@effects_of("write_review")
+def _write_review_effects(data: lms.NewPeerReview, context: ApplyContext) -> Iterator[Effect]:
+    assignment = own_review(data.id, context).assignment
+    id_ = ids.ASSIGNMENT.id(assignment.number)
+    yield Effect("GRADES_OUT_OF", assignment=id_, points_max=points_text(assignment.maximum))
+    for place, line in enumerate(rubric_of(assignment)):
+        yield Effect("CRITERION_OUT_OF", place, text=line.criterion, points_max=str(line.points))
+
+
 @command(
     "hide_review",
     posted="review_hiding",
     roles=STAFF,
     action="hide reviews",
     label="a review is hidden or shown",
+    has_effects=False,
     since=14,
 )
 def hide_review(data: lms.NewReviewHiding, context: ApplyContext) -> lms.PostResponse:

@@ -322,6 +322,7 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
     roles=ADMINISTRATOR,
     action="become an instructor as well",
     label="an administrator also becomes an instructor",
+    has_effects=False,
     since=8,
 )
 def start_teaching(_: lms.NewTeaching, context: ApplyContext) -> lms.PostResponse:

@@ -42,6 +42,7 @@ declare_event(
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="change what assistants may do",
     label="the permissions of an assistant change",
+    has_effects=False,
     since=9,
 )
 def change_staff(data: lms.NewStaffChange, context: ApplyContext) -> lms.PostResponse:

@@ -31,6 +31,7 @@ from storage.state.models.people import User
     roles=EVERYONE,
     action="change their password",
     label="somebody changes a password",
+    has_effects=False,
     fingerprint=without_password,
 )
 def set_password(data: SetPassword, context: ApplyContext) -> lms.PostResponse:
@@ -88,6 +89,7 @@ def reset_administrator(data: ResetPassword, context: ApplyContext) -> lms.PostR
     roles=EVERYONE,
     action="invalidate their exposed password",
     label="somebody replaces a password",
+    has_effects=False,
     fingerprint=_requested_reset,
     since=8,
 )
@@ -117,6 +119,7 @@ def _requested_links(data: CreateLinkCodes) -> lms.NewLinkCodes:
     roles=ADMINISTRATOR,
     action="make sign-in links",
     label="sign-in links are created",
+    has_effects=False,
     fingerprint=_requested_links,
 )
 def create_link_codes(data: CreateLinkCodes, context: ApplyContext) -> lms.PostResponse:

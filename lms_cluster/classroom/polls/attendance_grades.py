@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.gradebook.grade_import import import_rows
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.polls.attendance_credit import records_at
 from lms_cluster.classroom.polls.lectures import counting_lectures, students_of
 from lms_cluster.classroom.polls.registers import existing_register
+from lms_cluster.classroom.rules_versions import REGISTERS_VERSION
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -137,3 +140,16 @@ def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lm
     )
     import_rows(plan.grades, lms.NewGradeImport(), context)
     return context.accepted(changed=len(plan.grades))
+
+
+@effects_of("grade_attendance")
+def _grade_attendance_effects(data: lms.NewAttendanceGrades, context: ApplyContext) -> Iterator[Effect]:
+    plan = plan_grades(data)
+    yield Effect(
+        "GRADES_ATTENDANCE", plan.grades, plan.free_absences, plan.polls_percent, count=len(plan.grades)
+    )
+    excused = sum(grade.excused for grade in plan.grades)
+    if excused and context.version >= REGISTERS_VERSION:
+        yield Effect("EXCUSES_ATTENDANCE", count=excused)
+    if plan.kept:
+        yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)

@@ -28,6 +28,7 @@ WRONG_CODES_MAX = 10
     roles=STUDENT,
     action="vote",
     label="a student votes",
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,
 )

@@ -6,7 +6,7 @@ The preview is a read, and the command names the people by a digest. So no name 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from peewee import ModelSelect
 
@@ -14,6 +14,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.results import end_finished_reruns
 from lms_cluster.classroom.class_list.renaming import change_usernames
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.grading.comments import erase_personal_comments
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.papers.marks import holding_marks
@@ -26,6 +27,7 @@ from lms_cluster.classroom.people.accounts import (
     unlink_groups,
     user_item,
 )
+from lms_cluster.classroom.people.effects import person_effect
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.permissions import ADMINISTRATOR
 from lms_cluster.classroom.privacy import mentions
@@ -127,6 +129,15 @@ def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
     else:
         context.detail = ", ".join(erased)
     return context.accepted(changed=len(erased))
+
+
+@effects_of("erase")
+def _erase_effects(data: lms.NewErasure, context: ApplyContext) -> Iterator[Effect]:
+    """Nothing here depends on questions: their number could show who asked one."""
+    people = people_to_erase(data)
+    handed_in, own = erased_work([person.username for person in people])
+    yield Effect("ERASES_WORK", handed_in.count(), count=own.count())
+    yield from (person_effect(each, each.left_term) for each in people)
 
 
 def _students_who_left(past_term: int) -> list[User]:

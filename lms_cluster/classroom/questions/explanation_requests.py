@@ -50,6 +50,7 @@ declare_event(lms.EVENT_KIND_EXPLANATION_ENDED, of=lms.KIND_QUERY, mail=None)
     roles=STUDENT,
     action="ask for explanations",
     label="a student asks for an explanation",
+    has_effects=False,
     audit=AuditPolicy.NAMELESS,
     since=MODEL_SERVER_VERSION,
 )

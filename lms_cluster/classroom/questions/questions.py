@@ -113,6 +113,7 @@ declare_event(
     roles=STUDENT | GROUP,
     action="ask questions",
     label="somebody asks a question",
+    has_effects=False,
     audit=AuditPolicy.NAMELESS,
     new_fields={
         "NewQuery.corrected": 10,
@@ -290,6 +291,7 @@ def _resolve_in_class(thread_id: str, context: ApplyContext) -> lms.PostResponse
     roles=STUDENT,
     action="rate answers",
     label="a student rates an answer",
+    has_effects=False,
     audit=AuditPolicy.NAMELESS,
     new_fields={"NewRating.with_earlier": 13},
 )

@@ -56,6 +56,8 @@ ANSWER_AGAIN_MS = 15 * 60_000
     roles=STUDENT,
     action="answer quizzes",
     label="a student answers a question of {assignment_id}",
+    # An answer names its question and attempt.
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=8,
     new_fields={

@@ -72,6 +72,8 @@ def require_replaceable(
     roles=STUDENT,
     action="hand in quizzes",
     label="a student hands in {assignment_id}",
+    # The request names the revisions of the answers.
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=12,
 )

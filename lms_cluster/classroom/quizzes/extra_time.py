@@ -24,6 +24,8 @@ from storage.state.models.attempts import ExtraTime
     assistants=lms.PERMISSION_EXTENSIONS,
     action="set extra time",
     label="an extension is granted",
+    # Who is writing changes by the second, and more time harms none of them.
+    has_effects=False,
     since=13,
 )
 def set_extra_time(data: lms.NewExtraTime, context: ApplyContext) -> lms.PostResponse:

@@ -142,6 +142,7 @@ def _add_losses(hit: list[tuple[Attempt, int]], now_ms: int) -> None:
     roles=STUDENT,
     action="report an outage",
     label="a chat was down",
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,
 )

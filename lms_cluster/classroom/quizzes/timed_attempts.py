@@ -56,6 +56,7 @@ declare_event(
     roles=STUDENT,
     action="start quizzes",
     label="a student starts {assignment_id}",
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,
 )
@@ -86,6 +87,8 @@ def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostRespons
     assistants=lms.PERMISSION_EXTENSIONS,
     action="add time to attempts",
     label="time is added to {assignment_id}",
+    # Who is writing changes by the second, and more time harms none of them.
+    has_effects=False,
     since=13,
 )
 def add_time(data: lms.NewAddedTime, context: ApplyContext) -> lms.PostResponse:

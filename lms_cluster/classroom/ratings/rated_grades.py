@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from fractions import Fraction
 from itertools import zip_longest
 from typing import NamedTuple
@@ -10,7 +10,9 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.gradebook.grade_import import import_rows
+from lms_cluster.classroom.grading.effects import release_warning
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
@@ -244,6 +246,14 @@ def grade_ratings(data: lms.NewRatingGrades, context: ApplyContext) -> lms.PostR
     return response
 
 
+@effects_of("grade_ratings")
+def _grade_ratings_effects(data: lms.NewRatingGrades, context: ApplyContext) -> Iterator[Effect]:
+    plan = plan_for(data, context.version)
+    if points := [(each.student, each.base, each.earned) for each in plan.changes]:
+        count = len({student for student, *_ in points})
+        yield Effect("GRADES_RATINGS", points, plan.cap_percent, plan.weight_percent, count=count)
+
+
 def _imported(result: Result, target: Assignment) -> lms.ImportedGrade:
     row = lms.ImportedGrade(assignment_id=ids.ASSIGNMENT.id(target.number), student=result.student)
     row.points, row.hundredths = divmod(result.earned, 100)
@@ -286,3 +296,11 @@ def _described(plan: Plan) -> lms.RatingGrades:
         cap_percent=plan.cap_percent,
         weight_percent=plan.weight_percent,
     )
+
+
+@release_warning("outdated_ratings")
+def _left_out_ratings(
+    assignment: Assignment, drafts: Mapping[int, str], context: ApplyContext
+) -> Iterator[Effect]:
+    if count := len(set(drafts.values()) & lacking_factors(assignment, context.version)):
+        yield Effect("LEAVES_OUT_RATINGS", count=count)

@@ -51,6 +51,7 @@ def last_request_ms(assignment: Assignment, now_ms: int) -> int:
     roles=STUDENT,
     action="rate their teammates",
     label="a student rates their team",
+    has_effects=False,
     since=14,
 )
 def rate_team(data: lms.NewTeamRating, context: ApplyContext) -> lms.PostResponse:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.assignments.late_policies import check_policy, stored_policy
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.letters import check_scale, scale_of
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
@@ -17,6 +18,7 @@ from lms_cluster.classroom.gradebook.weights import current_rules
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, STAFF, STUDENT
+from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.stored_rules import course_rules, store_rules
 from lms_cluster.classroom.validation import Fields
@@ -98,6 +100,25 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
     return response
 
 
+@effects_of("set_course_rules")
+def _set_course_rules_effects(data: lms.NewCourseRules, context: ApplyContext) -> Iterator[Effect]:
+    rules = course_rules(0)
+    if data.HasField("regrade_days") and rules.regrade_days:
+        yield Effect("REPLACES_REGRADE_DAYS", count=rules.regrade_days)
+    if data.HasField("late") and rules.HasField("late"):
+        yield Effect("REPLACES_LATE_PENALTY", rules.late)
+    if data.HasField("late_days") and rules.late_days.days:
+        yield Effect("REPLACES_LATE_DAYS", rules.late_days, count=rules.late_days.days)
+    if (data.HasField("numbers") or data.letters.letters) and rules.HasField("numbers"):
+        worst, best = points_text(rules.numbers.worst), points_text(rules.numbers.best)
+        yield Effect("REPLACES_NUMBER_GRADES", rules.numbers, worst=worst, best=best)
+    if (data.HasField("letters") or data.numbers.step) and rules.letters.letters:
+        names = ", ".join(
+            f"{each.name} {points_text(each.from_hundredths)}" for each in rules.letters.letters
+        )
+        yield Effect("REPLACES_LETTERS", rules.letters, letters=names)
+
+
 def _check_number_grades(data: lms.NewCourseRules, fields: Fields) -> None:
     check_numbers(data.numbers, fields)
     if data.letters.letters:
@@ -146,6 +167,12 @@ def grant_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> lms.Po
     # As with extensions, administrators must not learn from the audit log who has got more time.
     context.object = RULES_ID
     return context.accepted(_items([student], 0)[0])
+
+
+@effects_of("grant_late_days")
+def _grant_late_days_effects(data: lms.NewExtraLateDays, context: ApplyContext) -> Iterator[Effect]:
+    if row := ExtraLateDays.get_or_none(ExtraLateDays.past_term == 0, ExtraLateDays.student == data.student):
+        yield Effect("REPLACES_EXTRA_LATE_DAYS", student=data.student, count=row.days)
 
 
 @collection(

@@ -54,6 +54,7 @@ def class_threads() -> ModelSelect[Thread]:
     roles=STUDENT,
     action="delete their posts",
     label="somebody changes a thread",
+    has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,
 )

@@ -69,6 +69,7 @@ declare_event(
     roles=STUDENT,
     action="report posts",
     label="somebody reports a post",
+    has_effects=False,
     audit=AuditPolicy.NAMELESS,
     since=13,
 )
@@ -230,6 +231,7 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
     roles=ADMINISTRATOR,
     action="learn who asked a question",
     label="an administrator looks up who asked a question",
+    has_effects=False,
     new_fields={"NewReveal.post": 13},
 )
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:

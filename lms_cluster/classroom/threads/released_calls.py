@@ -61,6 +61,7 @@ def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -
     roles=STUDENT,
     action="follow up on questions",
     label="a student adds to a question",
+    has_effects=False,
     audit=AuditPolicy.NAMELESS,
     new_fields={"NewFollowUp.files": 10, "NewFollowUp.with_earlier": 13},
 )
@@ -139,6 +140,8 @@ def staff_answer_at(thread: Thread, place: int) -> Post | None:
     roles=STAFF,
     action="endorse answers",
     label="{author} endorses an answer",
+    # The tutor answers once, and a corrected or outdated answer is refused.
+    has_effects=False,
 )
 def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse:
     thread = shared_question(data.query_id, context.author)
@@ -152,6 +155,7 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
     roles=STAFF,
     action="take answers out of the FAQ",
     label="{author} withdraws an answer",
+    has_effects=False,
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     thread = faq_question(data.query_id, context.author)

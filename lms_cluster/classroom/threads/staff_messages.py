@@ -40,6 +40,7 @@ declare_event(
     roles=STAFF,
     action="write to students",
     label="a message is sent",
+    has_effects=False,
     since=14,
 )
 def message_students(data: lms.NewStaffMessage, context: ApplyContext) -> lms.PostResponse:

@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.early_solutions import awaited_in_week
 from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_silently
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.week_members import stored_week, unpublished_assignments, unpublished_materials
+from lms_cluster.classroom.week_members import (
+    stored_week,
+    unpublished_assignments,
+    unpublished_materials,
+    week_number,
+)
 from lms_cluster.classroom.weeks.weeks import week_item
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
@@ -70,6 +78,16 @@ def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.Pos
         week.author_id = context.author.username
     week.save()
     return context.accepted(week_item(week))
+
+
+@effects_of("publish_week")
+def _publish_week_effects(data: lms.NewWeekPublication, context: ApplyContext) -> Iterator[Effect]:
+    if data.now:
+        week = week_number(data.week_id)
+        for row in unpublished_materials(week):
+            yield Effect("PUBLISHES_ITEM", row.number, row.file_id, text=content_of(row).material.title)
+        for assignment in unpublished_assignments(week):
+            yield Effect("PUBLISHES_ITEM", assignment.number, text=assignment.title)
 
 
 @command(

@@ -33,6 +33,7 @@ from storage.state.sets import among, grouped, tuples
     assistants=lms.PERMISSION_MATERIALS,
     action="change weeks",
     label="{author} changes a week",
+    has_effects=False,
     since=14,
 )
 def change_week(data: lms.NewWeekChange, context: ApplyContext) -> lms.PostResponse:
@@ -82,6 +83,7 @@ def _delete(week: Week) -> None:
     assistants=lms.PERMISSION_MATERIALS,
     action="reorder weeks",
     label="{author} reorders the weeks",
+    has_effects=False,
     since=14,
 )
 def order_weeks(data: lms.NewWeekOrder, context: ApplyContext) -> lms.PostResponse:

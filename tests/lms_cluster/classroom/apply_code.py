@@ -84,7 +84,9 @@ class Source:
     def reached(self) -> set[str]:
         found: set[str] = set()
         waiting = [*ROOTS, *filter(self._is_registered, self._definitions)]
-        waiting += (name for name in self._definitions if name.startswith("protos.errors."))
+        waiting += (
+            name for name in self._definitions if name.startswith(("protos.errors.", "protos.effects."))
+        )
         while waiting:
             name = waiting.pop()
             if name in self._definitions and name not in found and not name.startswith(FIXED):

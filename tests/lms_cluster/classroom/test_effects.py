@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from hashlib import sha256
+from pathlib import Path
 
 import pytest
 
-from lms_cluster.classroom.effect import Effect
-from lms_cluster.classroom.effects.registry import EFFECTS
+from lms_cluster import classroom
+from lms_cluster.classroom.effect import EFFECTS, Effect, require_declared_effects
 from lms_cluster.classroom.operations import COMMANDS, POSTS
 from lms_cluster.classroom.state_machine import read_effects
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from protos.effects import DESCRIBED, LISTED
 from tests.lms_cluster.course import MINUTE_MS
 
 
@@ -21,8 +24,25 @@ def preview(course, username, **data):
         return read_effects(course.command(username, preview_effects=True, **data)).preview
 
 
-def test_every_command_that_clients_can_post_declares_its_effects():
-    assert set(EFFECTS) == {each.name for each in POSTS.values()}
+def test_a_command_that_clients_can_post_must_declare_its_effects(monkeypatch):
+    monkeypatch.delitem(EFFECTS, "release")
+    with pytest.raises(ValueError, match=r'Add a function with @effects_of\("release"\)'):
+        require_declared_effects()
+
+
+def test_a_command_cannot_both_have_effects_and_have_none(monkeypatch):
+    monkeypatch.setattr(COMMANDS["release"], "has_effects", False)
+    with pytest.raises(ValueError, match="needs a @command"):
+        require_declared_effects()
+
+
+def test_every_effect_has_a_sentence():
+    source = "".join(path.read_text("utf-8") for path in Path(classroom.__file__).parent.rglob("*.py"))
+    reasons = set(re.findall(r'\bEffect\(\s*"(\w+)"', source))
+    only_a_digest = {"DATES"}
+    assert reasons - LISTED.keys() - DESCRIBED.keys() == only_a_digest, (
+        "Add it to a module in protos/effects/."
+    )
 
 
 def test_only_those_who_may_write_get_a_preview_and_an_empty_request_breaks_none(course):
@@ -31,7 +51,7 @@ def test_only_those_who_may_write_get_a_preview_and_an_empty_request_breaks_none
         "grace": lms.ROLE_INSTRUCTOR,
         "root": lms.ROLE_ADMINISTRATOR,
     }.items():
-        for name in EFFECTS:
+        for name in sorted({each.name for each in POSTS.values()}):
             if role in COMMANDS[name].roles:
                 assert not preview(course, username, **{name: {}}).digest or name == "start_term"
             else:

@@ -38,7 +38,7 @@ REVIEWED = {
     "protos.errors.cluster.FIELD_ERRORS": {"repr"},
     "storage.state.events.Cursor": {"isdigit", "repr"},
     # `now` is a switch of the request here, not the clock.
-    "lms_cluster.classroom.effects.texts._publishing_week": {"now"},
+    "lms_cluster.classroom.weeks.publication._publish_week_effects": {"now"},
     "lms_cluster.classroom.weeks.publication._requested": {"now"},
     "lms_cluster.classroom.weeks.publication.publish_week": {"now"},
 }

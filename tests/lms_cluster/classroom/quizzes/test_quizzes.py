@@ -77,7 +77,7 @@ def seen(course: Course, username: str = "ann") -> Quiz:
     return course.one(username, KIND_QUIZ, "A1").quiz
 
 
-def when_due(course: Course) -> list[Command]:
+def scheduled(course: Course) -> list[Command]:
     with course.classroom.reading():
         return scheduled_commands(course.now_ms)
 

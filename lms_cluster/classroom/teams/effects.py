@@ -1,20 +1,24 @@
-"""The effects of handing in, and of changing teams."""
+"""The effects of handing in, which can concern a whole team, and of grading and changing teams."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import groupby
 
-from lms_cluster.classroom.amendments.staff_submissions import plan_work
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.effect import Effect
-from lms_cluster.classroom.effects.registry import effects_of, without_effects
-from lms_cluster.classroom.standing.late_days import load_late_days
+from lms_cluster.classroom.effect import Effect, effects_of
+from lms_cluster.classroom.grading.effects import grade_effects
+from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
-from lms_cluster.classroom.teams.team_submissions import gets_new_work, joined_members, team_of
+from lms_cluster.classroom.teams.team_submissions import (
+    gets_new_work,
+    joined_members,
+    replaced_versions,
+    team_of,
+)
 from lms_cluster.classroom.teams.teams import effects_of_joining, own_team
 from protos import lms_pb2 as lms
 from storage.state.models.submissions import Submission
@@ -24,21 +28,23 @@ from storage.state.sets import among, tuples, values
 AFTER_CUTOFF = Effect("HANDS_IN_AFTER_CUTOFF")
 """Such work replaces nothing until an instructor accepts it, so it is stored whatever its card has shown."""
 
-# An answer names its question and attempt, and a quiz is handed in with the revisions of its answers.
-# A time is accepted only for the newest attempt.
-without_effects("answer_quiz", "hand_in_quiz", "accept_sent_time")
-# Who is writing changes by the second, and more time harms none of them.
-without_effects("start_quiz", "report_outage", "add_time", "set_extra_time")
+
+@effects_of("grade_team")
+def _grade_team_effects(data: lms.NewTeamGrade, context: ApplyContext) -> Iterator[Effect]:
+    yield from grade_effects(data.grade, context)
+    if not data.replaces:
+        graded = replaced_versions(data, existing_submission(data.grade.submission_id))
+        yield Effect("FOR_TEAM", students=sorted(existing_submission(each).student_id for each in graded))
 
 
 @effects_of("submit")
-def _handing_in(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effect]:
+def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effect]:
     planned, author = plan_attempt(data, context), context.author.username
     assignment, earlier, lateness = planned.assignment, planned.earlier, planned.lateness_to_confirm(author)
     if planned.is_held:
         yield AFTER_CUTOFF
     if earlier is not None:
-        yield from _replaced_attempt(earlier)
+        yield from replaced_attempt_effects(earlier)
     if 1 < planned.number == planned.dates.attempts_max:
         yield Effect("SPENDS_LAST_ATTEMPT")
     if lateness.late:
@@ -58,20 +64,7 @@ def _handing_in(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effe
             yield Effect("REPLACES_SEPARATE_WORK", student=member, attempt=own.attempt)
 
 
-@effects_of("submit_for_student")
-def _handing_in_for_student(data: lms.NewStaffSubmission, context: ApplyContext) -> Iterator[Effect]:
-    assignment, student, dates, time_ms, teammates = plan_work(data, context)
-    newest = filter(None, (newest_submission(assignment, each) for each in (*teammates, student)))
-    for earlier in {piece_of(each): each for each in newest}.values():
-        yield from _replaced_attempt(earlier)
-    lateness = load_late_days(assignment.past_term, [student]).lateness(assignment, student, dates, time_ms)
-    if lateness.late:
-        yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
-    if teammates:
-        yield Effect("FOR_TEAM", students=[student, *teammates])
-
-
-def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:
+def replaced_attempt_effects(earlier: Submission) -> Iterator[Effect]:
     """Attempt 0 only holds a grade, of which the student must not learn before its release."""
     if not earlier.attempt:
         return
@@ -82,14 +75,14 @@ def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:
 
 
 @effects_of("change_team_membership")
-def _joining(data: lms.NewTeamMembership, context: ApplyContext) -> Iterator[Effect]:
+def _change_team_membership_effects(data: lms.NewTeamMembership, context: ApplyContext) -> Iterator[Effect]:
     if data.team_id and not data.leave:
         author = context.author.username
         yield from effects_of_joining(own_team(data.team_id, author), author)
 
 
 @effects_of("set_teams")
-def _setting_teams(data: lms.NewTeams, context: ApplyContext) -> Iterator[Effect]:
+def _set_teams_effects(data: lms.NewTeams, context: ApplyContext) -> Iterator[Effect]:
     assignment = existing_assignment(data.assignment_id)
     wanted = {tuple(sorted(team.members)) for team in data.teams}
     named = {student for team in wanted for student in team}

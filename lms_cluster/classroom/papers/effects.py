@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.effect import Effect
-from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.effect import Effect, effects_of
+from lms_cluster.classroom.grading.effects import release_warning
 from lms_cluster.classroom.papers.matching import losing_their_students, paper_as_seen
+from lms_cluster.classroom.papers.stacks import students_with_doubtful_pages
 from lms_cluster.classroom.standing.stored_grades import grades_of
 from protos import lms_pb2 as lms
-
-without_effects("add_papers")
+from storage.state.models.assignments import Assignment
 
 
 @effects_of("match_paper")
-def _matching(data: lms.NewPaperMatch, context: ApplyContext) -> Iterator[Effect]:
+def _match_paper_effects(data: lms.NewPaperMatch, context: ApplyContext) -> Iterator[Effect]:
     for paper in losing_their_students(paper_as_seen(data.id, data.seen_sha256), data.student):
         if paper.student_id == data.student:
             yield Effect("REPLACES_PAPER", paper.number, student=data.student)
@@ -24,7 +24,15 @@ def _matching(data: lms.NewPaperMatch, context: ApplyContext) -> Iterator[Effect
 
 
 @effects_of("change_papers")
-def _changing(data: lms.NewPaperChange, context: ApplyContext) -> Iterator[Effect]:
+def _change_papers_effects(data: lms.NewPaperChange, context: ApplyContext) -> Iterator[Effect]:
     for sent in data.papers:
         if not sent.pages and paper_as_seen(sent.id, sent.seen_sha256).submission_id:
             yield Effect("DELETES_MARKED_PAPER")
+
+
+@release_warning("unchecked_papers")
+def _unchecked_papers(
+    assignment: Assignment, drafts: Mapping[int, str], context: ApplyContext
+) -> Iterator[Effect]:
+    doubtful = students_with_doubtful_pages(list(drafts)) if assignment.on_paper else []
+    return (Effect("RELEASES_UNCHECKED_PAPER", student=student) for student in doubtful)

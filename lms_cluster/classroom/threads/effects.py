@@ -1,0 +1,98 @@
+"""The effects of starting a thread, and of replying, editing and moderating in it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.time_requests import waiting_request
+from lms_cluster.classroom.effect import Effect, effects_of
+from lms_cluster.classroom.questions.effects import faq_entry_effects, newest_answers
+from lms_cluster.classroom.questions.gaps import named_questions
+from lms_cluster.classroom.questions.visibility import (
+    existing_question,
+    readable_post,
+    readable_question,
+    readable_thread,
+    shared_question,
+)
+from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION
+from lms_cluster.classroom.threads.released_calls import as_reply, staff_answer_at
+from lms_cluster.classroom.times import utc
+from protos import lms_pb2 as lms
+from storage.state.models.faq import KnownAnswer
+from storage.state.models.threads import Thread
+
+
+@effects_of("start_thread")
+def _start_thread_effects(data: lms.NewThread, context: ApplyContext) -> Iterator[Effect]:
+    yield from _time_request_effects(data.time_request, context)
+
+
+@effects_of("send_personal_message")
+def _time_request_effects(
+    data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
+) -> Iterator[Effect]:
+    if earlier := waiting_request(ids.ASSIGNMENT.number(data.assignment_id) or 0, context.author.username):
+        yield Effect("REPLACES_TIME_REQUEST", when=utc(earlier.requested_due_ms))
+
+
+@effects_of("answer")
+def _answer_effects(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
+    yield from _replying_as_staff(readable_question(data.query_id, context.author), as_reply(data))
+
+
+def _replying_as_staff(thread: Thread, data: lms.NewReply) -> Iterator[Effect]:
+    if data.endorse:
+        yield from faq_entry_effects(thread, with_answer=not (data.text or data.files))
+    if data.text:
+        questions = [thread, *named_questions("same_query_ids", data.gap.same_query_ids)]
+        for number, text in newest_answers([each.number for each in questions if each.answered]).items():
+            yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
+
+
+@effects_of("reply_in_thread")
+def _reply_in_thread_effects(data: lms.NewReply, context: ApplyContext) -> Iterator[Effect]:
+    if not context.author.is_staff or existing_question(data.thread_id).for_class:
+        return
+    if data.corrects_tutor:
+        yield from _correcting_tutor(shared_question(data.thread_id, context.author))
+    else:
+        yield from _replying_as_staff(readable_question(data.thread_id, context.author), data)
+
+
+@effects_of("moderate_thread")
+def _moderate_thread_effects(data: lms.NewModeration, context: ApplyContext) -> Iterator[Effect]:
+    """An approval names the text that it is for, and every other step can be undone."""
+    if data.action == lms.MODERATION_PUBLISH and context.version >= FAQ_MODERATION_VERSION:
+        yield from faq_entry_effects(readable_question(data.thread_id, context.author), with_answer=True)
+
+
+@effects_of("correct")
+def _correct_effects(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
+    yield from _correcting_tutor(shared_question(data.query_id, context.author))
+
+
+def _correcting_tutor(thread: Thread) -> Iterator[Effect]:
+    if not thread.private:
+        yield from faq_entry_effects(thread, with_answer=False)
+
+
+@effects_of("edit_answer")
+def _edit_answer_effects(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
+    thread = readable_question(data.query_id, context.author)
+    if given := staff_answer_at(thread, data.answer):
+        yield Effect("CURRENT_TEXT", text=given.text)
+        if KnownAnswer.get_or_none(KnownAnswer.thread == thread, KnownAnswer.post == given.number):
+            yield Effect("EDITS_FAQ")
+
+
+@effects_of("edit_post")
+def _edit_post_effects(data: lms.NewPostEdit, context: ApplyContext) -> Iterator[Effect]:
+    thread = readable_thread(data.thread_id, context)
+    post = readable_post(thread, data.post, context.author)
+    if post.is_staff_reply and context.author.is_staff:
+        yield Effect("CURRENT_TEXT", text=post.text)
+        if thread.entry is not None and post == thread.endorsed:
+            yield Effect("EDITS_FAQ")

@@ -1,0 +1,25 @@
+"""The effects of writes: their English sentences by reason, and how their digests add up.
+
+Each module of this package has the sentences of one domain, as LISTED, DESCRIBED or both.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from protos.shared.discovery import merged_table
+
+SHOWS_SOLUTION = "SHOWS_SOLUTION"
+
+LISTED: Mapping[str, str] = merged_table(__name__, "LISTED")
+"""A card lists these effects."""
+
+DESCRIBED: Mapping[str, str] = merged_table(__name__, "DESCRIBED")
+"""The card of the write describes these effects in its own words. The sentence says what is different if a
+card has to be shown again."""
+
+
+def digest_of(effects: Iterable[int]) -> int:
+    """The digest of a write, from those of its effects. It depends on no order, a client can add up the
+    previews of a write's parts, and a write without effects has 0."""
+    return sum(set(effects)) % 2**64

@@ -1,0 +1,51 @@
+"""The effects of grading and of releasing grades."""
+
+LISTED = {
+    "RELEASES_PASS": "{student} has passed.",
+    "RELEASES_FAIL": "{student} has not passed.",
+    "RELEASES_GRADE": "{student} gets {points} / {points_max}.",
+    "RELEASES_EXCUSE": "{student} is excused.",
+    "LEAVES_OUT_MARKS": (
+        "Somebody has begun to grade the work of {student}. Their comments are not in this grade. "
+        "They stay with the work in /gradenext."
+    ),
+    "SAVES_UNDECIDED_PARTS": (
+        "These parts would be saved without a deduction, although nobody has graded them: {parts}."
+    ),
+    "LEAVES_OUT_CHANGES": (
+        "The grade of {student} has unsaved changes, which are not released. "
+        "To save them, open the submission and choose “Change the grade”."
+    ),
+    "IGNORES_HELD_WORK": (
+        "{student} has work under “Sent earlier” in /pending that nobody has accepted. "
+        "This grade is not for that work."
+    ),
+    "IGNORES_DELAYED_ANSWER": (
+        "{student} has a delayed answer to this quiz in a message to the instructors. "
+        "Check that this grade includes it."
+    ),
+    "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
+    "REPRICES_DRAFT": "{student}: {before} → {points} / {points_max}.",
+    "REPRICES_RELEASED": "{student}: {before} → {points} / {points_max}, once you release it again.",
+    "REWORDS_GRADES": (
+        "Grades that get a new draft with the same points: {count}. Of these, released until now: {released}."
+    ),
+    "MOVES_ADJUSTED_GRADES": "These grades also have an adjustment, so please check them: {students}.",
+    "STOPS_FOLLOWING_TESTS": "These grades will no longer change when the tests run again: {students}.",
+    "SKIPS_TEXT_COMMENTS": (
+        "Work that was graded before the upgrade has this comment only as text ({count}). "
+        "Those grades do not change."
+    ),
+    "REPEATS_COMMENT": "{comment} has the same words: “{text}”. You can merge the two instead.",
+    "CLOSES_UNANSWERED": "{student} has added to the request: “{text}”",
+}
+DESCRIBED = {
+    "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
+    "RELEASES_FEEDBACK": "The feedback for {student} is “{text}”.",
+    "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
+    "GRADES_ATTEMPT": "The grade is for attempt {attempt} of {student}.",
+    "GRADES_OUT_OF": "{assignment} is worth {points_max} points.",
+    "SAVES_COMMENTS": "The chosen comments give {points} / {points_max}.",
+    "CHANGES_COMMENT": "The comment {comment} is “{text}”.",
+    "KEEPS_DRAFT": "The new grade of {student} is not released.",
+}

@@ -1,0 +1,13 @@
+"""The effects of publishing and changing materials."""
+
+LISTED = {
+    "SHOWS_SOLUTION": (
+        "“{text}” may be the solution of “{title}”. These students would get it while they can still hand "
+        "in for points ({count}): {students}"
+    ),
+    "REPLACES_MATERIAL": "This replaces the file {file} of {material}.",
+}
+DESCRIBED = {
+    "CURRENT_MATERIAL": "{material} has the file {file}.",
+    "PUBLISHES_ITEM": "Students get “{text}”.",
+}

@@ -1,0 +1,9 @@
+"""The effects of the ratings of teammates."""
+
+LISTED = {
+    "GRADES_RATINGS": "Students who get a new draft grade: {count}.",
+    "LEAVES_OUT_RATINGS": (
+        "Grades that do not include the current ratings of teammates: {count}. To include them, use /ratings "
+        "first."
+    ),
+}

@@ -1,0 +1,18 @@
+"""The effects of handing in and of changing teams."""
+
+LISTED = {
+    "REPLACES_SEPARATE_WORK": "This replaces attempt {attempt} of {student}, who has handed in without you.",
+    "REPLACES_TEAM_SIZE": "Until now, a team could have {count} members.",
+    "CHANGES_TEAM": "This changes the team of {students}.",
+    "JOINS_TEAM": "In the team or invited to it: {students}.",
+    "LEAVES_TEAM": "You leave your team with {students}.",
+}
+DESCRIBED = {
+    "FOR_TEAM": "It is for {students}.",
+    "HANDS_IN_LATE": "The work is late now. Penalty: {percent} %. Late days: {late_days}.",
+    "HANDS_IN_AFTER_CUTOFF": "The work counts only if an instructor accepts it.",
+    "SPENDS_LAST_ATTEMPT": "It is your last attempt.",
+    "REPLACES_ATTEMPT": "{student} has handed in attempt {attempt}.",
+    "REPLACES_GRADED_ATTEMPT": "Attempt {attempt} has a grade.",
+    "SHARES_WORK": "{student} has handed in work.",
+}
