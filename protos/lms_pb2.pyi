@@ -14847,7 +14847,7 @@ class Effect(_message.Message):
     """False if a description of the write and its items says this anyway."""
     @_builtins.property
     def text(self) -> Global___Text:
-        """The reasons are in protos/effects.py."""
+        """The reasons are in protos/effects/."""
 
     def __init__(
         self,

@@ -25,7 +25,7 @@ TEXT_BYTES_MAX = 300
 
 
 class Effect:
-    """Its digest is part of the rules of apply: other values or details need a new version of the rules."""
+    """Apply compares its digest, so other values or details need a new version of the rules."""
 
     def __init__(self, reason: str, *details: object, **values: int | str | datetime | Sequence[str]) -> None:
         """`reason` is a key in protos/effects/, whose sentence names the `values`. "student" and "author"
@@ -56,8 +56,9 @@ def effects_of(*commands: str) -> Callable[[_Find], _Find]:
     The state machine adds the scores that change as a consequence, and held work that a release ignores."""
 
     def declare(find: _Find) -> _Find:
+        function: FindEffects = find
         for command in commands:
-            register(EFFECTS, command, find)
+            register(EFFECTS, command, function)
         return find
 
     return declare

@@ -206,6 +206,7 @@ collection = Collection
 
 
 def register(registry: dict[_Key, _Value], key: _Key, value: _Value) -> None:
+    """Refuses a second declaration, so that the order of imports cannot decide which one counts."""
     if key in registry:
         raise ValueError(f"{key} is declared twice")
     registry[key] = value

@@ -53,16 +53,12 @@ def refused_fields(request: Message) -> list[str]:
     return [each.field for each in caught.value.violations]
 
 
-@pytest.mark.parametrize(
-    ("limit", "paths"), [(max_length, TEXTS), (max_count, LISTS)], ids=["text", "list"]
-)
+@pytest.mark.parametrize(("limit", "paths"), [(max_length, TEXTS), (max_count, LISTS)], ids=["text", "list"])
 def test_every_field_of_a_request_has_a_limit(
     limit: Callable[[FieldDescriptor], int | None], paths: list[FieldPath]
 ) -> None:
     missing = sorted({path[-1].full_name for path in paths if limit(path[-1]) is None})
-    assert not missing, (
-        f'In the contract, add an option such as [({limit.__name__}) = "100"] to {missing}.'
-    )
+    assert not missing, f'In the contract, add an option such as [({limit.__name__}) = "100"] to {missing}.'
 
 
 def test_only_fields_that_nodes_check_declare_a_limit() -> None:
