@@ -23,7 +23,7 @@ from pathlib import Path
 from statistics import median
 
 from bench.cluster import connect, cpu_seconds, percentile, running_cluster
-from bot.client import LmsClient, TestRunState
+from bot.client import Autograder, LmsClient, NewUser, TestRunState
 from demo.classroom import first_account, load_accounts
 from demo.programming import ATTEMPT, TESTS, add_tests
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -48,7 +48,7 @@ class Course:
 
     async def wait_until_tested(self, assignment: str) -> None:
         async with asyncio.timeout(PATIENCE_SECONDS):
-            while (state := await self.instructor.autograder(assignment)).waiting:  # noqa: ASYNC110
+            while (state := await self.instructor.get(Autograder, assignment)).waiting:  # noqa: ASYNC110
                 await asyncio.sleep(0.5)
         assert (state.tested, state.failed, state.stopped) == (len(self.students), 0, 0), state
 
@@ -151,7 +151,7 @@ async def full_queue(course: Course) -> None:
     idle_share = (course.nodes_cpu_seconds() - nodes_before) / first_half[0]
     course.cluster.start_runner()
     async with asyncio.timeout(PATIENCE_SECONDS):  # the runner's start is not measured
-        while (timed := (await course.instructor.autograder(assignment)).waiting) == count:  # noqa: ASYNC110
+        while (timed := (await course.instructor.get(Autograder, assignment)).waiting) == count:  # noqa: ASYNC110
             await asyncio.sleep(0.05)
     started, before = time.perf_counter(), course.cpu_seconds()
     await course.wait_until_tested(assignment)
@@ -175,7 +175,9 @@ async def enrol(cluster: LocalCluster, client: LmsClient, count: int) -> list[Lm
     students = []
     for number in range(count):
         name, password = f"student-{number}", uuid.uuid4().hex
-        await administrator.add_user(uuid.uuid4().hex, name, name, "student", password)
+        await administrator.post(
+            uuid.uuid4().hex, NewUser(username=name, display_name=name, role="student", password=password)
+        )
         students.append(client.as_user((await client.login(name, password)).token))
     return students
 

@@ -15,7 +15,7 @@ from urllib.request import urlopen
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewAnnouncement
 from demo.classroom import add_users, first_account, load_accounts
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -111,7 +111,7 @@ def cpu_seconds(pid: int | None) -> float:
 
 async def announce(client: LmsClient, token: str) -> None:
     """The write that is measured."""
-    await client.as_user(token).announce(uuid.uuid4().hex, "The lab is at ten.")
+    await client.as_user(token).post(uuid.uuid4().hex, NewAnnouncement(text="The lab is at ten."))
 
 
 class Writers:

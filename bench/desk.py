@@ -31,7 +31,9 @@ from bench.cluster import connect, percentile, running_cluster
 from bench.lecture.report import target
 from bot.client import AssignmentRules, Comment, Deduction, LmsClient, RosterRow
 from bot.client.grading_queue import PieceKey
+from bot.client.types import to_message
 from demo.classroom import first_account, load_accounts
+from protos import lms_pb2
 
 PAGES = 5
 DOTS_PER_INCH = 200
@@ -96,12 +98,25 @@ def _page(random: Random) -> Image.Image:
     return page
 
 
+async def post(client: LmsClient, request: lms_pb2.PostRequest) -> lms_pb2.PostResponse:
+    """Sends the contract's own message, because the client of an earlier release has no `post`."""
+    request.request_id = request.request_id or uuid4().hex
+    return await client._post(request)
+
+
+async def points_given(teacher: LmsClient, task: str) -> list[int]:
+    wanted = lms_pb2.GetRequest(kind=lms_pb2.KIND_GRADE, filter=lms_pb2.Filter(assignment_id=task))
+    return [item.grade.points for item in await teacher._items(wanted)]
+
+
 async def sign_in_codes(administrator: LmsClient, role: str, count: int) -> list[str]:
     """Adds users with this role, and returns the codes of their links."""
     names = [f"{role}{number}" for number in range(count)]
-    rows = [RosterRow(username=name, display_name=name.title(), role=role) for name in names]
-    await administrator.import_roster(uuid4().hex, rows)
-    return [link.code for link in (await administrator.make_links(uuid4().hex, names)).item]
+    people = [RosterRow(username=name, display_name=name.title(), role=role) for name in names]
+    roster = lms_pb2.NewRoster(rows=[to_message(lms_pb2.RosterRow, each) for each in people])
+    await post(administrator, lms_pb2.PostRequest(roster=roster))
+    links = await post(administrator, lms_pb2.PostRequest(link_codes=lms_pb2.NewLinkCodes(usernames=names)))
+    return [link.code for link in links.link_codes]
 
 
 async def prepare(client: LmsClient, teacher: LmsClient, codes: Sequence[str], scans: Sequence[bytes]) -> str:
@@ -176,7 +191,7 @@ async def one_round(
                 for code in await sign_in_codes(administrator, "instructor", graders)
             ]
             waits = await asyncio.gather(*(grade(page, seconds, Random(at)) for at, page in enumerate(pages)))
-        right = sum(each.points == EARNED for each in await teacher.grades(task)) - 1
+        right = (await points_given(teacher, task)).count(EARNED) - 1
         await client.close()
     if right != len(scans):
         raise SystemExit(f"Only {right} of {len(scans)} scans have the right grade.")

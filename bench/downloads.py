@@ -19,7 +19,7 @@ import aiohttp
 
 from bench.cluster import connect, running_cluster
 from bench.desk import sign_in_codes
-from bot.client import NewMaterial
+from bot.client import Material, NewMaterial
 from demo.classroom import first_account, load_accounts
 from documents.large_files import MB, on_disk
 from lms_cluster.dev_cluster.process import Process
@@ -81,7 +81,7 @@ async def measure(paths: Sequence[Path], students: int, seconds: float) -> None:
             with path.open("rb") as opened:
                 file = await teacher.upload(path.name, "application/octet-stream", on_disk(opened))
             uploaded = time.monotonic()
-            item = (await teacher.add_material(uuid4().hex, NewMaterial(title=path.name, file=file))).item.id
+            item = (await teacher.post(uuid4().hex, NewMaterial(title=path.name, file=file))).item.id
             published = time.monotonic()
             await first_download(browsers[0], item)
             began = time.monotonic()
@@ -90,7 +90,7 @@ async def measure(paths: Sequence[Path], students: int, seconds: float) -> None:
                 f"{path.name}, {file.size // MB} MB: published in {published - uploaded:.1f} s, "
                 f"first download {began - published:.1f} s, "
                 f"class {size / MB / (time.monotonic() - began):.0f} MB/s, "
-                f"{len((await teacher.material(item)).text)} characters of text; "
+                f"{len((await teacher.get(Material, item)).text)} characters of text; "
                 f"node {max(peak_mb(cluster.node(each)) for each in cluster.nodes)} MB, "
                 f"web chat {peak_mb(cluster.process('web'))} MB",
                 flush=True,

@@ -24,7 +24,7 @@ from bench.cluster import connect
 from bench.large_class import ASSIGNMENTS_MIN, PASSWORD, Size, write_class
 from bench.lecture.report import target
 from bench.prepared_state import install_state
-from bot.client import GradeGroup, weights_change
+from bot.client import Assignment, GradeGroup, weights_change
 from lms_cluster.dev_cluster.cluster import LocalCluster
 
 SMALL = Size(50, ASSIGNMENTS_MIN, 0)
@@ -57,7 +57,7 @@ async def instructors_page(browser: Browser, size: Size, kept: Path) -> AsyncIte
             cluster.start(with_tutor=False)
             client = connect(cluster)
             teacher = client.as_user((await client.login("grace", PASSWORD)).token)
-            every = tuple(each.id for each in await teacher.assignments(counts=False))
+            every = tuple(each.id for each in await teacher.get_all(Assignment, without_counts=True))
             await teacher.set_grade_weights(
                 uuid4().hex, weights_change([GradeGroup(name="All", weight=100, assignment_ids=every)])
             )

@@ -19,7 +19,16 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 
 from bench.cluster import percentile
-from bot.client import PAGE_SIZE, LmsClient, LmsError
+from bot.client import (
+    PAGE_SIZE,
+    Assignment,
+    Grade,
+    LmsClient,
+    LmsError,
+    Material,
+    NewAnnouncement,
+    Submission,
+)
 from demo.classroom import Account, load_accounts, load_course
 from lms_cluster.dev_cluster.classrooms import HOME, current
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
@@ -53,7 +62,7 @@ async def student(
 ) -> None:
     """Submits work, until the hourly limit, and reads until `until`, in seconds of the monotonic clock."""
     token = (await client.login(account.username, account.password)).token
-    assignment = (await client.as_user(token).assignments())[0].id
+    assignment = (await client.as_user(token).get_all(Assignment))[0].id
 
     async def submit() -> None:
         text = f"Answer {uuid.uuid4()}"
@@ -70,10 +79,10 @@ async def student(
         await client.as_user(token).threads(PAGE_SIZE)
 
     async def grades() -> None:
-        await client.as_user(token).grades()
+        await client.as_user(token).get_all(Grade)
 
     async def materials() -> None:
-        await client.as_user(token).materials(limit=PAGE_SIZE)
+        await client.as_user(token).get_all(Material, limit=PAGE_SIZE)
 
     actions = {
         "submit": submit,
@@ -92,7 +101,7 @@ async def instructor(client: LmsClient, account: Account, results: Results, unti
     token = (await client.login(account.username, account.password)).token
 
     async def grade() -> None:
-        for submission in await client.as_user(token).submissions(pending=True, limit=5):
+        for submission in await client.as_user(token).get_all(Submission, pending=True, limit=5):
             try:
                 await client.as_user(token).put_grade(uuid.uuid4().hex, submission.id, 7, "Well argued.", 0)
             except LmsError as error:
@@ -100,7 +109,7 @@ async def instructor(client: LmsClient, account: Account, results: Results, unti
                     raise
 
     async def announce() -> None:
-        await client.as_user(token).announce(uuid.uuid4().hex, "Office hours begin now.")
+        await client.as_user(token).post(uuid.uuid4().hex, NewAnnouncement(text="Office hours begin now."))
 
     for turn in itertools.count():
         if time.monotonic() >= until:
@@ -140,7 +149,7 @@ def report(results: Results, seconds: float) -> None:
 async def missing_submissions(client: LmsClient, account: Account, acknowledged: set[str]) -> set[str]:
     """Acknowledged submissions that the cluster does not return."""
     token = (await client.login(account.username, account.password)).token
-    return acknowledged - {submission.id for submission in await client.as_user(token).submissions()}
+    return acknowledged - {submission.id for submission in await client.as_user(token).get_all(Submission)}
 
 
 async def run(clients: int, seconds: float) -> int:

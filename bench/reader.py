@@ -37,9 +37,11 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bench.browser import BROWSER, MISSING, launch_options
 from bench.cluster import connect, running_cluster
-from bench.desk import sign_in_codes
+from bench.desk import post, sign_in_codes
 from bot.client import LmsClient, LmsError, NewMaterial
+from bot.client.types import to_message
 from demo.classroom import first_account, load_accounts
+from protos import lms_pb2
 
 HERE = Path(__file__).parents[1]
 SLOW_LINK = {"offline": False, "latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 93_750}
@@ -73,12 +75,12 @@ READ_PAGE = """async (number) => {
 
 async def publish(teacher: LmsClient, material: NewMaterial) -> None:
     """On a busy machine, reading the file can take longer than the client waits."""
-    request_id = uuid4().hex
+    request = lms_pb2.PostRequest(request_id=uuid4().hex, material=to_message(lms_pb2.NewMaterial, material))
     for _ in range(RETRIES):
         with suppress(LmsError):
-            await teacher.add_material(request_id, material)
+            await post(teacher, request)
             return
-    await teacher.add_material(request_id, material)
+    await post(teacher, request)
 
 
 async def serve(content: bytes, copies: int) -> None:

@@ -25,7 +25,7 @@ from bench.copier import Copier, blank_exam, stack_of
 from bench.desk import sign_in_codes
 from bench.downloads import signed_in
 from bench.lecture.report import target
-from bot.client import AssignmentRules
+from bot.client import AssignmentRules, User
 from demo.classroom import first_account, load_accounts
 
 PAGES = 8
@@ -93,7 +93,7 @@ async def measure(path: Path, expected: list[list[bytes]], bare_seconds: float) 
 
         with await asyncio.to_thread(path.open, "rb") as file:
             upload = (await (await http.post("api/uploads?name=stack.pdf", data=file)).json())["id"]
-        student = (await teacher.candidates())[0].username
+        student = (await teacher.get_all(User, enabled_role="student"))[0].username
         began, first_seconds = time.perf_counter(), 0.0
         await act("add_stack", assignment=exam, upload=upload, examPages=PAGES)
         async with asyncio.timeout(SECONDS_MAX):

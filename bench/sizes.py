@@ -14,6 +14,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from bench.cluster import connect, percentile, running_cluster
+from bot.client import Assignment, NewUser
 from demo.classroom import first_account, load_accounts
 from lms_cluster.dev_cluster.cluster import LocalCluster
 
@@ -42,7 +43,9 @@ async def run() -> None:
 
         async def add(number: int) -> None:
             name = f"student-{number}"
-            await client.as_user(administrator).add_user(uuid.uuid4().hex, name, name, "student", "")
+            await client.as_user(administrator).post(
+                uuid.uuid4().hex, NewUser(username=name, display_name=name, role="student", password="")
+            )
 
         async def submit(_: int) -> None:
             await client.as_user(student).submit(uuid.uuid4().hex, assignment, TEXT, ())
@@ -52,7 +55,7 @@ async def run() -> None:
             await client.as_user(student).upload(f"{number}.bin", "application/octet-stream", content)
 
         async def read(_: int) -> None:
-            await client.as_user(student).assignments()
+            await client.as_user(student).get_all(Assignment)
 
         print(f"memory of a node after its start: {_memory(cluster):.0f} MB", flush=True)
         await _measure("add a student", add, range(STUDENTS), AT_ONCE, cluster)

@@ -21,7 +21,7 @@ from pathlib import Path
 from random import Random
 
 from bench.cluster import connect, cpu_seconds, percentile
-from bot.client import Answer, LmsClient, NewMaterial, Query, TutorWriter
+from bot.client import Answer, LmsClient, NewMaterial, NewUser, Query, TutorWriter
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE, Account, add_users, first_account, load_accounts, open_or_create
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -118,7 +118,10 @@ async def new_students(client: LmsClient, accounts: Mapping[str, Account]) -> li
     token = (await client.login(administrator.username, administrator.password)).token
     tokens = []
     for name in (f"student-{uuid.uuid4().hex[:8]}" for _ in range(STUDENTS)):
-        await client.as_user(token).add_user(uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
+        await client.as_user(token).post(
+            uuid.uuid4().hex,
+            NewUser(username=name, display_name=name.title(), role="student", password=PASSWORD),
+        )
         tokens.append((await client.login(name, PASSWORD)).token)
     return tokens
 
@@ -127,7 +130,7 @@ async def add_materials(client: LmsClient, instructor: Account, files: Mapping[s
     lms = client.as_user((await client.login(instructor.username, instructor.password)).token)
     for name, content in files.items():
         file = await lms.upload(name, "application/octet-stream", content)
-        await lms.add_material(uuid.uuid4().hex, NewMaterial(title=Path(name).stem, file=file))
+        await lms.post(uuid.uuid4().hex, NewMaterial(title=Path(name).stem, file=file))
 
 
 def in_a_hall(questions: Sequence[str]) -> list[str]:

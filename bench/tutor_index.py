@@ -52,7 +52,7 @@ async def measure(cluster: LocalCluster, pages: int) -> dict[str, float]:
     await wait_for_models(client)
     start = time.perf_counter()
     file = await client.as_user(instructor).upload("book.md", "text/markdown", book(pages).encode())
-    await client.as_user(instructor).add_material(uuid.uuid4().hex, NewMaterial(title="A book", file=file))
+    await client.as_user(instructor).post(uuid.uuid4().hex, NewMaterial(title="A book", file=file))
     questions = cycle(read_questions(COURSE / "questions.jsonl"))
     waits: list[float] = []
     async with asyncio.timeout(SECONDS_MAX):

@@ -19,7 +19,7 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from bot.adapters.local import show_in_terminal
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewUser
 from bot.client.long_work import long_work
 from bot.content.course_folder.folder import read_directory
 from bot.content.course_folder.plan import carry_out, plan_for
@@ -205,8 +205,14 @@ async def add_users(cluster: LocalCluster, client: LmsClient, accounts: Mapping[
     lms = client.as_user(session.token)
     await asyncio.gather(
         *(
-            lms.add_user(
-                f"demo-user-{each.username}", each.username, each.display_name, each.role, each.password
+            lms.post(
+                f"demo-user-{each.username}",
+                NewUser(
+                    username=each.username,
+                    display_name=each.display_name,
+                    role=each.role,
+                    password=each.password,
+                ),
             )
             for each in accounts.values()
             if each != administrator

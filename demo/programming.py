@@ -7,7 +7,15 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Final
 
-from bot.client import AutograderSettings, Exercise, LmsClient, RunLimits, SetupCheck
+from bot.client import (
+    Assignment,
+    AutograderSettings,
+    Exercise,
+    LmsClient,
+    NewAutograder,
+    RunLimits,
+    SetupCheck,
+)
 from bot.content.files.archives import ArchiveWriter
 
 TITLE: Final = "Vector clocks in Python"
@@ -23,7 +31,7 @@ _INSTRUCTIONS: Final = (
 
 async def add_assignment(lms: LmsClient) -> str:
     """Returns its id. Raises LmsError."""
-    existing = [each for each in await lms.assignments(counts=False) if each.title == TITLE]
+    existing = [each for each in await lms.get_all(Assignment, without_counts=True) if each.title == TITLE]
     if existing:
         return existing[0].id
     due = (datetime.now(UTC) + timedelta(days=28)).replace(hour=23, minute=59, second=0, microsecond=0)
@@ -36,5 +44,12 @@ async def add_tests(lms: LmsClient, assignment_id: str) -> None:
     archive.add(TESTS.name, TESTS.read_bytes(), datetime.now(UTC))
     tests = await lms.upload("tests.zip", "application/zip", archive.finish())
     settings = AutograderSettings(tests=tests, limits=RunLimits(seconds=10), exercise=Exercise())
-    saved = (await lms.set_autograder(secrets.token_hex(16), assignment_id, settings)).item
-    await lms.accept_checks(secrets.token_hex(16), assignment_id, saved.settings, [SetupCheck.PASSABLE])
+    saved = (
+        await lms.post(secrets.token_hex(16), NewAutograder(assignment_id=assignment_id, settings=settings))
+    ).item
+    await lms.post(
+        secrets.token_hex(16),
+        NewAutograder(
+            assignment_id=assignment_id, settings=saved.settings, accepted_checks=[SetupCheck.PASSABLE]
+        ),
+    )

@@ -9,7 +9,7 @@ import uuid
 from contextlib import closing, nullcontext
 from typing import Final
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, Material, NewReading
 from demo.classroom import has_course, load_accounts
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.classrooms import HOME, current, is_own
@@ -59,13 +59,15 @@ async def _burst(cluster: LocalCluster) -> None:
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
         sessions = [await client.login(each.username, each.password) for each in students[:STUDENTS]]
-        materials = await client.as_user(sessions[0].token).materials()
+        materials = await client.as_user(sessions[0].token).get_all(Material)
         until = time.monotonic() + BURST_SECONDS
 
         async def read(token: str) -> None:
             while time.monotonic() < until:
                 try:
-                    await client.as_user(token).mark_read(uuid.uuid4().hex, materials[0].id)
+                    await client.as_user(token).post(
+                        uuid.uuid4().hex, NewReading(material_id=materials[0].id)
+                    )
                 except LmsError:
                     await asyncio.sleep(PAUSE_SECONDS)  # there is no leader at the moment
 

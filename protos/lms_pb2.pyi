@@ -19819,6 +19819,8 @@ Global___TestEnvironment: _TypeAlias = TestEnvironment  # noqa: Y015
 NULLABLE_FIELD_NUMBER: _builtins.int
 MAX_LENGTH_FIELD_NUMBER: _builtins.int
 MAX_COUNT_FIELD_NUMBER: _builtins.int
+MANDATORY_FIELD_NUMBER: _builtins.int
+RESULT_FIELD_NUMBER: _builtins.int
 TOPIC_FIELD_NUMBER: _builtins.int
 nullable: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.bool]
 """Whether a typed client needs "no value" for this field. Without the option, it does for messages and optional fields, and not for enums.
@@ -19830,5 +19832,11 @@ Each is a number, or the name of a constant in protos/limits.py ("GRADES_MAX") o
 A field whose name ends with id, ids, sha256, student, username or usernames has NAME_CHARACTERS_MAX by default.
 """
 max_count: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]
+mandatory: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.bool]
+"""For a field of a request: a typed client does not let its caller leave it out. The nodes do not read this option."""
+result: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]
+"""For a field of PostRequest: the part of PostResponse that a typed client returns, such as "item.material" or "item.id", or "nothing".
+With `nullable`, the response may lack it.
+"""
 topic: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.EnumValueOptions, _builtins.str]
 """The topic under which users can mute the notification of an EventKind, or "" if they cannot. Without the option, the event has no notification."""

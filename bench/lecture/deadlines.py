@@ -14,7 +14,7 @@ from bench.lecture import work
 from bench.lecture.hall import QUIET_SECONDS, Hall, request_id
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Step, Student, Waits, one_by_one, together
-from bot.client import Assignment
+from bot.client import Assignment, Submission
 from tests.world import move_into_the_past
 
 KILLED_BEFORE_SECONDS = 0.5
@@ -164,7 +164,7 @@ async def _hand_in_alone(hall: Hall) -> Waits:
     """Lets the lone students hand in the assignments of the demo course."""
     waits: Waits = {}
     for id_, caption in zip(("A1", "A2", "A3"), _HandingIn.CAPTIONS, strict=True):
-        assignment = await hall.lms.assignment(id_)
+        assignment = await hall.lms.get(Assignment, id_)
         kinds = zip(hall.lone, cycle(_HandingIn.KINDS))
         scripts = {
             each: _HandingIn(hall, each, kind).script(assignment, 0.0, caption) for each, kind in kinds
@@ -179,7 +179,7 @@ async def _check_late_work(hall: Hall, result: Result, assignment: Assignment, d
     await asyncio.sleep(due.timestamp() + 2 - time.time())
     student = hall.lone[0]
     await one_by_one({student: _HandingIn(hall, student, "text").script(assignment, 0.0, "")})
-    stored = await hall.lms.submissions_of(assignment.id, [student.username])
+    stored = await hall.lms.get_for(Submission, [student.username], assignment_id=assignment.id)
     result.check("work that was sent after the deadline is late", sum(each.late for each in stored), 1)
 
 
@@ -187,7 +187,9 @@ async def _check_submissions(
     hall: Hall, result: Result, assignment: Assignment, due: datetime, handing_in: dict[Student, _HandingIn]
 ) -> list[Student]:
     """Returns the students whose work is late."""
-    stored = await hall.lms.submissions_of(assignment.id, (each.username for each in handing_in))
+    stored = await hall.lms.get_for(
+        Submission, (each.username for each in handing_in), assignment_id=assignment.id
+    )
     by_student = {each.student: each for each in stored}
     whole = in_time = 0
     for student, own in handing_in.items():

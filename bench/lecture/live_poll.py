@@ -11,7 +11,7 @@ from bench.lecture.page import Page
 from bench.lecture.report import Result
 from bench.lecture.students import REPLY_SECONDS_MAX, Student
 from bench.lecture.timed_quiz import row_of
-from protos.lms_pb2 import NewPoll, NewPollChange
+from bot.client import Lecture, NewPoll, NewPollChange
 
 CHOICES = ("the clients", "a majority", "the old leader", "nobody")
 VOTE_SECONDS = 10
@@ -41,12 +41,12 @@ async def poll(hall: Hall) -> Result:
     leader = await asyncio.to_thread(hall.cluster.wait_for_leader)
     with hall.counting() as cost:
         began = time.time()
-        opened = (await hall.lms.post_poll(request_id(), NewPoll(text="Who elects?", choices=CHOICES))).item
+        opened = (await hall.lms.post(request_id(), NewPoll(text="Who elects?", choices=CHOICES))).item
         shown = await asyncio.gather(*map(see, hall.students))
         alone = [await vote(each, 0.1) for each in hall.lone]
         voting = asyncio.gather(*(vote(each, hall.arrival(VOTE_SECONDS, 1, 1)) for each in hall.students))
         waits, _killed = await asyncio.gather(voting, kill_leader())
-    closed = (await hall.lms.post_poll(request_id(), NewPollChange(poll_id=opened.id, close=True))).item
+    closed = (await hall.lms.post(request_id(), NewPollChange(poll_id=opened.id, close=True))).item
     hall.cluster.node(leader).start()
     await asyncio.to_thread(hall.cluster.wait_caught_up, leader)
     rows = [row_of("see the poll", shown, [min(shown)]), row_of("vote", waits, alone)]
@@ -55,5 +55,5 @@ async def poll(hall: Hall) -> Result:
     result.check("votes counted", closed.votes, len(chosen))
     for at, bar in enumerate(closed.bars):
         result.check(f"votes for “{bar.answer}”", bar.votes, list(chosen.values()).count(at))
-    result.check("present", (await hall.lms.lecture(opened.lecture_id)).present, len(chosen))
+    result.check("present", (await hall.lms.get(Lecture, opened.lecture_id)).present, len(chosen))
     return result

@@ -17,7 +17,7 @@ from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
 from bench.lecture.timed_quiz import timed
-from bot.client import AssignmentRules, Query, QuizQuestion
+from bot.client import AssignmentRules, NewExtension, NewInvitation, Query, Quiz, QuizQuestion, User
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
 from protos.lms_pb2 import THREAD_SELECTION_TUTOR
@@ -66,7 +66,7 @@ async def _confirmed(hall: Hall, command: str, card: str, *parts: Scripts) -> Wa
 
 async def invitation(hall: Hall) -> Result:
     """Students open the invitation within a minute and give their names. Then all are approved at once."""
-    code = (await hall.lms.set_invitation(request_id())).item.code
+    code = (await hall.lms.post(request_id(), NewInvitation())).item.code
 
     def script(student: Student) -> list[Step]:
         say, number = student.app.say, student.number
@@ -89,7 +89,7 @@ async def invitation(hall: Hall) -> Result:
         rows += rows_of(approved, await _confirmed(hall, "/approve", "Let .* in", approved), approved_alone)
         await hall.quiet()
     result = Result(len(scripts), steps_in(scripts, approved), cost, rows)
-    absent = {each.username for each in await hall.lms.students_not_arrived()}
+    absent = {each.username for each in await hall.lms.get_all(User, not_arrived=True)}
     result.check("signed in", sum(each.username not in absent for each in scripts), len(scripts))
     once = sum(each.count(f"user name is {each.username}") == 1 for each in scripts)
     result.check("welcomed once, with their own account", once, len(scripts))
@@ -125,7 +125,7 @@ async def quiz(hall: Hall) -> Result:
         waits = await together(scripts)
         await hall.quiet()
     result = Result(len(scripts), steps_in(scripts), cost, rows_of(scripts, waits, alone))
-    stored = Counter(dict(enumerate((await hall.lms.quiz(created.item.id)).results[0].chosen)))
+    stored = Counter(dict(enumerate((await hall.lms.get(Quiz, created.item.id)).results[0].chosen)))
     result.check("answers stored", stored.total(), len(choices))
     result.check("stored as chosen", (stored & Counter(choices.values())).total(), len(choices))
     result.check("got one reply to the answer", sum(each.count(after) == 1 for each in scripts), len(scripts))
@@ -222,7 +222,12 @@ async def _notified_alone(hall: Hall) -> Waits:
     waits = []
     for student in hall.lone:
         began = time.monotonic()
-        await hall.lms.extend(request_id(), "A1", student.username, datetime.now(UTC) + timedelta(days=9))
+        await hall.lms.post(
+            request_id(),
+            NewExtension(
+                assignment_id="A1", student=student.username, due=datetime.now(UTC) + timedelta(days=9)
+            ),
+        )
         waits.append(await student.sees("Your due date") - began)
     await hall.quiet()
     return {"get the announcement": waits}

@@ -11,6 +11,7 @@ from bench.lecture.hall import SIGN_INS_AT_ONCE, Course, request_id
 from bench.lecture.students import Student
 from bot.adapters.telegram import TelegramAdapter
 from bot.app import STORE_FILE
+from bot.client import NewLinkCodes
 from bot.client import Session as Granted
 from bot.config import BASE_URL_VARIABLE, TOKEN_VARIABLE
 from bot.core.chat_state import ChatState, Session
@@ -75,7 +76,7 @@ async def _sign_in(course: Course, students: Sequence[Student]) -> dict[Student,
     lms = course.administrator
     for first in range(0, len(students), SIGN_INS_AT_ONCE):
         some = {each.username: each for each in students[first : first + SIGN_INS_AT_ONCE]}
-        links = (await lms.make_links(request_id(), list(some))).item
+        links = (await lms.post(request_id(), NewLinkCodes(usernames=list(some)))).item
         for session in await asyncio.gather(*(lms.login_by_link(link.code) for link in links)):
             sessions[some[session.user.username]] = session
     return sessions

@@ -15,7 +15,7 @@ from bench.lecture.hall import Hall
 from bench.lecture.page import SAVED_MARK, Page, PageMessage
 from bench.lecture.report import Result, Row
 from bench.lecture.students import REPLY_SECONDS_MAX, Step, Student, together
-from bot.client import QuizQuestion
+from bot.client import NewSentTimeAcceptance, QuizQuestion, Submission
 from tests.bot.web.timed_quizzes import publish
 
 QUESTIONS = [
@@ -118,12 +118,16 @@ def row_of(step: str, waits: list[float], alone: list[float]) -> Row:
 
 
 async def _check(hall: Hall, result: Result, quiz: str, writers: list[_Writer]) -> None:
-    listed = await hall.lms.submissions(quiz, sent_earlier=True)
+    listed = await hall.lms.get_all(Submission, assignment_id=quiz, sent_earlier=True)
     print(f"  {len(listed)} attempts have answers that missed the end, which staff accept", flush=True)
     for work in listed:
-        await hall.lms.accept_sent_time(f"accept-the-last-answers-{work.id}", work.id)
-    stored = await hall.lms.submissions_of(quiz, (each.student.username for each in writers))
-    texts = {each.student: (await hall.lms.submission(each.id)).text for each in stored if not each.late}
+        await hall.lms.post(
+            f"accept-the-last-answers-{work.id}", NewSentTimeAcceptance(submission_id=work.id)
+        )
+    stored = await hall.lms.get_for(
+        Submission, (each.student.username for each in writers), assignment_id=quiz
+    )
+    texts = {each.student: (await hall.lms.get(Submission, each.id)).text for each in stored if not each.late}
     counted = 0
     for each in writers:
         given = re.findall(r"^\d+\. .*?(node-\d+-\d)", texts.get(each.student.username, ""), re.MULTILINE)

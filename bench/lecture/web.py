@@ -23,6 +23,7 @@ from bench.lecture.hall import SIGN_INS_AT_ONCE, Course, request_id
 from bench.lecture.page import Page, Traffic
 from bench.lecture.report import target
 from bench.lecture.students import Step, Student, together
+from bot.client import NewLinkCodes
 from lms_cluster.dev_cluster.process import Process
 
 MEMORY_MB_MAX = 500
@@ -95,7 +96,7 @@ async def _open_links(course: Course, students: Sequence[Student]) -> None:
     for first in range(0, len(students), SIGN_INS_AT_ONCE):
         some = {each.username: each for each in students[first : first + SIGN_INS_AT_ONCE]}
         scripts = {}
-        for link in (await course.administrator.make_links(request_id(), list(some))).item:
+        for link in (await course.administrator.post(request_id(), NewLinkCodes(usernames=list(some)))).item:
             student = some[link.username]
             scripts[student] = [Step("", 0, partial(student.app.say, f"/start {link.code}"), "Signed in as")]
         await together(scripts)

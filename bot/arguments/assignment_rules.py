@@ -183,7 +183,7 @@ def due_question(calendar: Calendar) -> LazyText:
 
 async def corrections_to_offer(chat: Chat, only_id: str = "") -> list[tuple[str, str]]:
     """The id and a button's label for the two most current assignments that the student can hand in again."""
-    assignments = await unless_failed(chat.lms.assignments()) or []
+    assignments = await unless_failed(chat.lms.get_all(Assignment)) or []
     handed_in = [each for each in assignments if each.submissions and each.can_hand_in and not each.questions]
     handed_in = [each for each in handed_in if only_id in ("", each.id)]
     handed_in.sort(key=lambda each: abs(elapsed(each.due, chat.calendar.now())))

@@ -14,7 +14,7 @@ from bot.arguments.people import unknown_users, user_label
 from bot.arguments.sections import handle, sections_called
 from bot.arguments.titles import items_called, items_of
 from bot.chat import Chat
-from bot.client import Assignment, Material, User
+from bot.client import Assignment, Material, Section, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.command import Command
@@ -125,7 +125,7 @@ class NameLookup:
         wanted = {word for word in (*local, *local.values()) if len(word) <= DISPLAY_NAME_CHARACTERS_MAX}
         if not wanted:
             return {}
-        users = await self._chat.lms.users_among(sorted(wanted), all_terms=people.all_terms)
+        users = await self._chat.lms.get_for(User, sorted(wanted), with_left=people.all_terms)
         known = {each.username for each in users if _is_among(each, people)}
         emails = [(each.email.lower(), each.username) for each in users if each.email]
         for word in (word for word in local if "@" in word):
@@ -135,7 +135,9 @@ class NameLookup:
 
     async def is_anybody(self, words: str) -> bool:
         """Asks the nodes, which is faster than to read the class."""
-        return len(words) <= DISPLAY_NAME_CHARACTERS_MAX and bool(await self._chat.lms.users(words, limit=1))
+        return len(words) <= DISPLAY_NAME_CHARACTERS_MAX and bool(
+            await self._chat.lms.get_all(User, words=words, limit=1)
+        )
 
     async def match(self, people: People, typed: str) -> Match:
         """A section counts as a person, with its handle as the username."""
@@ -192,7 +194,7 @@ class NameLookup:
         if people.several:  # one read for the whole list
             users = await self._everybody(people)
         else:
-            found = await chat.lms.users(username)
+            found = await chat.lms.get_all(User, words=username)
             users = {each.username: each for each in found if _is_among(each, people)}
         names = {name: each.display_name for name, each in users.items()}
         labels = {
@@ -280,13 +282,13 @@ class NameLookup:
     async def _everybody(self, people: People) -> dict[str, User]:
         if people not in self._users:
             users = await (
-                self._chat.lms.users_of_all_terms() if people.all_terms else self._chat.lms.users()
+                self._chat.lms.users_of_all_terms() if people.all_terms else self._chat.lms.get_all(User)
             )
             self._users[people] = {each.username: each for each in users if _is_among(each, people)}
         return self._users[people]
 
     async def _sections(self, people: People) -> list[str]:
-        return [each.id for each in await self._chat.lms.sections()] if people.or_section else []
+        return [each.id for each in await self._chat.lms.get_all(Section)] if people.or_section else []
 
 
 def _is_among(user: User, people: People) -> bool:

@@ -48,13 +48,13 @@ def user_label(user: User | RosterRow) -> str:
 
 async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
     """Existing users, by user name; also students of past terms, whom lists leave out."""
-    listed = await lms.users_among(usernames, all_terms=True)
+    listed = await lms.get_for(User, usernames, with_left=True)
     return {user.username: user for user in listed if user.username in usernames}
 
 
 async def find_user(lms: LmsClient, username: str) -> User | None:
     with ignoring("NOT_FOUND"):
-        return await lms.user(username)
+        return await lms.get(User, username)
     return None
 
 
@@ -76,9 +76,9 @@ USER = Arg(
 
 async def student_names(lms: LmsClient, wanted: Collection[str] = ()) -> dict[str, str]:
     """Names by user name. If all of `wanted` are user names of students, only these are read."""
-    names = names_of_students(await lms.users_among(wanted))
+    names = names_of_students(await lms.get_for(User, wanted))
     if not wanted or not names.keys() >= set(wanted):
-        names = names_of_students(await lms.users())
+        names = names_of_students(await lms.get_all(User))
     return names
 
 
@@ -112,7 +112,7 @@ async def student_name(chat: Chat, username: str) -> str:
 
 async def students_except(chat: Chat, usernames: Collection[str]) -> list[User]:
     """The other students of the class who are not disabled."""
-    students = (user for user in await chat.lms.users() if user.role == Role.STUDENT.value)
+    students = (user for user in await chat.lms.get_all(User) if user.role == Role.STUDENT.value)
     return [user for user in students if not user.disabled and user.username not in usernames]
 
 

@@ -30,7 +30,7 @@ def register_name(register: Register) -> str:
 
 async def find_register(chat: Chat, words: str) -> Register:
     """Takes an id, a name or a part of one. Raises BadValue."""
-    registers = {register.id: register for register in await chat.lms.registers()}
+    registers = {register.id: register for register in await chat.lms.get_all(Register)}
     if words.upper() in registers:
         return registers[words.upper()]
     names = {register.id: register_name(register) for register in registers.values()}
@@ -51,11 +51,11 @@ async def is_unused_poll_share(chat: Chat, percent: str) -> bool:
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:
-    return [Choice(register.id, register_name(register)) for register in await chat.lms.registers()]
+    return [Choice(register.id, register_name(register)) for register in await chat.lms.get_all(Register)]
 
 
 async def _only_register(chat: Chat, values: object) -> str | None:
-    first, *others = await chat.lms.registers()
+    first, *others = await chat.lms.get_all(Register)
     return None if others else first.id
 
 

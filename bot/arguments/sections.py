@@ -10,7 +10,7 @@ from typing import TypedDict, TypeVar, cast
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import User
+from bot.client import Section, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Search
@@ -106,7 +106,7 @@ async def chosen_sections(chat: Chat, words: str | None) -> tuple[str, ...]:
         raise BadValue(_("Only instructors and assistants can choose a section."))
     if words.casefold() in _ALL_WORDS:
         return ()
-    names = [each.id for each in await chat.lms.sections()]
+    names = [each.id for each in await chat.lms.get_all(Section)]
     return tuple(sorted({find_section(each, names) for each in words.strip(" ,").split(",")}))
 
 

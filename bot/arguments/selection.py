@@ -13,7 +13,16 @@ from bot.arguments.goals import PASS, read_goal
 from bot.arguments.letter_scales import exact_percent, scale_in_use
 from bot.arguments.registers import REGISTER, find_register, register_name
 from bot.chat import Chat
-from bot.client import BehindLimits, Bounds, CellState, MinimumState, Selection, StudentList
+from bot.client import (
+    Assignment,
+    BehindLimits,
+    Bounds,
+    CellState,
+    CourseRules,
+    MinimumState,
+    Selection,
+    StudentList,
+)
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Arg, Option
@@ -320,7 +329,7 @@ async def selection_of(chat: Chat, values: Conditions) -> Chosen:
 
 async def _pass_mark(chat: Chat) -> str:
     """The lowest letter that passes. Raises BadArgument if the course does not say."""
-    scale = scale_in_use(await chat.lms.course_rules())
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
     with arguments.blaming("passed"):
         if not scale.letters:
             raise BadValue(
@@ -331,13 +340,15 @@ async def _pass_mark(chat: Chat) -> str:
 
 async def meeting_all(chat: Chat, selections: Sequence[Chosen]) -> StudentList:
     """The students who are in every selection, with the order and the figures of the first."""
-    found, *others = [await chat.lms.select_students(each.selection) for each in selections]
+    found, *others = [await chat.lms.get_only(StudentList, selection=each.selection) for each in selections]
     if not others:
         return found
     common = set.intersection(*({row.username for row in each.rows} for each in (found, *others)))
     if not common:
         return replace(found, rows=(), average_total=None, average_score=None)
-    return await chat.lms.select_students(replace(selections[0].selection, usernames=tuple(sorted(common))))
+    return await chat.lms.get_only(
+        StudentList, selection=replace(selections[0].selection, usernames=tuple(sorted(common)))
+    )
 
 
 async def _add_work(chat: Chat, chosen: Chosen, values: Conditions) -> None:
@@ -361,7 +372,7 @@ async def _add_work(chat: Chat, chosen: Chosen, values: Conditions) -> None:
 
 async def _assignment_label(chat: Chat, assignment_id: str) -> str:
     with ignoring("NOT_FOUND"):
-        return (await chat.lms.assignment(assignment_id)).label
+        return (await chat.lms.get(Assignment, assignment_id)).label
     raise BadArgument(
         "assignment",
         _("There is no assignment {assignment}. /assignments lists them.", assignment=assignment_id),

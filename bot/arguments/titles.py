@@ -12,7 +12,7 @@ from typing import Protocol, TypeVar
 from bot.arguments import number_of
 from bot.arguments.named_lists import QUOTED_NAME
 from bot.chat import Chat
-from bot.client import Assignment, LmsClient, LmsError, Material, Submission
+from bot.client import Announcement, Assignment, LmsClient, LmsError, Material, Regrade, Submission, Thread
 from bot.core import phrases, references
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
@@ -72,7 +72,7 @@ async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:
 async def _read_titles(lms: LmsClient, ids: Sequence[str], role: Role) -> dict[str, str]:
     titles: dict[str, str] = {}
     if sum(each.startswith("A") for each in ids) > 1:
-        titles = {each.id: each.title for each in await lms.assignments(counts=False)}
+        titles = {each.id: each.title for each in await lms.get_all(Assignment, without_counts=True)}
     others = [each for each in ids if each not in titles][:READS_MAX]
     found = await asyncio.gather(*(_read_title(lms, each, role) for each in others))
     return titles | dict(zip(others, found, strict=True))
@@ -83,17 +83,17 @@ async def _read_title(lms: LmsClient, item_id: str, role: Role) -> str:
     try:
         match item_id[0]:
             case "A":
-                title = (await lms.assignment(item_id)).title
+                title = (await lms.get(Assignment, item_id)).title
             case "M":
-                title = (await lms.material(item_id)).title
+                title = (await lms.get(Material, item_id)).title
             case "Q":
                 title = phrases.beginning(await _question(lms, item_id))
             case "N":
-                title = phrases.beginning((await lms.announcement(item_id)).text)
+                title = phrases.beginning((await lms.get(Announcement, item_id)).text)
             case "S":
-                title = _submission_title(await lms.submission(item_id), role is Role.INSTRUCTOR)
+                title = _submission_title(await lms.get(Submission, item_id), role is Role.INSTRUCTOR)
             case "R":
-                assignment = phrases.item_label((await lms.regrade(item_id)).assignment_id)
+                assignment = phrases.item_label((await lms.get(Regrade, item_id)).assignment_id)
                 title = _("Regrade request for {assignment}", assignment=assignment)
     except LmsError as error:
         log.info("no title for %s: %s %s", item_id, error.code, error.reason)
@@ -155,7 +155,11 @@ async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
     if not chat.signed_in:
         return ()
     try:
-        return await chat.lms.assignments(counts=False) if letter == "A" else await chat.lms.materials()
+        return (
+            await chat.lms.get_all(Assignment, without_counts=True)
+            if letter == "A"
+            else await chat.lms.get_all(Material)
+        )
     except LmsError as error:
         log.info("a command is read without titles: %s %s", error.code, error.reason)
         return ()
@@ -180,6 +184,6 @@ def original_id(submission: Submission) -> str:
 
 async def _question(lms: LmsClient, thread_id: str) -> str:
     """A group reads its own questions, but no threads."""
-    if (thread := await unless_failed(lms.thread(thread_id))) is None:
+    if (thread := await unless_failed(lms.get(Thread, thread_id))) is None:
         return (await lms.tutor_turn(thread_id)).text
     return thread.query.text if thread.query else thread.title

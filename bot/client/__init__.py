@@ -1,6 +1,5 @@
 """The client of the classroom: one module per domain."""
 
-from bot.client.announcements import AnnouncementCalls
 from bot.client.autograders import AutograderCalls
 from bot.client.calendars import CalendarCalls
 from bot.client.chats import ChatCalls, FoundChat
@@ -24,9 +23,7 @@ from bot.client.provider import ProviderCalls
 from bot.client.push import BrowserSubscription, PushCalls, PushState
 from bot.client.questions import QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
-from bot.client.schedule import ScheduleCalls
 from bot.client.sections import SectionCalls
-from bot.client.selection import SelectionCalls
 from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.team_ratings import TeamRatingCalls
@@ -55,8 +52,6 @@ class LmsClient(
     PaperCalls,
     PeerReviewCalls,
     AutograderCalls,
-    AnnouncementCalls,
-    ScheduleCalls,
     WeekCalls,
     SyncRecordCalls,
     QuizCalls,
@@ -66,7 +61,6 @@ class LmsClient(
     GradingQueueCalls,
     CourseTotalCalls,
     GradeGridCalls,
-    SelectionCalls,
     SyllabusCalls,
     QuestionCalls,
     ThreadCalls,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of, post_request
+from bot.client.connection import READ_SECONDS, Calls, item_of
 from bot.client.derived import Assignment
 from protos import lms_pb2
 
@@ -17,9 +17,6 @@ class SubscribedCalendar:
 
 
 class CalendarCalls(Calls):
-    async def set_calendar_feed(self, request_id: str, *, on: bool) -> None:
-        await self._post(post_request(request_id, lms_pb2.NewCalendarFeed(on=on)))
-
     async def calendar_code(self) -> str:
         """Empty if the user has none."""
         request = lms_pb2.GetCalendarCodeRequest()

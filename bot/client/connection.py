@@ -17,7 +17,7 @@ from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontext
 from datetime import UTC
 from functools import cache
 from random import Random
-from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, cast
 from uuid import uuid4
 from weakref import WeakValueDictionary
 
@@ -26,18 +26,23 @@ from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.classmates import classmates_in, note_classmates
+from bot.client.contract import KINDS, POST_FIELDS, Post
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.types import (
     FETCHED_PAGES_MAX,
+    VALUES,
     ListSlice,
     Receipt,
     Window,
     from_message,
+    message_with,
     text_from,
+    to_message,
     translation,
 )
+from bot.client.values import Filter, Readable, TestRun
 from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
@@ -59,6 +64,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 R = TypeVar("R")
+V = TypeVar("V", bound=Readable)
 
 NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL", "BUCKET_DOWN"})
 """Errors that can concern only one node. Another node may accept the write."""
@@ -498,6 +504,48 @@ class Calls:
 
         return await self._nodes.call(attempt, try_seconds, writes=writes)
 
+    async def post(self, request_id: str, request: Post[T]) -> Receipt[T]:
+        """Makes a write. A retry with the same `request_id` has no further effect."""
+        field = POST_FIELDS[type(request).__name__]
+        new = to_message(getattr(lms_pb2, field.message_type.name), request)
+        response = await self._post(post_request(request_id, new))
+        return receipt(response, _result_in(response, field))
+
+    async def get(self, kind: type[V], id_: str) -> V:
+        """Raises LmsError NOT_FOUND if the user can read no such item."""
+        return await self._one(kind, KINDS[kind.__name__], id_)
+
+    async def get_all(self, kind: type[V], *, limit: int | None = None, **wanted: Unpack[Filter]) -> list[V]:
+        """Lists the items of the term and the sections that the chat shows."""
+        return await self._list(kind, KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), limit)
+
+    async def get_part(self, kind: type[V], part: ListSlice, **wanted: Unpack[Filter]) -> Window[V]:
+        """Returns a part of the list of `get_all`, and the length of the whole list."""
+        return await self._window(kind, KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), part)
+
+    async def get_first(self, kind: type[V], **wanted: Unpack[Filter]) -> V | None:
+        """Returns the first item of `get_all`, or None if the list is empty."""
+        return next(iter(await self.get_all(kind, limit=1, **wanted)), None)
+
+    async def get_only(self, kind: type[V], **wanted: Unpack[Filter]) -> V:
+        """For a kind whose list always has one item, such as the rules of the course."""
+        if (item := await self.get_first(kind, **wanted)) is None:
+            raise unexpected_answer()
+        return item
+
+    async def get_for(self, kind: type[V], students: Iterable[str], **wanted: Unpack[Filter]) -> list[V]:
+        """Lists the items of any number of people, whichever sections the chat shows. The items of one person
+        are in the order of their ids."""
+        names = sorted(set(students))
+        wanted["past_term"] = 0 if wanted.get("with_left") else PAST_TERM.get()
+        items: dict[str, lms_pb2.Item] = {}
+        for first in range(0, len(names), FILTER_PEOPLE_MAX):
+            wanted["people"] = names[first : first + FILTER_PEOPLE_MAX]
+            of_batch = message_with(lms_pb2.Filter, **wanted)
+            request = lms_pb2.GetRequest(kind=KINDS[kind.__name__], filter=of_batch, page_size=PAGE_SIZE)
+            items |= {item.id: item for item in await self._items(request)}
+        return [item_of(kind, item) for item in items.values()]
+
     async def _get(
         self, request: lms_pb2.GetRequest, try_seconds: float | None = None
     ) -> lms_pb2.GetResponse:
@@ -535,30 +583,6 @@ class Calls:
         _limit_to_shown(wanted, kind)
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
         return [item_of(value, item) for item in await self._items(request, limit)]
-
-    async def _list_of(
-        self,
-        value: type[T],
-        kind: lms_pb2.Kind.ValueType,
-        people: Iterable[str],
-        assignment_id: str = "",
-        with_left: bool = False,
-        with_ended: bool = False,
-    ) -> list[T]:
-        """All items of these people. Those of one person are in the order of their ids."""
-        names = sorted(set(people))
-        items: dict[str, lms_pb2.Item] = {}
-        for first in range(0, len(names), FILTER_PEOPLE_MAX):
-            wanted = lms_pb2.Filter(
-                people=names[first : first + FILTER_PEOPLE_MAX],
-                assignment_id=assignment_id,
-                past_term=0 if with_left else PAST_TERM.get(),
-                with_left=with_left,
-                with_ended=with_ended,
-            )
-            request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
-            items |= {item.id: item for item in await self._items(request)}
-        return [item_of(value, item) for item in items.values()]
 
     async def _window(
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: ListSlice
@@ -669,16 +693,6 @@ class Calls:
         response = await self._post(post_request(request_id, new, field))
         return receipt(response, item_of(value, response.item))
 
-    async def _write_material(self, value: type[T], request_id: str, new: Message) -> Receipt[T]:
-        """The receipt also says which parts of the file the nodes could not read."""
-        response = await self._post(post_request(request_id, new))
-        skipped = tuple(response.skipped_files), response.skipped_count
-        why = response.unread
-        unread = translation(FIELD_ERRORS.get(why.reason, ""), why.english, why.metadata)
-        fault = "" if why.reason in {"NO_TEXT", "PICTURE", "UNKNOWN_FORMAT"} else unread
-        item = item_of(value, response.item)
-        return Receipt(item, response.index, response.term, *skipped, bool(why.reason), fault)
-
 
 def post_request(request_id: str, new: Message, field: str = "") -> lms_pb2.PostRequest:
     """Puts `new` into the field of its type. `field` is needed only if the request has several such."""
@@ -693,7 +707,43 @@ def _field_for(message: object, field: str) -> str:
 
 
 def receipt(response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
-    return Receipt(item, response.index, response.term)
+    why = response.unread
+    is_fault = why.reason not in {"NO_TEXT", "PICTURE", "UNKNOWN_FORMAT"}
+    return Receipt(
+        item,
+        response.index,
+        response.term,
+        skipped_files=tuple(response.skipped_files),
+        skipped_count=response.skipped_count,
+        without_text=bool(why.reason),
+        unread=translation(FIELD_ERRORS.get(why.reason, ""), why.english, why.metadata) if is_fault else "",
+        test_run=from_message(TestRun, response.test_run) if response.HasField("test_run") else None,
+        changed=response.changed,
+    )
+
+
+def _result_in(response: lms_pb2.PostResponse, post: Any) -> Any:
+    """Returns the part of the response that the option `result` of this field of PostRequest names."""
+    options = post.GetOptions().Extensions
+    match options[lms_pb2.result].split("."):
+        case ["nothing"]:
+            return None
+        case ["item", "id"]:
+            return response.item.id
+        case ["item", name]:
+            is_absent = options[lms_pb2.nullable] and not response.HasField("item")
+            return None if is_absent else item_of(_class_of(lms_pb2.Item, name), response.item)
+        case ["items", name]:
+            return tuple(item_of(_class_of(lms_pb2.Item, name), item) for item in response.items)
+        case [name]:
+            kind, part = _class_of(lms_pb2.PostResponse, name), getattr(response, name)
+            if isinstance(part, Message):
+                return from_message(kind, part)
+            return tuple(from_message(kind, each) for each in part)
+
+
+def _class_of(message: type[Message], field: str) -> Any:
+    return VALUES[getattr(message.DESCRIPTOR.fields_by_name[field].message_type, "name", "")]
 
 
 def _asking_for_report(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:

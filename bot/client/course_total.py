@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from bot.client.connection import Calls
 from bot.client.derived import Progress
 from bot.client.types import Receipt, to_message, to_text
-from bot.client.values import FinalGrade, GradeGroup, GradeWeights, LetterScale, TotalRule
+from bot.client.values import GradeGroup, GradeWeights, LetterScale, TotalRule
 from protos import lms_pb2
 
 
@@ -42,8 +42,3 @@ class CourseTotalCalls(Calls):
         else:
             proposal = lms_pb2.TotalProposal(letters=to_message(lms_pb2.LetterScale, change))
         return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(proposal=proposal))
-
-    async def set_final_grade(self, request_id: str, student: str, grade: FinalGrade) -> Receipt[FinalGrade]:
-        """An empty grade brings back the calculated one."""
-        new = lms_pb2.NewFinalGrade(student=student, grade=to_message(lms_pb2.FinalGrade, grade))
-        return await self._write(FinalGrade, request_id, new)

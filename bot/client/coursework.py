@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.derived import Assignment, AssignmentContent, Progress
 from bot.client.types import (
-    ListSlice,
     Receipt,
-    Window,
     file_from,
     from_message,
     to_file,
@@ -25,13 +23,8 @@ from bot.client.values import (
     AnswerPlace,
     AssignmentEffects,
     AssignmentRules,
-    Extension,
     File,
-    Material,
-    NewMaterial,
     Rescoring,
-    SearchHit,
-    Sheet,
     Submission,
     TestRun,
 )
@@ -85,105 +78,18 @@ def with_rescoring(change: str, method: Rescoring | None) -> str:
 
 
 class CourseworkCalls(UploadCalls):
-    async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
-        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
-
-    async def search(self, words: str, part: ListSlice) -> Window[SearchHit]:
-        """Searches everything that the user may read."""
-        return await self._window(SearchHit, lms_pb2.KIND_SEARCH_HIT, lms_pb2.Filter(words=words), part)
-
-    async def search_sheet(self, item_id: str, words: str, task: str = "") -> Sheet | None:
-        """Searches one assignment or material. None if the user cannot read it."""
-        wanted = lms_pb2.Filter(subject_id=item_id, words=words, task=task)
-        return next(iter(await self._list(Sheet, lms_pb2.KIND_SHEET, wanted)), None)
-
-    async def solutions_of(self, assignment_id: str) -> list[Material]:
-        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(assignment_id=assignment_id))
-
-    async def material(self, material_id: str) -> Material:
-        return await self._one(Material, lms_pb2.KIND_MATERIAL, material_id)
-
-    async def add_material(self, request_id: str, content: NewMaterial) -> Receipt[Material]:
-        return await self._write_material(Material, request_id, to_message(lms_pb2.NewMaterial, content))
-
-    async def replace_material(
-        self, request_id: str, material_id: str, content: NewMaterial
-    ) -> Receipt[Material]:
-        """The material keeps its id."""
-        material = to_message(lms_pb2.NewMaterial, content)
-        new = lms_pb2.NewMaterialVersion(material_id=material_id, material=material)
-        return await self._write_material(Material, request_id, new)
-
-    async def withdraw_material(self, request_id: str, material_id: str) -> Receipt[Material]:
-        return await self._write(Material, request_id, lms_pb2.NewMaterialWithdrawal(material_id=material_id))
-
-    async def mark_read(self, request_id: str, material_id: str) -> None:
-        await self._post(post_request(request_id, lms_pb2.NewReading(material_id=material_id)))
-
-    async def assignments(self, *, counts: bool = True) -> list[Assignment]:
-        """Without `counts`, the numbers of the class's submissions and grades are 0."""
-        wanted = lms_pb2.Filter(without_counts=not counts)
-        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
-
     async def assignments_lacking_zeros(self) -> list[Assignment]:
         """Returns the assignments with missing work that has no grade."""
         wanted = lms_pb2.Filter(lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
         return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
-
-    async def assignment(self, assignment_id: str) -> Assignment:
-        return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
 
     async def assignment_for(self, assignment_id: str, student: str) -> Assignment:
         """For staff: an assignment with the student's dates, attempts and state."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id, state_of=student, without_counts=True)
         found = await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, limit=1)
         if not found:
-            await self.assignment(assignment_id)  # raises the nodes' NOT_FOUND
+            await self.get(Assignment, assignment_id)  # raises the nodes' NOT_FOUND
         return found[0]
-
-    async def submissions(
-        self,
-        assignment_id: str = "",
-        pending: bool = False,
-        *,
-        own_share: bool = False,
-        sent_earlier: bool = False,
-        limit: int | None = None,
-    ) -> list[Submission]:
-        """`own_share`: only those that the user is to grade. `sent_earlier`: as in `submissions_part`."""
-        wanted = lms_pb2.Filter(
-            assignment_id=assignment_id, pending=pending, own_share=own_share, sent_earlier=sent_earlier
-        )
-        return await self._list(Submission, lms_pb2.KIND_SUBMISSION, wanted, limit)
-
-    async def submissions_of(self, assignment_id: str, students: Iterable[str]) -> list[Submission]:
-        return await self._list_of(Submission, lms_pb2.KIND_SUBMISSION, students, assignment_id)
-
-    async def submissions_part(
-        self,
-        part: ListSlice,
-        assignment_id: str = "",
-        student: str = "",
-        *,
-        pending: bool = False,
-        sent_earlier: bool = False,
-        words: str = "",
-    ) -> Window[Submission]:
-        """`sent_earlier`: only those with `if_accepted`, also held ones. `words`: of a student's name."""
-        wanted = lms_pb2.Filter(
-            assignment_id=assignment_id,
-            student=student,
-            pending=pending,
-            sent_earlier=sent_earlier,
-            words=words,
-        )
-        return await self._window(Submission, lms_pb2.KIND_SUBMISSION, wanted, part)
-
-    async def submission(self, submission_id: str) -> Submission:
-        return await self._one(Submission, lms_pb2.KIND_SUBMISSION, submission_id)
-
-    async def progress(self, student: str = "") -> list[Progress]:
-        return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student))
 
     async def progress_with_parts(
         self, student: str, goal: str | int | None = None, assignment_id: str = ""
@@ -203,9 +109,6 @@ class CourseworkCalls(UploadCalls):
         supposed = [lms_pb2.AssumedScore(assignment_id=key, score=score) for key, score in scores.items()]
         wanted = lms_pb2.Filter(student=student, total_question=lms_pb2.TotalQuestion(supposed=supposed))
         return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
-
-    async def progress_part(self, part: ListSlice, words: str = "") -> Window[Progress]:
-        return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(words=words), part)
 
     async def add_assignment(
         self,
@@ -236,34 +139,6 @@ class CourseworkCalls(UploadCalls):
         effects = from_message(AssignmentEffects, response.effects)
         return receipt(response, ChangedAssignment(item_of(Assignment, response.item), effects))
 
-    async def withdraw_assignment(self, request_id: str, assignment_id: str) -> Receipt[Assignment]:
-        new = lms_pb2.NewAssignmentWithdrawal(assignment_id=assignment_id)
-        return await self._write(Assignment, request_id, new)
-
-    async def extend(
-        self, request_id: str, assignment_id: str, student: str, due: datetime
-    ) -> Receipt[Extension]:
-        new = lms_pb2.NewExtension(assignment_id=assignment_id, student=student, due=to_timestamp(due))
-        return await self._write(Extension, request_id, new)
-
-    async def extend_students(
-        self, request_id: str, assignment_id: str, students: Sequence[str], due: datetime
-    ) -> Receipt[list[Extension]]:
-        new = lms_pb2.NewExtensionList(assignment_id=assignment_id, usernames=students, due=to_timestamp(due))
-        response = await self._post(post_request(request_id, new))
-        return receipt(response, [item_of(Extension, item) for item in response.items])
-
-    async def allow_attempt(
-        self, request_id: str, assignment_id: str, student: str, due: datetime | None
-    ) -> Receipt[Assignment]:
-        """`due` is a new due date for the student; None keeps the current one."""
-        new = lms_pb2.NewExtraAttempt(assignment_id=assignment_id, student=student, due=to_timestamp(due))
-        return await self._write(Assignment, request_id, new)
-
-    async def extensions(self, assignment_id: str = "", student: str = "") -> list[Extension]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
-        return await self._list(Extension, lms_pb2.KIND_EXTENSION, wanted)
-
     async def submit(
         self,
         request_id: str,
@@ -292,32 +167,6 @@ class CourseworkCalls(UploadCalls):
     async def effects_of_submission(self, assignment_id: str, sent_at: datetime | None) -> Preview:
         new = lms_pb2.NewSubmission(assignment_id=assignment_id, sent_at=to_timestamp(sent_at))
         return await self._effects(lms_pb2.PostRequest(submission=new))
-
-    async def submit_for_student(
-        self,
-        request_id: str,
-        assignment_id: str,
-        student: str,
-        received_at: datetime,
-        text: str,
-        files: Sequence[File],
-    ) -> Receipt[Submission]:
-        new = lms_pb2.NewStaffSubmission(
-            assignment_id=assignment_id,
-            student=student,
-            received_at=to_timestamp(received_at),
-            text=text,
-            files=map(to_file, files),
-        )
-        return await self._write(Submission, request_id, new)
-
-    async def accept_sent_time(
-        self, request_id: str, submission_id: str, *, decline: bool = False
-    ) -> Receipt[Submission]:
-        """Accepts the time for the whole team. Returns the submission that counts, which has a new id if the
-        work was held. With `decline`, it turns the time down instead."""
-        new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id, decline=decline)
-        return await self._write(Submission, request_id, new)
 
 
 def new_assignment(

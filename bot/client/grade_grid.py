@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client.connection import Calls, post_request, receipt
-from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import CellVersion, GradeGrid, ScoreEdit, Selection
+from bot.client.connection import Calls
+from bot.client.types import to_message
+from bot.client.values import CellVersion, GradeGrid, Selection
 from protos import lms_pb2
 
 
@@ -20,19 +20,8 @@ class GradeGridCalls(Calls):
         )
         return await self._grid(wanted)
 
-    async def grid_rows(self, students: Sequence[str], assignment_id: str = "") -> GradeGrid:
-        return await self._grid(lms_pb2.Filter(assignment_id=assignment_id, people=students))
-
     async def cell_history(self, assignment_id: str, student: str) -> Sequence[CellVersion]:
         return (await self._grid(lms_pb2.Filter(assignment_id=assignment_id, student=student))).history
-
-    async def enter_scores(
-        self, request_id: str, edits: Sequence[ScoreEdit], *, bonus: bool = False
-    ) -> Receipt[list[ScoreEdit]]:
-        """Returns the edits that undo these."""
-        new = lms_pb2.NewScores(edits=[to_message(lms_pb2.ScoreEdit, each) for each in edits], bonus=bonus)
-        response = await self._post(post_request(request_id, new))
-        return receipt(response, [from_message(ScoreEdit, each) for each in response.undo])
 
     async def _grid(self, wanted: lms_pb2.Filter) -> GradeGrid:
         return (await self._list(GradeGrid, lms_pb2.KIND_GRADE_GRID, wanted, limit=1))[0]

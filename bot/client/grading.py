@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 from bot.client.connection import Calls, post_request, receipt
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
-from bot.client.types import ImportCounts, ListSlice, Receipt, Window, from_message, to_file, to_message
-from bot.client.values import Comment, File, Regrade
+from bot.client.types import ImportCounts, Receipt, from_message, to_file, to_message
+from bot.client.values import Comment, File
 from bot.core.context import SECTIONS
 from bot.core.previews.effects import Preview
 from protos import lms_pb2
@@ -90,17 +90,6 @@ def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
 
 
 class GradingCalls(Calls):
-    async def grades(self, assignment_id: str = "", student: str = "") -> list[Grade]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
-        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted)
-
-    async def grades_of(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
-        return await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id)
-
-    async def grades_with(self, assignment_id: str, comment_id: str) -> list[Grade]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, comment_id=comment_id)
-        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted)
-
     async def change_comment_everywhere(self, request_id: str, change: CommentChange) -> Receipt[int]:
         """Returns the number of grades that have a new draft."""
         new = lms_pb2.NewCommentChange(comment_id=change.comment_id)
@@ -115,11 +104,8 @@ class GradingCalls(Calls):
 
     async def ended_zeros(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
         """The zeros for missing work that no longer count."""
-        grades = await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id, with_ended=True)
+        grades = await self.get_for(Grade, students, assignment_id=assignment_id, with_ended=True)
         return [grade for grade in grades if grade.ended]
-
-    async def grade(self, submission_id: str) -> Grade:
-        return await self._one(Grade, lms_pb2.KIND_GRADE, submission_id)
 
     async def put_grade(
         self,
@@ -242,33 +228,6 @@ class GradingCalls(Calls):
         new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, missing_work=missing_work, keep_scores=True)
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request, STAGED_SECONDS))
-
-    async def request_regrade(
-        self, request_id: str, assignment_id: str, reason: str, mark_id: str = ""
-    ) -> Receipt[Regrade]:
-        new = lms_pb2.NewRegrade(assignment_id=assignment_id, reason=reason, mark_id=mark_id)
-        return await self._write(Regrade, request_id, new)
-
-    async def reply_regrade(
-        self, request_id: str, regrade_id: str, text: str, resolve: bool
-    ) -> Receipt[Regrade]:
-        new = lms_pb2.NewRegradeReply(regrade_id=regrade_id, text=text, resolve=resolve)
-        return await self._write(Regrade, request_id, new)
-
-    async def withdraw_regrade(self, request_id: str, regrade_id: str) -> Receipt[Regrade]:
-        return await self._write(Regrade, request_id, lms_pb2.NewRegradeWithdrawal(regrade_id=regrade_id))
-
-    async def regrades(self, *, pending: bool) -> list[Regrade]:
-        return await self._list(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending))
-
-    async def regrades_part(
-        self, part: ListSlice, *, pending: bool, student: str = "", assignment_id: str = ""
-    ) -> Window[Regrade]:
-        wanted = lms_pb2.Filter(pending=pending, student=student, assignment_id=assignment_id)
-        return await self._window(Regrade, lms_pb2.KIND_REGRADE, wanted, part)
-
-    async def regrade(self, regrade_id: str) -> Regrade:
-        return await self._one(Regrade, lms_pb2.KIND_REGRADE, regrade_id)
 
     async def statistics(self, assignment_id: str) -> Statistics:
         if not SECTIONS.get():

@@ -10,7 +10,7 @@ from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
 from bot.client.types import Receipt, from_message, to_message
-from bot.client.values import Comment, Division, GradedWork, GraderPosition, MarkPlace, Piece, Regions
+from bot.client.values import Comment, GraderPosition, MarkPlace, Piece
 from protos import lms_pb2
 
 
@@ -142,40 +142,3 @@ class GradingQueueCalls(Calls):
         response = await self._post(post_request(request_id, new))
         grades = tuple(item_of(Grade, item) for item in response.items)
         return receipt(response, GradedPiece(grades, from_message(Piece, response.piece)))
-
-    async def comments(self, assignment_id: str) -> list[Comment]:
-        """The oldest first."""
-        return await self._list(Comment, lms_pb2.KIND_COMMENT, lms_pb2.Filter(assignment_id=assignment_id))
-
-    async def graded_work(self, assignment_id: str, *, limit: int | None = None) -> list[GradedWork]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(GradedWork, lms_pb2.KIND_GRADED_WORK, wanted, limit)
-
-    async def division(self, assignment_id: str) -> Division:
-        return await self._one(Division, lms_pb2.KIND_DIVISION, assignment_id)
-
-    async def divide_grading(
-        self, request_id: str, assignment_id: str, graders: Sequence[str] = (), *, evenly: bool
-    ) -> Receipt[Division]:
-        """`graders`: usernames; by default all assistants."""
-        new = lms_pb2.NewDivision(assignment_id=assignment_id, evenly=evenly, graders=graders)
-        return await self._write(Division, request_id, new)
-
-    async def regions(self, assignment_id: str) -> Regions:
-        return await self._one(Regions, lms_pb2.KIND_REGIONS, assignment_id)
-
-    async def set_region(
-        self,
-        request_id: str,
-        assignment_id: str,
-        criterion: str,
-        place: MarkPlace | None,
-        *,
-        on_every_page: bool = False,
-    ) -> Receipt[Regions]:
-        """An empty criterion means the name field. None removes the region."""
-        sent = to_message(lms_pb2.MarkPlace, place) if place else None
-        new = lms_pb2.NewRegion(
-            assignment_id=assignment_id, criterion=criterion, place=sent, on_every_page=on_every_page
-        )
-        return await self._write(Regions, request_id, new)

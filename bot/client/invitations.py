@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
 
 from bot.client.connection import READ_SECONDS, WRITE_SECONDS, Calls, post_request, receipt, unexpected_answer
-from bot.client.derived import User
-from bot.client.types import Receipt, from_message, to_timestamp
-from bot.client.values import Admission, Invitation, JoinRequest, JoinStatus
+from bot.client.types import Receipt, from_message
+from bot.client.values import JoinStatus
 from protos import lms_pb2
 from protos.limits import JOIN_CHECKS_MAX
 
@@ -55,37 +53,6 @@ class InvitationCalls(Calls):
                 raise unexpected_answer()
             statuses += map(status_with_token, response.statuses, request.tokens)
         return statuses
-
-    async def invitation(self) -> Invitation | None:
-        found = await self._list(Invitation, lms_pb2.KIND_INVITATION, lms_pb2.Filter(), limit=1)
-        return next(iter(found), None)
-
-    async def set_invitation(
-        self,
-        request_id: str,
-        *,
-        expires: datetime | None = None,
-        admission: Admission | None = None,
-        off: bool = False,
-        new_code: bool = False,
-    ) -> Receipt[Invitation]:
-        """None leaves a setting as it is."""
-        new = lms_pb2.NewInvitation(
-            expires=to_timestamp(expires),
-            admission=lms_pb2.Admission.Value(f"ADMISSION_{admission.name if admission else 'UNSPECIFIED'}"),
-            off=off,
-            new_code=new_code,
-        )
-        return await self._write(Invitation, request_id, new)
-
-    async def join_requests(self) -> list[JoinRequest]:
-        return await self._list(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, lms_pb2.Filter())
-
-    async def join_request(self, id_: str) -> JoinRequest:
-        return await self._one(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, id_)
-
-    async def students_not_arrived(self) -> list[User]:
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(not_arrived=True))
 
     async def approve(
         self,

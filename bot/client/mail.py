@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import PAGE_SIZE, WRITE_SECONDS, Calls, post_request
+from bot.client.connection import WRITE_SECONDS, Calls, post_request
 from bot.client.derived import User
 from bot.client.types import from_message
 from protos import lms_pb2
@@ -35,13 +35,6 @@ class MailCalls(Calls):
             lambda stub: stub.MailSignInLink, request, WRITE_SECONDS, self._from_chat(chat), writes=True
         )
 
-    async def set_mail(self, request_id: str, *, on: bool) -> None:
-        await self._post(post_request(request_id, lms_pb2.NewMailSetting(on=on)))
-
     async def unsubscribe(self, code: str) -> None:
         request = lms_pb2.UnsubscribeRequest(code=code)
         await self._call(lambda stub: stub.Unsubscribe, request, WRITE_SECONDS, writes=True)
-
-    async def users_with_refused_mail(self) -> list[User]:
-        wanted = lms_pb2.Filter(refused_mail=True, with_left=True)
-        return await self._list(User, lms_pb2.KIND_USER, wanted, PAGE_SIZE)

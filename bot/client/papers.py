@@ -5,16 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client.connection import Calls, post_request
-from bot.client.derived import User
 from bot.client.values import Paper, Stack
 from protos import lms_pb2
 from protos.lms_pb2 import NewPaper
 
 
 class PaperCalls(Calls):
-    async def stacks(self, assignment_id: str) -> list[Stack]:
-        return await self._list(Stack, lms_pb2.KIND_STACK, lms_pb2.Filter(assignment_id=assignment_id))
-
     async def papers(self, assignment_id: str) -> list[Paper]:
         """In the order of the scans."""
         found = await self._list(Paper, lms_pb2.KIND_PAPER, lms_pb2.Filter(assignment_id=assignment_id))
@@ -22,10 +18,6 @@ class PaperCalls(Calls):
 
     async def paper(self, paper_id: str) -> Paper:
         return await self._one(Paper, lms_pb2.KIND_PAPER, paper_id or "X0")  # no id would mean all
-
-    async def candidates(self) -> list[User]:
-        """The students who can get a paper."""
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT))
 
     async def add_papers(
         self, request_id: str, assignment_id: str, stack: Stack, papers: Sequence[NewPaper]

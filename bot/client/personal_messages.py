@@ -37,11 +37,6 @@ class PersonalMessageCalls(Calls):
         extension = item_of(Extension, response.items[0]) if response.items else None
         return receipt(response, TimeDecision(item_of(Query, response.item), extension))
 
-    async def set_support_contact(self, request_id: str, text: str) -> Receipt[None]:
-        """An empty text removes the contact."""
-        response = await self._post(post_request(request_id, lms_pb2.NewSupportContact(text=text)))
-        return receipt(response, None)
-
     async def support_contact(self) -> str:
         """Whom students in distress can contact; empty if nothing is set, or it cannot be read within
         CONTACT_SECONDS. Needs no session and no quorum, and raises nothing."""

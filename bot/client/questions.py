@@ -5,17 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of, post_request, receipt
-from bot.client.derived import Query, User
+from bot.client.connection import READ_SECONDS, Calls, item_of
+from bot.client.derived import Query
 from bot.client.types import ListSlice, Receipt, Window, from_message
 from bot.client.values import (
     CorrectedWord,
     FaqEntry,
     Gap,
-    Rating,
     Study,
-    Tutoring,
-    TutorPolicy,
 )
 from protos import lms_pb2
 from protos.tutor_index import abridged
@@ -44,13 +41,6 @@ class QuestionCalls(Calls):
         request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ_ENTRY, filter=lms_pb2.Filter(words=words))
         return [item_of(FaqEntry, item) for item in await self._items(request, limit)]
 
-    async def faq_part(self, part: ListSlice) -> Window[FaqEntry]:
-        """The whole FAQ, by id."""
-        return await self._window(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, lms_pb2.Filter(), part)
-
-    async def faq_entry(self, thread_id: str) -> FaqEntry:
-        return await self._one(FaqEntry, lms_pb2.KIND_FAQ_ENTRY, thread_id)
-
     async def gaps_part(self, part: ListSlice) -> Window[Gap]:
         """The largest first."""
         response = await self._get_part(lms_pb2.KIND_GAP, lms_pb2.Filter(), part, GAPS_SECONDS)
@@ -60,10 +50,6 @@ class QuestionCalls(Calls):
         """Returns the gap that contains this question."""
         response = await self._get(lms_pb2.GetRequest(kind=lms_pb2.KIND_GAP, id=query_id), GAPS_SECONDS)
         return item_of(Gap, response.items[0] if response.items else lms_pb2.Item())
-
-    async def dismiss_gap(self, request_id: str, query_ids: Sequence[str]) -> Receipt[None]:
-        response = await self._post(post_request(request_id, lms_pb2.NewResolution(dismissed_ids=query_ids)))
-        return receipt(response, None)
 
     async def correct_spelling(self, text: str) -> Spelling:
         """Corrects a question or a search; stores nothing."""
@@ -98,48 +84,3 @@ class QuestionCalls(Calls):
             study_ids=study_ids,
         )
         return await self._write(Query, request_id, new)
-
-    async def rate(
-        self, request_id: str, query_id: str, rating: Rating, *, with_earlier: bool = False
-    ) -> Receipt[Query]:
-        new = lms_pb2.NewRating(
-            query_id=query_id,
-            rating=lms_pb2.Rating.Value(f"RATING_{rating.name}"),
-            with_earlier=with_earlier,
-        )
-        return await self._write(Query, request_id, new)
-
-    async def reword(
-        self, request_id: str, query_id: str, text: str, *, publish: bool = False, of_answer: bool = False
-    ) -> Receipt[Query]:
-        """Changes how the FAQ shows the question. `publish` adds it, with an instructor's newest answer."""
-        new = lms_pb2.NewWording(query_id=query_id, text=text, publish=publish, of_answer=of_answer)
-        return await self._write(Query, request_id, new)
-
-    async def reveal(self, request_id: str, query_id: str, reason: str, post: int = 0) -> Receipt[User]:
-        return await self._write(
-            User, request_id, lms_pb2.NewReveal(query_id=query_id, reason=reason, post=post)
-        )
-
-    async def request_explanation(self, request_id: str, query_id: str, server_id: str = "") -> Receipt[None]:
-        new = lms_pb2.NewExplanation(query_id=query_id, server_id=server_id)
-        return receipt(await self._post(post_request(request_id, new)), None)
-
-    async def set_explanations(
-        self, request_id: str, server_id: str, *, despite_failure: bool = False
-    ) -> Receipt[None]:
-        """An empty `server_id` turns them off."""
-        new = lms_pb2.NewModelConsent(server_id=server_id, despite_failure=despite_failure)
-        return receipt(await self._post(post_request(request_id, new)), None)
-
-    async def tutoring(self) -> Tutoring:
-        return await self._one(Tutoring, lms_pb2.KIND_TUTORING, "tutor")
-
-    async def set_tutoring(
-        self, request_id: str, policy: TutorPolicy | None = None, **switches: bool
-    ) -> Receipt[Tutoring]:
-        """Changes only what is given; `switches` are fields of Tutoring. If the tutor is turned off, students
-        who wait for an answer are notified."""
-        number = lms_pb2.TutorPolicy.Value(f"TUTOR_POLICY_{policy.name if policy else 'UNSPECIFIED'}")
-        new = lms_pb2.NewTutoring(policy=number, **switches)
-        return await self._write(Tutoring, request_id, new)

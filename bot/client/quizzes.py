@@ -5,24 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.connection import Calls
 from bot.client.coursework import encoded_change, new_assignment
 from bot.client.derived import Assignment, AssignmentContent, Quiz, QuizQuestion
 from bot.client.types import Receipt, to_message, to_text
-from bot.client.values import AssignmentRules, PracticeSet, QuestionGroup, QuizSettings, Submission
+from bot.client.values import AssignmentRules, QuestionGroup, QuizSettings
 from protos import lms_pb2
 
 
 class QuizCalls(Calls):
-    async def quiz(self, assignment_id: str) -> Quiz:
-        return await self._one(Quiz, lms_pb2.KIND_QUIZ, assignment_id)
-
-    async def practice_sets(self) -> list[PracticeSet]:
-        return await self._list(PracticeSet, lms_pb2.KIND_PRACTICE_SET, lms_pb2.Filter())
-
-    async def practice_set(self, item_id: str) -> PracticeSet:
-        return await self._one(PracticeSet, lms_pb2.KIND_PRACTICE_SET, item_id)
-
     async def add_quiz(
         self,
         request_id: str,
@@ -40,69 +31,6 @@ class QuizCalls(Calls):
         quiz = new_quiz(questions, practice=practice, groups=groups, settings=_unless_default(settings))
         new = _quiz_assignment(title, instructions, closes, rules, quiz)
         return await self._write(Assignment, request_id, new, "quiz")
-
-    async def answer_quiz(
-        self,
-        request_id: str,
-        assignment_id: str,
-        attempt: int,
-        question: int,
-        choices: Sequence[int] = (),
-        number: str = "",
-        version: int | None = None,
-        text: str = "",
-        *,
-        draft: bool = False,
-        remove_draft: bool = False,
-        undecided_sha256: str = "",
-        salt: str = "",
-        shown: bool = False,
-        left: bool = False,
-        sent_again: bool = False,
-        replaces: int | None = None,
-        clear: bool = False,
-        keep_open: bool = False,
-        open_items: Sequence[int] = (),
-        typed_at: float = 0.0,
-        was_offline: bool = False,
-    ) -> Receipt[Submission | None]:
-        """Returns the submission if this answer finishes the attempt, or is held.
-        `version`: that of the assignment when the question was shown."""
-        new = lms_pb2.NewQuizAnswer(
-            assignment_id=assignment_id,
-            attempt=attempt,
-            question=question,
-            choices=choices,
-            number=number,
-            version=version,
-            text=text,
-            draft=draft,
-            remove_draft=remove_draft,
-            undecided_sha256=undecided_sha256,
-            salt=salt,
-            shown=shown,
-            left=left,
-            sent_again=sent_again,
-            replaces=replaces,
-            clear=clear,
-            keep_open=keep_open,
-            open_items=open_items,
-            was_offline=was_offline,
-        )
-        if typed_at:
-            new.typed_at.FromMilliseconds(int(1000 * typed_at))
-        response = await self._post(post_request(request_id, new))
-        if response.item.HasField("query"):  # during an upgrade from 0.6.0
-            response.item.submission.held = response.item.submission.unmatched = True
-        submission = item_of(Submission, response.item) if response.HasField("item") else None
-        return receipt(response, submission)
-
-    async def hand_in_quiz(
-        self, request_id: str, assignment_id: str, attempt: int, revisions: Sequence[int]
-    ) -> Receipt[Submission]:
-        """`revisions`: Quiz.revisions of the answers that the student has seen."""
-        new = lms_pb2.NewQuizHandIn(assignment_id=assignment_id, attempt=attempt, revisions=revisions)
-        return await self._write(Submission, request_id, new)
 
 
 def encoded_assignment(content: AssignmentContent, quiz: Quiz | None) -> str:

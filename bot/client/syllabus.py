@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Receipt, from_message, message_with
-from bot.client.values import AssignmentEffects, CourseRules, LateDays
+from bot.client.values import AssignmentEffects, CourseRules
 from protos import lms_pb2
 
 
@@ -17,21 +17,9 @@ class ChangedRules:
 
 
 class SyllabusCalls(Calls):
-    async def course_rules(self) -> CourseRules:
-        found = await self._list(CourseRules, lms_pb2.KIND_COURSE_RULES, lms_pb2.Filter(), limit=1)
-        return found[0]
-
     async def set_course_rules(self, request_id: str, **parts: object) -> Receipt[ChangedRules]:
         """`parts` are fields of CourseRules. An empty one is removed, and a missing one stays as it is."""
         new = message_with(lms_pb2.NewCourseRules, **parts)
         response = await self._post(post_request(request_id, new))
         effects = from_message(AssignmentEffects, response.effects)
         return receipt(response, ChangedRules(item_of(CourseRules, response.item), effects))
-
-    async def late_days(self, student: str = "") -> list[LateDays]:
-        """Empty if the course has none. Students get their own."""
-        return await self._list(LateDays, lms_pb2.KIND_LATE_DAYS, lms_pb2.Filter(student=student))
-
-    async def grant_late_days(self, request_id: str, student: str, days: int) -> Receipt[LateDays]:
-        """Replaces the student's extra days."""
-        return await self._write(LateDays, request_id, lms_pb2.NewExtraLateDays(student=student, days=days))

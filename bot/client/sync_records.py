@@ -13,12 +13,6 @@ from protos.limits import SYNC_RECORDS_AT_ONCE
 
 
 class SyncRecordCalls(Calls):
-    async def origins(self) -> list[Origin]:
-        return await self._list(Origin, lms_pb2.KIND_ORIGIN, lms_pb2.Filter())
-
-    async def file_decisions(self) -> list[FileDecision]:
-        return await self._list(FileDecision, lms_pb2.KIND_FILE_DECISION, lms_pb2.Filter())
-
     async def record_embedded(self, item_id: str, text_sha256: str, files: Sequence[EmbeddedFile]) -> None:
         """Needs no request id: it replaces all embedded files of the item."""
         embedded = [to_message(lms_pb2.EmbeddedFile, each) for each in files]

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.derived import Team
-from bot.client.types import ListSlice, Receipt, Window, to_text
+from bot.client.types import Receipt, to_text
 from protos import lms_pb2
 
 
@@ -23,31 +23,6 @@ def team_change(assignment_id: str, teams: Sequence[Sequence[str]], team_max: in
 
 
 class TeamCalls(Calls):
-    async def teams(self, assignment_id: str = "") -> list[Team]:
-        """A student gets their own teams, and those that they are invited to."""
-        wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(Team, lms_pb2.KIND_TEAM, wanted)
-
-    async def teams_of(self, assignment_id: str, students: Iterable[str]) -> list[Team]:
-        """The teams that the students are in, or are invited to."""
-        return await self._list_of(Team, lms_pb2.KIND_TEAM, students, assignment_id)
-
-    async def teams_part(self, assignment_id: str, part: ListSlice) -> Window[Team]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._window(Team, lms_pb2.KIND_TEAM, wanted, part)
-
-    async def invite(self, request_id: str, assignment_id: str, invited: Sequence[str]) -> Receipt[Team]:
-        """`invited`: user names, or names that only one student has."""
-        new = lms_pb2.NewTeamMembership(assignment_id=assignment_id, invited=invited)
-        return await self._write(Team, request_id, new)
-
-    async def join_team(self, request_id: str, team_id: str) -> Receipt[Team]:
-        return await self._write(Team, request_id, lms_pb2.NewTeamMembership(team_id=team_id))
-
-    async def leave_team(self, request_id: str, team_id: str) -> Receipt[Team]:
-        """Leaves the team, or declines its invitation."""
-        return await self._write(Team, request_id, lms_pb2.NewTeamMembership(team_id=team_id, leave=True))
-
     async def set_teams(self, request_id: str, change: str) -> Receipt[tuple[Team, ...]]:
         """`change` comes from `team_change`."""
         new = lms_pb2.NewTeams.FromString(base64.b64decode(change))

@@ -42,10 +42,6 @@ def current_term() -> ContextValue[int]:
 
 
 class TermCalls(Calls):
-    async def terms(self) -> list[Term]:
-        """Lists the terms, the oldest first. The list is empty until the second term starts."""
-        return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter())
-
     async def start_term(self, request_id: str, new: str) -> Receipt[StartedTerm]:
         """`new` comes from `new_term` or from a preview. Raises LmsError ABORTED if a term has started
         since."""

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
 
 from google.protobuf.message import Message
 
 from bot.client.connection import PAGE_SIZE, Calls, item_of, post_request, receipt
 from bot.client.derived import Thread
-from bot.client.types import ListSlice, Receipt, Window, to_file, to_timestamp
-from bot.client.values import File, Forum, ForumMode, ThreadAudience, TutorPassage
+from bot.client.types import ListSlice, Receipt, Window
+from bot.client.values import TutorPassage
 from bot.core.context import PAST_TERM
 from protos import lms_pb2 as lms
 
@@ -44,13 +43,6 @@ class ThreadCalls(Calls):
         wanted = lms.Filter(threads=selection, words=words, subject_id=subject_id)
         return await self._window(Thread, lms.KIND_THREAD, wanted, part)
 
-    async def named_threads(self, student: str, part: ListSlice) -> Window[Thread]:
-        """For staff: the threads that show this student's name."""
-        return await self._window(Thread, lms.KIND_THREAD, lms.Filter(student=student), part)
-
-    async def thread(self, thread_id: str) -> Thread:
-        return await self._one(Thread, lms.KIND_THREAD, thread_id)
-
     async def similar_threads(self, question: str) -> list[Thread]:
         request = lms.GetRequest(kind=lms.KIND_THREAD, filter=lms.Filter(words=question, similar=True))
         return [item_of(Thread, item) for item in (await self._get(request, TUTOR_SECONDS)).items]
@@ -76,80 +68,6 @@ class ThreadCalls(Calls):
         items = (await self._get(request, TUTOR_SECONDS)).items
         return item_of(TutorPassage, items[0]) if items else None
 
-    async def forum(self) -> Forum:
-        return await self._one(Forum, lms.KIND_FORUM, "forum")
-
-    async def start_thread(
-        self,
-        request_id: str,
-        text: str,
-        audience: ThreadAudience = ThreadAudience.CLASS,
-        *,
-        named: bool = False,
-        subject_id: str = "",
-        files: Sequence[File] = (),
-        publishable: bool = False,
-    ) -> Receipt[str]:
-        new = lms.NewThread(
-            text=text,
-            audience=lms.ThreadAudience.Value(f"THREAD_AUDIENCE_{audience.name}"),
-            named=named,
-            subject_id=subject_id,
-            publishable=publishable,
-            files=map(to_file, files),
-        )
-        return await self._write_thread(request_id, new)
-
-    async def request_time(
-        self, request_id: str, assignment_id: str, due: datetime, text: str = ""
-    ) -> Receipt[str]:
-        """Asks for a later due date. The request replaces one that still waits."""
-        request = lms.NewTimeRequest(assignment_id=assignment_id, due=to_timestamp(due))
-        new = lms.NewThread(text=text, audience=lms.THREAD_AUDIENCE_INSTRUCTORS, time_request=request)
-        return await self._write_thread(request_id, new)
-
-    async def reply_in_thread(
-        self,
-        request_id: str,
-        thread_id: str,
-        text: str,
-        *,
-        named: bool | None = None,
-        private: bool = False,
-        endorse: bool = False,
-        files: Sequence[File] = (),
-    ) -> Receipt[str]:
-        """Without `named`, a student keeps their name in this thread, or else gets a pseudonym."""
-        new = lms.NewReply(
-            thread_id=thread_id,
-            text=text,
-            named=named,
-            private=private,
-            endorse=endorse,
-            files=map(to_file, files),
-        )
-        return await self._write_thread(request_id, new)
-
-    async def hand_over(
-        self,
-        request_id: str,
-        thread_id: str,
-        text: str = "",
-        files: Sequence[File] = (),
-        *,
-        with_earlier: bool = False,
-    ) -> Receipt[str]:
-        """Passes a question from the tutor to the staff."""
-        handover = lms.Handover(with_earlier=with_earlier)
-        new = lms.NewReply(thread_id=thread_id, text=text, files=map(to_file, files), handover=handover)
-        return await self._write_thread(request_id, new)
-
-    async def correct_tutor(
-        self, request_id: str, thread_id: str, text: str, files: Sequence[File] = ()
-    ) -> Receipt[str]:
-        new = lms.NewReply(thread_id=thread_id, text=text, files=map(to_file, files), corrects_tutor=True)
-        return await self._write_thread(request_id, new)
-
     async def answer_gap(
         self, request_id: str, thread_ids: Sequence[str], text: str, wording: str
     ) -> Receipt[str]:
@@ -157,56 +75,6 @@ class ThreadCalls(Calls):
         first, *others = thread_ids
         gap = lms.GapAnswer(same_query_ids=others, wording=wording)
         new = lms.NewReply(thread_id=first, text=text, endorse=bool(wording), gap=gap)
-        return await self._write_thread(request_id, new)
-
-    async def message_students(self, request_id: str, students: Sequence[str], text: str) -> Receipt[str]:
-        """The receipt has an id only for one student."""
-        return await self._write_thread(request_id, lms.NewStaffMessage(usernames=students, text=text))
-
-    async def edit_post(
-        self,
-        request_id: str,
-        thread_id: str,
-        post: int,
-        text: str,
-        *,
-        remove_files: bool = False,
-        edits: int | None = None,
-        silent: bool = False,
-    ) -> Receipt[str]:
-        new = lms.NewPostEdit(
-            thread_id=thread_id, post=post, text=text, remove_files=remove_files, edits=edits, silent=silent
-        )
-        return await self._write_thread(request_id, new)
-
-    async def delete_posts(self, request_id: str, thread_id: str) -> Receipt[str]:
-        return await self._write_thread(request_id, lms.NewPostDeletion(thread_id=thread_id))
-
-    async def close_thread(self, request_id: str, thread_id: str) -> Receipt[str]:
-        return await self._write_thread(request_id, lms.NewResolution(query_id=thread_id))
-
-    async def mark_thread_read(self, request_id: str, thread_id: str, until: datetime | None) -> Receipt[str]:
-        """An empty id means all threads."""
-        new = lms.NewThreadMark(thread_id=thread_id, read=True, read_until=to_timestamp(until))
-        return await self._write_thread(request_id, new)
-
-    async def follow_thread(self, request_id: str, thread_id: str, *, follow: bool = True) -> Receipt[str]:
-        return await self._write_thread(request_id, lms.NewThreadMark(thread_id=thread_id, follow=follow))
-
-    async def report_post(self, request_id: str, thread_id: str, post: int, reason: str) -> Receipt[str]:
-        new = lms.NewPostReport(thread_id=thread_id, post=post, reason=reason)
-        return await self._write_thread(request_id, new)
-
-    async def moderate(
-        self, request_id: str, thread_id: str, action: str, post: int = 0, *, seen: str = "", into: str = ""
-    ) -> Receipt[str]:
-        """`action` names a Moderation, such as "pin". It fails if the post's text is no longer `seen`."""
-        number = lms.Moderation.Value(f"MODERATION_{action.upper()}")
-        new = lms.NewModeration(thread_id=thread_id, action=number, post=post, merge_into=into, text=seen)
-        return await self._write_thread(request_id, new)
-
-    async def set_forum_mode(self, request_id: str, mode: ForumMode) -> Receipt[str]:
-        new = lms.NewForumMode(mode=lms.ForumMode.Value(f"FORUM_MODE_{mode.name}"))
         return await self._write_thread(request_id, new)
 
     async def _write_thread(self, request_id: str, new: Message) -> Receipt[str]:

@@ -80,6 +80,8 @@ class Receipt(Generic[T]):
     """What is wrong with the file, unless it is a scan or of a kind that has no text."""
     test_run: TestRun | None = None
     """For a submission to an assignment with tests."""
+    changed: int = 0
+    """For a write that concerns many rows, such as grades: how many have changed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -201,8 +203,12 @@ def _message_fields(value: Any, descriptor: Any) -> dict[str, object]:
 
 
 def _message_value(value: Any, descriptor: Any) -> object:
-    if isinstance(value, tuple | list):
-        return [_message_value(each, descriptor) for each in value]
+    if descriptor.is_repeated and value is not None:
+        return [_single_value(each, descriptor) for each in value]
+    return _single_value(value, descriptor)
+
+
+def _single_value(value: Any, descriptor: Any) -> object:
     if isinstance(value, datetime):
         return to_timestamp(value)
     if isinstance(value, timedelta):

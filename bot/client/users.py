@@ -6,7 +6,6 @@ import base64
 import hmac
 import secrets
 from collections.abc import Iterable, Sequence
-from datetime import datetime
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
@@ -25,8 +24,8 @@ from bot.client.connection import (
 )
 from bot.client.derived import Session, User
 from bot.client.terms import current_term
-from bot.client.types import ImportCounts, ListSlice, Receipt, Window, from_message, to_message, to_timestamp
-from bot.client.values import Audit, LinkCode, RosterRow
+from bot.client.types import ImportCounts, Receipt, from_message, to_message
+from bot.client.values import LinkCode, RosterRow
 from bot.core.errors import LmsError
 from protos import lms_pb2
 
@@ -97,79 +96,9 @@ class UserCalls(Calls):
     async def account(self) -> User:
         return await self._one(User, lms_pb2.KIND_ACCOUNT, "")
 
-    async def users(self, words: str = "", *, limit: int | None = None) -> list[User]:
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), limit)
-
     async def users_of_all_terms(self) -> list[User]:
         with current_term():
             return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True))
-
-    async def users_among(self, people: Iterable[str], *, all_terms: bool = False) -> list[User]:
-        """The users whose user name, former user name, student number or e-mail address is in `people`."""
-        return await self._list_of(User, lms_pb2.KIND_USER, people, with_left=all_terms)
-
-    async def students_without_work(self, assignment_id: str, *, with_zeros: bool = False) -> list[User]:
-        """The enabled students with neither a submission nor a grade. `with_zeros` adds those who got
-        0 points for missing work."""
-        wanted = lms_pb2.Filter(
-            enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=with_zeros
-        )
-        return await self._list(User, lms_pb2.KIND_USER, wanted)
-
-    async def students_without_work_part(self, assignment_id: str, part: ListSlice) -> Window[User]:
-        """Those with 0 points for missing work are among them."""
-        wanted = lms_pb2.Filter(
-            enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=True
-        )
-        return await self._window(User, lms_pb2.KIND_USER, wanted, part)
-
-    async def users_with_unused_links(self) -> list[User]:
-        """The users who have a valid sign-in link, but neither a password nor a session."""
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True))
-
-    async def users_part(self, part: ListSlice, words: str = "") -> Window[User]:
-        return await self._window(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
-
-    async def enabled_users(self, role: str, part: ListSlice, without_team: str = "") -> Window[User]:
-        """`without_team`: only students without a partner for this assignment."""
-        wanted = lms_pb2.Filter(enabled_role=_role(role), without_team=without_team)
-        return await self._window(User, lms_pb2.KIND_USER, wanted, part)
-
-    async def user_once_named(self, username: str) -> User | None:
-        """The user who has or had this username."""
-        wanted = lms_pb2.Filter(person=username)
-        found = await self._list(User, lms_pb2.KIND_USER, wanted, limit=1)
-        return next(iter(found), None)
-
-    async def user(self, username: str) -> User:
-        return await self._one(User, lms_pb2.KIND_USER, username)
-
-    async def audit(
-        self,
-        person: str = "",
-        object_: str = "",
-        since: datetime | None = None,
-        *,
-        by_operator: bool = False,
-        limit: int | None = None,
-    ) -> list[Audit]:
-        """The newest first. `person` is the author, `object_` the item or user that was changed."""
-        wanted = lms_pb2.Filter(
-            person=person,
-            object=object_,
-            since=to_timestamp(since),
-            operator=by_operator,
-        )
-        return await self._list(Audit, lms_pb2.KIND_AUDIT, wanted, limit)
-
-    async def add_user(
-        self, request_id: str, username: str, display_name: str, role: str, password: str
-    ) -> Receipt[User]:
-        """Without a password the user signs in with a link first."""
-        new = lms_pb2.NewUser(
-            username=username, display_name=display_name, role=_role(role), password=password
-        )
-        return await self._write(User, request_id, new)
 
     async def import_roster(
         self, request_id: str, rows: Sequence[RosterRow], renames: Iterable[Sequence[str]] = ()
@@ -182,14 +111,6 @@ class UserCalls(Calls):
         response = await self._post(post_request(request_id, new))
         return receipt(response, from_message(ImportCounts, response))
 
-    async def make_links(self, request_id: str, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
-        """Creates a one-time sign-in link for each user, and revokes their earlier ones."""
-        return await self._links(request_id, lms_pb2.NewLinkCodes(usernames=usernames))
-
-    async def make_links_for_newcomers(self, request_id: str) -> Receipt[tuple[LinkCode, ...]]:
-        """Creates links for all users who have no password, no session and no valid link."""
-        return await self._links(request_id, lms_pb2.NewLinkCodes(newcomers=True))
-
     async def _links(self, request_id: str, new: Message) -> Receipt[tuple[LinkCode, ...]]:
         response = await self._post(post_request(request_id, new))
         return receipt(response, tuple(from_message(LinkCode, link) for link in response.link_codes))
@@ -199,12 +120,6 @@ class UserCalls(Calls):
         if len(links.item) != 1:
             raise unexpected_answer()
         return Receipt(links.item[0], links.index, links.term)
-
-    async def set_password(self, request_id: str, old_password: str, new_password: str) -> Receipt[User]:
-        """Sets the caller's password and ends their other sessions. `old_password` is empty if there is
-        none."""
-        new = lms_pb2.NewPassword(old_password=old_password, new_password=new_password)
-        return await self._write(User, request_id, new)
 
     async def reset_password(self, request_id: str, username: str) -> Receipt[LinkCode]:
         return await self._one_link(request_id, lms_pb2.NewPasswordReset(username=username))
@@ -227,21 +142,3 @@ class UserCalls(Calls):
         new = lms_pb2.NewGroup(title=title, token_sha256=sha256(group_token.encode()).digest())
         await self._post(post_request(request_id, new))
         return group_token
-
-    async def start_teaching(self, request_id: str) -> Receipt[User]:
-        """Makes the caller, an administrator, an instructor as well."""
-        return await self._write(User, request_id, lms_pb2.NewTeaching())
-
-    async def rename(
-        self, request_id: str, username: str, new_username: str, display_name: str = ""
-    ) -> Receipt[User]:
-        """An empty `display_name` does not change it."""
-        new = lms_pb2.NewName(username=username, new_username=new_username, display_name=display_name)
-        return await self._write(User, request_id, new)
-
-    async def set_disabled(self, request_id: str, username: str, disabled: bool) -> Receipt[User]:
-        return await self._write(User, request_id, lms_pb2.NewDisabling(username=username, disabled=disabled))
-
-
-def _role(name: str) -> lms_pb2.Role.ValueType:
-    return lms_pb2.Role.Value(f"ROLE_{name.upper()}")

@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import NoReturn
 
-from bot.client import LmsClient, LmsError
+from bot.client import Assignment, LmsClient, LmsError
 from bot.commands.assignments.submission_drafts import (
     deadline,
     drafts_to_remind,
@@ -54,7 +54,7 @@ class DraftReminders:
                     log.exception("a reminder in chat %s failed", chat)
 
     async def _remind(self, chat: str, session: Session, draft: Dialog) -> None:
-        assignment = await self._client.as_user(session.token).assignment(assignment_of(draft))
+        assignment = await self._client.as_user(session.token).get(Assignment, assignment_of(draft))
         now, calendar = self._calendar.now(), self._calendar
         due = deadline(assignment)
         if due is None:

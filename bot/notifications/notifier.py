@@ -460,18 +460,18 @@ class ChatStream:
         """A group reads its questions to the tutor, but no threads."""
         if query.own and query.recipient is Recipient.TUTOR:
             return await self._lms.tutor_turn(query.id)
-        return (await self._lms.thread(query.id)).query
+        return (await self._lms.get(Thread, query.id)).query
 
     async def _current(self, event: Event) -> Reply | None:
         """The notification with the current item. Raises LmsError: the stream then restarts."""
         if isinstance(event.item, Assignment):
-            event = replace(event, item=await self._lms.assignment(event.item.id))
+            event = replace(event, item=await self._lms.get(Assignment, event.item.id))
         elif isinstance(event.item, Query):
             event = replace(event, item=await self._current_question(event.item))
         elif isinstance(event.item, Thread):
             thread_id, event = event.item.id, replace(event, item=None)
             with ignoring("NOT_FOUND"):
-                event = replace(event, item=await self._lms.thread(thread_id))
+                event = replace(event, item=await self._lms.get(Thread, thread_id))
         with using_locale(self._store.load(self._chat)):
             return self._notice(event, self._calendar)
 

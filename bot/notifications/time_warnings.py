@@ -11,7 +11,7 @@ import math
 from contextvars import Context
 
 from bot.arguments.titles import with_titles
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, TimedAttempt
 from bot.commands.quizzes.quiz_clock import warning
 from bot.core.chat_state import using_locale
 from bot.core.engine import Engine
@@ -80,7 +80,7 @@ class TimeWarnings:
         if state.session is None or state.session.role is not Role.STUDENT:
             return {}
         lms = self._client.as_user(state.token)
-        attempts = await lms.timed_attempts()
+        attempts = await lms.get_all(TimedAttempt)
         for each in attempts:
             if any(each.left_ms <= mark < before.get(each.assignment_id, shown_ms) for mark in WARNINGS_MS):
                 with using_locale(state):

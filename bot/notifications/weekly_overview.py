@@ -63,7 +63,7 @@ class WeeklyOverview:
         week = monday.date().isoformat()
         if not monday <= now < monday + LATE_MAX or self._store.overview_sent(chat) == week:
             return
-        assignments = await self._client.as_user(session.token).assignments()
+        assignments = await self._client.as_user(session.token).get_all(Assignment)
         with using_locale(state):
             reply = overview(assignments, session.role, self._calendar)
         try:

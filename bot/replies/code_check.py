@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from bot.chat import Chat
-from bot.client import Assignment
+from bot.client import Assignment, Tutoring
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.richtext import Text, code, lines, without_control_characters
@@ -59,7 +59,7 @@ async def check_code(chat: Chat, message: str, files: Sequence[FileRef]) -> list
         return []
     try:
         async with _running, asyncio.timeout(SECONDS_MAX):
-            if (await chat.lms.tutoring()).code_check_off:
+            if (await chat.lms.get_only(Tutoring)).code_check_off:
                 return []
             for file in programs:
                 if len(content := await chat.fetch(file)) <= BYTES_MAX:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.client import Assignment, AssignmentContent, LmsClient
+from bot.client import Assignment, AssignmentContent, Autograder, Grade, LmsClient, Material, Submission
 from bot.core import phrases
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
@@ -15,10 +15,10 @@ WORKS_NAMED = 20
 
 async def published_solutions(lms: LmsClient, assignment: Assignment) -> list[str]:
     """Names solutions, also withdrawn ones, and shown tests."""
-    found = await unless_failed(lms.solutions_of(assignment.id)) or []
+    found = await unless_failed(lms.get_all(Material, assignment_id=assignment.id)) or []
     titles = ", ".join(phrases.quoted(each.title) for each in found[:SOLUTIONS_NAMED])
     lines = [_("Students may already have its solution: {materials}.", materials=titles)] if found else []
-    tests = await unless_failed(lms.autograder(assignment.id)) if assignment.autograded else None
+    tests = await unless_failed(lms.get(Autograder, assignment.id)) if assignment.autograded else None
     if tests and tests.may_have_shown_tests:
         lines.append(_("Students may already have seen tests that were hidden while they worked."))
     return lines
@@ -36,10 +36,14 @@ async def solutions_before_new_end(
 async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id: str = "") -> list[str]:
     """Without a cut-off, late work never ends, so a solution cannot wait for it. A replaced solution is
     older than its date. Of a whole assignment, only work with a draft grade is named."""
-    solutions = await unless_failed(lms.solutions_of(assignment_id))
+    solutions = await unless_failed(lms.get_all(Material, assignment_id=assignment_id))
     if not solutions:
         return []
-    works = [await lms.submission(submission_id)] if submission_id else await lms.submissions(assignment_id)
+    works = (
+        [await lms.get(Submission, submission_id)]
+        if submission_id
+        else await lms.get_all(Submission, assignment_id=assignment_id)
+    )
     ids = [
         work.id
         for work in works
@@ -47,7 +51,9 @@ async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id:
         and any(each.earlier_versions or each.published_at <= work.submitted_at for each in solutions)
     ]
     if ids and not submission_id:
-        drafts = {grade.id for grade in await lms.grades(assignment_id) if not grade.released}
+        drafts = {
+            grade.id for grade in await lms.get_all(Grade, assignment_id=assignment_id) if not grade.released
+        }
         ids = [each for each in ids if each in drafts]
     line = _(
         "This late work may have come after its solution, so check it first: {work}",

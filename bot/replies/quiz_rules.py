@@ -20,5 +20,5 @@ def why_off(tutoring: Tutoring) -> str:
 
 async def require_practice(chat: Chat) -> None:
     """Raises BadValue during a timed attempt that allows no help."""
-    if (tutoring := await chat.lms.tutoring()).paused_by:
+    if (tutoring := await chat.lms.get_only(Tutoring)).paused_by:
         raise BadValue(why_off(tutoring))

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from bot.arguments.letter_scales import scale_in_use
 from bot.chat import Chat
-from bot.client import CourseTotal, LetterScale
+from bot.client import CourseRules, CourseTotal, LetterScale
 from bot.core.blocks import Table
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more
@@ -35,7 +35,7 @@ async def total_changes(chat: Chat, change: str | LetterScale) -> list[Content]:
     ]
     if all(after.percent_hundredths is None for *_rest, after in totals):
         return []
-    scale = change if isinstance(change, LetterScale) else scale_in_use(await chat.lms.course_rules())
+    scale = change if isinstance(change, LetterScale) else scale_in_use(await chat.lms.get_only(CourseRules))
     letters = [each.name for each in scale.letters]
     _names, before, after = zip(*totals, strict=True)
     lines: list[Content] = []

@@ -12,7 +12,7 @@ from typing import Any
 
 from bot.arguments.total_groups import find_group, likely_group, open_groups
 from bot.chat import Chat
-from bot.client import current_term
+from bot.client import Assignment, current_term
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg, Choice, Choices
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -62,7 +62,9 @@ async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> s
     with current_term():
         if (weights := await chat.lms.grade_weights()) is None:
             return ""
-        return likely_group(title, weights, await chat.lms.assignments(counts=False), is_quiz=is_quiz)
+        return likely_group(
+            title, weights, await chat.lms.get_all(Assignment, without_counts=True), is_quiz=is_quiz
+        )
 
 
 async def choose(chat: Chat, named: str | None, proposal: str) -> Chosen:

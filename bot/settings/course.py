@@ -12,6 +12,9 @@ from bot.client import (
     LatePolicy,
     LetterScale,
     LmsClient,
+    NewForumMode,
+    NewSupportContact,
+    NewTutoring,
     NumberScale,
     Tutoring,
     TutorPolicy,
@@ -43,7 +46,7 @@ async def _read_contact(lms: LmsClient) -> SupportContact:
 
 _RULES = Source(
     CourseRules(late_days=LateDayBudget(), letters=LetterScale(), late=LatePolicy(), numbers=NumberScale()),
-    lambda lms: lms.course_rules(),
+    lambda lms: lms.get_only(CourseRules),
     lambda lms, request_id, parts: lms.set_course_rules(request_id, **parts),
     MAY_ASSIGN,
     is_per_term=True,
@@ -55,7 +58,7 @@ CONTACT = SettingGroup(
     Source(
         SupportContact(),
         _read_contact,
-        lambda lms, request_id, parts: lms.set_support_contact(request_id, **parts),
+        lambda lms, request_id, parts: lms.post(request_id, NewSupportContact(**parts)),
         INSTRUCTORS | ADMINISTRATORS,
     ),
     SettingTable(
@@ -158,8 +161,8 @@ FORUM = SettingGroup(
     N_("Forum"),
     Source(
         Forum(mode=ForumMode.OPEN),
-        lambda lms: lms.forum(),
-        lambda lms, request_id, parts: lms.set_forum_mode(request_id, **parts),
+        lambda lms: lms.get_only(Forum),
+        lambda lms, request_id, parts: lms.post(request_id, NewForumMode(**parts)),
         INSTRUCTORS,
     ),
     SettingTable(
@@ -181,8 +184,8 @@ TUTOR = SettingGroup(
     N_("Tutor"),
     Source(
         Tutoring(policy=TutorPolicy.QUOTE),
-        lambda lms: lms.tutoring(),
-        lambda lms, request_id, parts: lms.set_tutoring(request_id, **parts),
+        lambda lms: lms.get_only(Tutoring),
+        lambda lms, request_id, parts: lms.post(request_id, NewTutoring(**parts)),
         INSTRUCTORS | ADMINISTRATORS,
     ),
     SettingTable(

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from bot.arguments import late_penalties
 from bot.chat import Chat
-from bot.client import AssignmentContent, LatePolicy, LmsClient, current_term
+from bot.client import AssignmentContent, CourseRules, LatePolicy, LmsClient, current_term
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
@@ -21,7 +21,7 @@ _LATE, _MINIMUM = ASSIGNMENT_SETTINGS["late"], ASSIGNMENT_SETTINGS["min"]
 
 async def read(lms: LmsClient) -> LatePolicy | None:
     with current_term():
-        return (await lms.course_rules()).late or None
+        return (await lms.get_only(CourseRules)).late or None
 
 
 def applied(

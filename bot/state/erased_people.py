@@ -120,7 +120,7 @@ class ErasedPeople:
         students = {user.username for user in existing if user.role == Role.STUDENT.value}
         if staff is not None:
             last_uses = _last_uses(chats)
-            found = await staff.users_among(known | self._store.history.classmates(), all_terms=True)
+            found = await staff.get_for(User, known | self._store.history.classmates(), with_left=True)
             existing += [user for user in found if not _is_new_owner(user, last_uses)]
         gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
         owners = {

@@ -7,6 +7,7 @@ from typing import Any
 
 from bot.arguments import USERNAME, is_item_id
 from bot.chat import Chat
+from bot.client import User
 from bot.core import phrases
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
@@ -189,5 +190,5 @@ async def _names(chat: Chat, listed: str) -> str:
     usernames = [word for word in words if USERNAME.fullmatch(word)]
     if not (usernames and chat.roles & (STAFF | ADMINISTRATORS)):
         return listed
-    names = {user.username: user.name for user in await chat.lms.users_among(usernames)}
+    names = {user.username: user.name for user in await chat.lms.get_for(User, usernames)}
     return ", ".join(names.get(word, word) for word in words)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Material, User
+from bot.client import Assignment, LmsError, Material, Section, User
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.course_words import CourseWords, NameKind
@@ -63,8 +63,8 @@ async def read_course(chat: Chat) -> Course:
         async with asyncio.timeout(SECONDS_MAX):
             # Together, they share one round of messages between the nodes.
             assignments, materials, weights, (users, sections) = await asyncio.gather(
-                chat.lms.assignments(counts=False),
-                chat.lms.materials(),
+                chat.lms.get_all(Assignment, without_counts=True),
+                chat.lms.get_all(Material),
                 unless_failed(chat.lms.grade_weights()),
                 _names_for_staff(chat),
             )
@@ -83,5 +83,5 @@ async def read_course(chat: Chat) -> Course:
 async def _names_for_staff(chat: Chat) -> tuple[list[User], list[str]]:
     if chat.role in {Role.STUDENT, Role.GROUP}:
         return [], []
-    users, sections = await asyncio.gather(chat.lms.users(), unless_failed(chat.lms.sections()))
+    users, sections = await asyncio.gather(chat.lms.get_all(User), unless_failed(chat.lms.get_all(Section)))
     return users, [section.id for section in sections or ()]

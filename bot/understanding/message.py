@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.chat import Chat
-from bot.client import ListSlice
+from bot.client import ListSlice, SearchHit
 from bot.core.command import Command
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Recent, Sense
@@ -194,7 +194,7 @@ class Message:
             for count in range(len(words), 0, -1)
         ]
         for terms in attempts:
-            hits = await unless_failed(self.chat.lms.search(terms, ListSlice(0, 1)))
+            hits = await unless_failed(self.chat.lms.get_part(SearchHit, ListSlice(0, 1), words=terms))
             if hits is None or hits.total:
                 return terms
         return "".join(attempts[:1])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from bot.arguments import spelling
-from bot.client import LmsError
+from bot.client import LmsError, Material
 from bot.core.chat_state import Dialog
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.parsing.date_phrases import is_date
@@ -119,7 +119,9 @@ async def _may_be_passphrase(message: Message) -> bool:
     if not is_odd:
         return False
     try:
-        return not await chat.lms.materials((await spelling.corrected(chat.lms, message.text)).text, limit=1)
+        return not await chat.lms.get_all(
+            Material, words=(await spelling.corrected(chat.lms, message.text)).text, limit=1
+        )
     except LmsError:
         return True
 

@@ -6,7 +6,16 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from bot.client import AssignmentRules, LmsClient, RubricLine, assignment_change
+from bot.client import (
+    Assignment,
+    AssignmentRules,
+    LmsClient,
+    NewReviewClaim,
+    PeerReview,
+    RubricLine,
+    Submission,
+    assignment_change,
+)
 
 TITLE = "Explain a quorum"
 _TASK = "Explain to a first-year student, in a few sentences, why a write needs a majority of the servers."
@@ -31,11 +40,13 @@ _REVIEWS = {
 
 async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], datetime]) -> None:
     instructor = await sign_in("okonkwo")
-    found = [each for each in await instructor.assignments(counts=False) if each.title == TITLE]
+    found = [
+        each for each in await instructor.get_all(Assignment, without_counts=True) if each.title == TITLE
+    ]
     if not found:
         rules, due = AssignmentRules(rubric=_RUBRIC, reviews=2), now() + timedelta(days=1)
         found = [(await instructor.add_assignment("demo-review-add", TITLE, _TASK, 10, due, rules)).item]
-    assignment = await instructor.assignment(found[0].id)
+    assignment = await instructor.get(Assignment, found[0].id)
     if not assignment.version:
         for student, text in _WORK.items():
             await (await sign_in(student)).submit("demo-review-submit", assignment.id, text, ())
@@ -45,10 +56,12 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
     written: list[str] = []
     for number, student in enumerate(("bilal", "carmen", "dmitri") * 2):
         lms = await sign_in(student)
-        if (await lms.assignment(assignment.id)).reviews_left:
-            id_ = (await lms.claim_review(f"demo-review-claim-{number}", assignment.id)).item
-            review = await instructor.peer_review(id_)
-            author = (await instructor.submission(review.submission_id)).student
+        if (await lms.get(Assignment, assignment.id)).reviews_left:
+            id_ = (
+                await lms.post(f"demo-review-claim-{number}", NewReviewClaim(assignment_id=assignment.id))
+            ).item
+            review = await instructor.get(PeerReview, id_)
+            author = (await instructor.get(Submission, review.submission_id)).student
             if author in _REVIEWS and not review.sent:
                 correct, clear, text = _REVIEWS[author][written.count(author) % 2]
                 scores = [("Correct", 100 * correct), ("Clear", 100 * clear)]

@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.client import AssignmentRules, LmsClient, TeammateScore, team_change
+from bot.client import Assignment, AssignmentRules, LmsClient, NewTeamRating, TeammateScore, team_change
 
 TITLE: Final = "Team project"
 _TASK: Final = "As a team, design a lock service that survives the crash of one server. Then rate your team."
@@ -33,7 +33,9 @@ _COMMENTS: Final = {
 
 async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], datetime]) -> None:
     staff = await sign_in("okonkwo")
-    project = next((each for each in await staff.assignments(counts=False) if each.title == TITLE), None)
+    project = next(
+        (each for each in await staff.get_all(Assignment, without_counts=True) if each.title == TITLE), None
+    )
     if project is None:
         due = (now() + timedelta(days=2)).replace(hour=23, minute=59, second=0, microsecond=0)
         rules = AssignmentRules(ratings_due=due + timedelta(days=7), rating_criteria="Effort, Reliability")
@@ -50,4 +52,7 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
                 for member, given in zip(members, _SCORES[name], strict=True)
                 for criterion, score in enumerate(given)
             ]
-            await rater.rate_team("demo-ratings-rate", project.id, scores, _COMMENTS.get(name))
+            await rater.post(
+                "demo-ratings-rate",
+                NewTeamRating(assignment_id=project.id, scores=scores, comment=_COMMENTS.get(name)),
+            )

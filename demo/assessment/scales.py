@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from bot.arguments.number_scales import parse_numbers
 from bot.arguments.total_rules import Names, parse_rules
-from bot.client import AssignmentRules, LmsClient, weights_change
+from bot.client import Assignment, AssignmentRules, LmsClient, weights_change
 
 
 class _InClass(NamedTuple):
@@ -45,7 +45,7 @@ _SCALE = "1 to 10 step 0.1 pass 5.5"
 
 async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], datetime]) -> None:
     lms = await sign_in("okonkwo")
-    ids = {each.title: each.id for each in await lms.assignments(counts=False)}
+    ids = {each.title: each.id for each in await lms.get_all(Assignment, without_counts=True)}
     yesterday = (now() - timedelta(days=1)).replace(hour=10, minute=0, second=0, microsecond=0)
     for number, work in enumerate(_WORK):
         request_id = f"demo-scales-{number}"
@@ -60,7 +60,9 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
                 f"{request_id}-{student}", f"{ids[work.title]} {student}", points, "", 0, release=True
             )
     if weights := await lms.grade_weights():
-        rules = parse_rules(_RULES, Names.of(weights.groups, await lms.assignments(counts=False)))
+        rules = parse_rules(
+            _RULES, Names.of(weights.groups, await lms.get_all(Assignment, without_counts=True))
+        )
         if not any(rule in weights.rules for rule in rules):
             await lms.set_grade_weights(
                 "demo-scales-rules", weights_change(weights.groups, [*weights.rules, *rules])

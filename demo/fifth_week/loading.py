@@ -26,12 +26,26 @@ from bot.client import (
     AssignmentContent,
     AssignmentRules,
     Comment,
+    CourseRules,
     Deduction,
     File,
+    Grade,
     LetterScale,
     LmsClient,
     LmsError,
     MarkPlace,
+    Material,
+    NewAnnouncement,
+    NewExtension,
+    NewModeration,
+    NewPoll,
+    NewPollChange,
+    NewRegrade,
+    NewReply,
+    NewThread,
+    NewThreadMark,
+    NewVote,
+    Origin,
     PieceKey,
     QuizQuestion,
     RubricLine,
@@ -44,7 +58,6 @@ from bot.client import (
 from bot.core.bad_values import BadValue
 from bot.core.errors import ignoring
 from demo import programming
-from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
 
 STORY: Final = Path(__file__).with_name("story.toml")
 WORK: Final = STORY.with_name("work")
@@ -108,7 +121,7 @@ class _Loader:
 
     async def _place_materials(self, weeks: list[int], this_week: int) -> None:
         """As a sync does for a folder with weeks. All pages are published already, and stay so."""
-        pages = [each for each in await self.instructor.origins() if each.path.startswith("materials/")]
+        pages = [each for each in await self.instructor.get_all(Origin) if each.path.startswith("materials/")]
         placed = [
             replace(page, week=week, week_start=self._day(7 * (week - this_week), 0, 0))
             for page, week in zip(sorted(pages, key=lambda each: each.path), weeks, strict=False)
@@ -120,7 +133,9 @@ class _Loader:
 
     async def _add_coursework(self, story: Table) -> None:
         """Assignments are added one after the other, so that their ids are always the same."""
-        self.assignments = {each.title: each for each in await self.instructor.assignments(counts=False)}
+        self.assignments = {
+            each.title: each for each in await self.instructor.get_all(Assignment, without_counts=True)
+        }
         for past in story["past"]:
             due = self._day(-past["days_ago"], 10, 0) if past.get("on_paper") else self._day(1)
             await self._together(self._add_assignment(past, due))
@@ -135,7 +150,7 @@ class _Loader:
     async def _define_total(self, story: Table) -> None:
         lms = self.instructor
         if await lms.grade_weights() is None:
-            assignments = await lms.assignments(counts=False)
+            assignments = await lms.get_all(Assignment, without_counts=True)
             with suppress(BadValue):  # somebody has renamed an assignment
                 groups = parse_groups(with_ids(story["weights"], assignments), ())
                 # The programming assignment exists only where programs can be tested.
@@ -143,7 +158,7 @@ class _Loader:
                 groups[-1] = replace(groups[-1], assignment_ids=groups[-1].assignment_ids + tested)
                 rules = parse_rules(story["rules"], Names.of(groups, assignments))
                 await lms.set_grade_weights(_request_id("add", "weights"), weights_change(groups, rules))
-        if not (await lms.course_rules()).letters.letters:
+        if not (await lms.get_only(CourseRules)).letters.letters:
             scale = LetterScale(letters=parse_scale(story["letters"]))
             await lms.set_course_rules(_request_id("add", "letters"), letters=scale)
 
@@ -203,10 +218,15 @@ class _Loader:
         if assignment := self.assignments.get(regrade["assignment"]):
             task = next(each for each in tasks if each["title"] == assignment.title)
             student, text = self.people[regrade["student"]], task["comments"][regrade["comment"]]["text"]
-            marks = (mark for grade in await student.grades(assignment.id) for mark in grade.marks)
+            marks = (
+                mark
+                for grade in await student.get_all(Grade, assignment_id=assignment.id)
+                for mark in grade.marks
+            )
             mark_id = next((each.id for each in marks if each.comment.text == text), "")
-            await student.request_regrade(
-                _request_id("add", "regrade"), assignment.id, regrade["reason"], mark_id
+            await student.post(
+                _request_id("add", "regrade"),
+                NewRegrade(assignment_id=assignment.id, reason=regrade["reason"], mark_id=mark_id),
             )
 
     async def _fill_pile(self, pile: Table) -> None:
@@ -223,7 +243,7 @@ class _Loader:
             await self._together(self._mark(task, work[name], release=release))
 
     async def _hand_in(self, task: Table, assignment: Assignment) -> dict[str, Submission]:
-        known = await self.instructor.submissions(assignment.id)
+        known = await self.instructor.get_all(Submission, assignment_id=assignment.id)
         handed_in = {each.student: each for each in known if each.student in task["work"]}
         missing = {name: work for name, work in task["work"].items() if name not in handed_in}
         uploads = await asyncio.gather(*(self._upload(name, work) for name, work in missing.items()))
@@ -232,11 +252,17 @@ class _Loader:
             if "days_ago" in task:
                 with ignoring("REQUEST_ID_REUSED"):  # it was granted at another time
                     due = self.now() + _TIME_TO_HAND_IN
-                    await self.instructor.extend(f"{request_id}-{name}", assignment.id, name, due)
+                    await self.instructor.post(
+                        f"{request_id}-{name}",
+                        NewExtension(assignment_id=assignment.id, student=name, due=due),
+                    )
             receipt = await self.people[name].submit(request_id, assignment.id, work.get("text", ""), files)
             if receipt.item.late:  # only because the machine is slow
                 due = receipt.item.submitted_at + _TIME_TO_HAND_IN
-                await self.instructor.extend(f"{request_id}-{name}-late", assignment.id, name, due)
+                await self.instructor.post(
+                    f"{request_id}-{name}-late",
+                    NewExtension(assignment_id=assignment.id, student=name, due=due),
+                )
             handed_in[name] = receipt.item
         return handed_in
 
@@ -277,42 +303,56 @@ class _Loader:
     async def _ask(self, questions: list[Table]) -> None:
         for number, question in enumerate(questions):
             request_id, student = _request_id("question", str(number)), self.people[question["student"]]
-            asked = await student.start_thread(
-                request_id, question["text"], ThreadAudience.STAFF, publishable=True
+            asked = await student.post(
+                request_id, NewThread(text=question["text"], audience=ThreadAudience.STAFF, publishable=True)
             )
             if "answer" in question:
-                await self.instructor.reply_in_thread(request_id, asked.item, question["answer"])
+                await self.instructor.post(
+                    request_id, NewReply(thread_id=asked.item, text=question["answer"])
+                )
 
     async def _discuss(self, threads: list[Table]) -> None:
-        ids = {each.title: each.id for each in await self.instructor.materials()}
+        ids = {each.title: each.id for each in await self.instructor.get_all(Material)}
         ids |= {title: each.id for title, each in self.assignments.items()}
         for number, thread in enumerate(threads):
             request_id = _request_id("thread", str(number))
-            started = await self.people[thread["author"]].start_thread(
-                request_id, thread["text"], named="named" in thread, subject_id=ids.get(thread["about"], "")
+            started = await self.people[thread["author"]].post(
+                request_id,
+                NewThread(
+                    text=thread["text"],
+                    audience=ThreadAudience.CLASS,
+                    named="named" in thread,
+                    subject_id=ids.get(thread["about"], ""),
+                ),
             )
             for student in thread.get("me_too", ()):
-                await self.people[student].follow_thread(f"{request_id}-follow", started.item)
+                await self.people[student].post(
+                    f"{request_id}-follow", NewThreadMark(thread_id=started.item, follow=True)
+                )
             for post, reply in enumerate(thread.get("replies", ()), start=1):
-                await self.people[reply["author"]].reply_in_thread(
-                    f"{request_id}-{post}", started.item, reply["text"], named=reply.get("named")
+                await self.people[reply["author"]].post(
+                    f"{request_id}-{post}",
+                    NewReply(thread_id=started.item, text=reply["text"], named=reply.get("named")),
                 )
                 if "endorsed" in reply:
-                    await self.instructor.moderate(f"{request_id}-endorse", started.item, "endorse", post)
+                    await self.instructor.post(
+                        f"{request_id}-endorse",
+                        NewModeration(thread_id=started.item, action="endorse", post=post),
+                    )
 
     async def _poll(self, poll: Table) -> None:
         new = NewPoll(text=poll["text"], choices=poll["choices"])
         for number, votes in enumerate(poll["rounds"]):
             request_id = _request_id("poll", str(number))
-            id_ = (await self.instructor.post_poll(request_id, new)).item.id
+            id_ = (await self.instructor.post(request_id, new)).item.id
             cast = {name: NewVote(poll_id=id_, choices=[choice]) for name, choice in votes.items()}
-            await self._together(*(self.people[name].post_poll(request_id, cast[name]) for name in cast))
-            await self.instructor.post_poll(f"{request_id}-close", NewPollChange(poll_id=id_, close=True))
+            await self._together(*(self.people[name].post(request_id, cast[name]) for name in cast))
+            await self.instructor.post(f"{request_id}-close", NewPollChange(poll_id=id_, close=True))
             new = NewPoll(poll_id=id_)
 
     async def _announce(self, texts: list[str]) -> None:
         for number, text in enumerate(texts):
-            await self.instructor.announce(_request_id("announcement", str(number)), text)
+            await self.instructor.post(_request_id("announcement", str(number)), NewAnnouncement(text=text))
 
 
 def _request_id(step: str, subject: str) -> str:

@@ -15,7 +15,7 @@ from zipfile import ZipFile
 import grpc
 import pytest
 
-from bot.client import AssignmentRules, File, LmsClient, LmsError, ThreadAudience
+from bot.client import AssignmentRules, File, LmsClient, LmsError, NewReply, NewThread, Thread, ThreadAudience
 from documents.without_metadata import without_metadata
 from lms_cluster.api.anonymous_files import padded_end
 from lms_cluster.api.limits import HourlyUse
@@ -60,15 +60,26 @@ async def send(ada: LmsClient, grace: LmsClient, way: str, named: bool, files: l
             asked = (await ada.ask_tutor(first, "Why?")).item.id
             return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
         case "follow-up":
-            asked = (await ada.start_thread(first, "Why?", ThreadAudience.STAFF, named=named)).item
+            asked = (
+                await ada.post(first, NewThread(text="Why?", audience=ThreadAudience.STAFF, named=named))
+            ).item
             return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
         case "reply" | "second reply":
-            asked, chosen = (await grace.start_thread(first, "Why?")).item, named if way == "reply" else None
+            asked, chosen = (
+                (await grace.post(first, NewThread(text="Why?", audience=ThreadAudience.CLASS))).item,
+                named if way == "reply" else None,
+            )
             if chosen is None:
-                await ada.reply_in_thread(second, asked, "Wait.", named=named)
-            return (await ada.reply_in_thread(last, asked, "Look.", named=chosen, files=files)).item
+                await ada.post(second, NewReply(thread_id=asked, text="Wait.", named=named))
+            return (
+                await ada.post(last, NewReply(thread_id=asked, text="Look.", named=chosen, files=files))
+            ).item
     is_ticked = named and way != "instructors"
-    return (await ada.start_thread(last, "Why?", ThreadAudience(way), named=is_ticked, files=files)).item
+    return (
+        await ada.post(
+            last, NewThread(text="Why?", audience=ThreadAudience(way), named=is_ticked, files=files)
+        )
+    ).item
 
 
 @pytest.mark.slow
@@ -97,7 +108,7 @@ async def test_a_file_under_a_pseudonym_is_like_no_other(tmp_path: Path, seed: i
             anonymous += signs
             sizes.add(file.size)
             assert (file.name, received.removeprefix(content).isspace()) == ("file-1.pdf", True)
-            assert original.sha256 not in repr(await grace.thread(item))
+            assert original.sha256 not in repr(await grace.get(Thread, item))
             with pytest.raises(LmsError) as guess:
                 await grace.download(item, original.sha256)
             assert guess.value.reason == "NO_SUCH_FILE"
@@ -114,7 +125,9 @@ async def test_only_its_owner_gets_a_copy_of_a_file_and_a_released_client_none()
         file = await ada.upload("a.py", "", b"print(1)")
         for who, sent in ((linus, file), (ada, replace(file, size=3))):
             with pytest.raises(LmsError) as refusal:
-                await who.start_thread("a request", "Why?", files=[sent])
+                await who.post(
+                    "a request", NewThread(text="Why?", audience=ThreadAudience.CLASS, files=[sent])
+                )
             assert refusal.value.reason == "INVALID_FIELD"
         released, files = Client(channel, tokens[0]), [{"sha256": file.sha256, "name": "a.py"}]
         await released.post(query={"text": "Why?", "recipient": lms.RECIPIENT_INSTRUCTOR, "files": files})
@@ -128,9 +141,13 @@ async def test_copies_have_an_hourly_limit_that_spares_retries_and_uploads(monke
         ada = room.client.as_user(await token_of(room.client, "ada"))
         files = [await ada.upload("a.log", "", b"a" * (4 * CHUNK_BYTES_MAX + 99))]
         for number in (1, 1, 2, 2):
-            assert (await ada.start_thread(f"request {number}", "Why?", files=files)).item == f"Q{number}"
+            assert (
+                await ada.post(
+                    f"request {number}", NewThread(text="Why?", audience=ThreadAudience.CLASS, files=files)
+                )
+            ).item == f"Q{number}"
         with pytest.raises(LmsError) as refusal:
-            await ada.start_thread("request 3", "Why?", files=files)
+            await ada.post("request 3", NewThread(text="Why?", audience=ThreadAudience.CLASS, files=files))
         assert refusal.value.reason == "UPLOADS_PER_HOUR"
         await ada.upload("a.py", "", b"print(1)")
 

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Admission, LmsClient
+from bot.client import Admission, Invitation, JoinRequest, LmsClient, NewInvitation
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -49,7 +49,7 @@ async def invited(folder: Path, admission: Admission) -> AsyncIterator[tuple[Bot
         staff = classroom.client.as_user(await sign_in(classroom.client, "grace"))
         bot = Bot(classroom.client, folder / "bot.db")
         try:
-            yield bot, staff, (await staff.set_invitation("invitation", admission=admission)).item.code
+            yield bot, staff, (await staff.post("invitation", NewInvitation(admission=admission))).item.code
         finally:
             bot.store.close()
 
@@ -74,7 +74,7 @@ async def test_a_message_that_is_delivered_again_asks_once(
         raise asyncio.CancelledError
 
     async with invited(tmp_path, admission) as (bot, staff, code):
-        before = await staff.invitation()
+        before = await staff.get_first(Invitation)
         with monkeypatch.context() as patch:
             patch.setattr(bot.place, "send", killed)
             with pytest.raises(asyncio.CancelledError):
@@ -83,7 +83,7 @@ async def test_a_message_that_is_delivered_again_asks_once(
         assert before is not None
         is_open = admission is Admission.OPEN
         expected = replace(before, students=before.students + 1) if is_open else replace(before, waiting=1)
-        assert await staff.invitation() == expected
+        assert await staff.get_first(Invitation) == expected
         assert (bot.store.load("chat").session is not None) == is_open
 
 
@@ -92,7 +92,7 @@ async def test_who_signs_in_by_another_way_no_longer_waits(tmp_path: Path) -> No
         for line in (f"/join {code} Ada", "/login ada", PEOPLE["ada"].password):
             await bot.say(line)
         await bot.approvals.check("chat")
-        assert await staff.join_requests() == []
+        assert await staff.get_all(JoinRequest) == []
         assert bot.store.join_tokens() == []
 
 
@@ -109,4 +109,4 @@ async def test_outside_a_browser_no_button_of_a_request_signs_out_after_the_appr
         await bot.say(f"/join {code} Cleo Park")
         assert [each.label for row in bot.place.said[-1][1].buttons for each in row] == ["Correct my name"]
         assert "withdrawn" in await bot.say("/logout")
-        assert await staff.join_requests() == []
+        assert await staff.get_all(JoinRequest) == []

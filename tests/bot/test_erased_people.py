@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, new_term
+from bot.client import LmsClient, NewUser, new_term
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.messages import Role
 from bot.state.erased_people import ErasedPeople
@@ -90,8 +90,8 @@ async def test_the_next_owner_of_a_user_name_gets_nothing_of_the_erased_one(
     store.save("grace", ChatState(await signed_in(client, "grace")))
     store.save("away", replace(with_draft(HER, "zqxleft"), active_at=time.time()))
     await use_and_erase(client, store, tmp_path)
-    await client.as_user(await sign_in(client, "root")).add_user(
-        "add-again", HER, "New", "student", "a new horse"
+    await client.as_user(await sign_in(client, "root")).post(
+        "add-again", NewUser(username=HER, display_name="New", role="student", password="a new horse")
     )
     store.save("linus", replace(store.load("linus"), active_at=time.time()))
     store.save("asked to join", ChatState(Session("ended", "linus", Role.STUDENT), active_at=1.0))
@@ -136,8 +136,8 @@ async def test_without_an_instructor_a_proof_keeps_the_drafts_of_all_but_the_era
         await erased.keep_proof(chat)
         store.save(chat, replace(store.load(chat), session=None))
     await use_and_erase(client, store, tmp_path)
-    await client.as_user(await sign_in(client, "root")).add_user(
-        "add-again", HER, "New", "student", "a new horse"
+    await client.as_user(await sign_in(client, "root")).post(
+        "add-again", NewUser(username=HER, display_name="New", role="student", password="a new horse")
     )
     await erased.check_briefly()
     assert markers_below(tmp_path) == {"export.zip": {"zqxexport"}}

@@ -64,8 +64,9 @@ class Feed:
         self.events.append(Event(str(len(self.events) + 1), kind, item, at))
         self._changed.set()
 
-    async def assignment(self, assignment_id: str) -> Assignment:
-        """That of the latest event about one."""
+    async def get(self, kind: type, assignment_id: str) -> Assignment:
+        """The assignment of the latest event about one."""
+        assert kind is Assignment
         told = (each.item for each in reversed(self.events) if isinstance(each.item, Assignment))
         return next(
             told,

@@ -152,7 +152,7 @@ async def test_a_student_gets_through_a_week_without_a_slash(pipe: Pipe, classro
     grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
     due = datetime.now(UTC) + timedelta(days=5)
     file = await grace.upload("raft.md", "text/markdown", (FOLDER / "files" / "raft.md").read_bytes())
-    await grace.add_material("request-1", NewMaterial(title="Leader election", file=file))
+    await grace.post("request-1", NewMaterial(title="Leader election", file=file))
     await grace.add_assignment("request-2", "Counting votes", "Why do majorities meet?", 20, due)
     questions = [QuizQuestion(text="How many of 5 servers can fail?", points=1, number="2")]
     await grace.add_quiz("request-3", "Raft basics", "", due, AssignmentRules(cutoff=due), questions)

@@ -320,7 +320,7 @@ async def test_who_mutes_assignments_is_told_of_no_opening(bot: Bot, feed: Feed)
 async def test_what_has_been_done_before_it_is_read_is_not_told(
     bot: Bot, feed: Feed, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def handed_in(assignment_id: str) -> Assignment:
+    async def handed_in(kind: type, assignment_id: str) -> Assignment:
         return replace(ASSIGNMENT, submissions=1)
 
     question = replace(QUERY, recipient=Recipient.TUTOR, own=True)
@@ -328,7 +328,7 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     async def answered(query_id: str) -> Query:
         return replace(question, answers=(ANSWER,))
 
-    monkeypatch.setattr(feed, "assignment", handed_in, raising=False)
+    monkeypatch.setattr(feed, "get", handed_in)
     monkeypatch.setattr(feed, "tutor_turn", answered, raising=False)
     bot.begin(NIGHT)
     await bot.watches_from("0")

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
+from bot.client import NewAnnouncement
 from tests.bot.commands.conftest import Clock
 from tests.bot.terminal import TerminalProcess
 from tests.bot.test_pipe import Pipe
@@ -85,7 +86,9 @@ async def test_a_notice_appears_above_the_line_that_is_being_typed(
         terminal.type("/who")
         await terminal.shows("you> /who")
         grace = await sign_in(classroom.client, "grace")
-        await classroom.client.as_user(grace).announce("announcement", "No class on Friday.")
+        await classroom.client.as_user(grace).post(
+            "announcement", NewAnnouncement(text="No class on Friday.")
+        )
         await terminal.shows("No class on Friday.")
         await terminal.until(lambda lines: _above(lines, "No class on Friday.", "you> /who"))
         terminal.type("ami\r")

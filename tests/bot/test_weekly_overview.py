@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.client import Assignment
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.dates import Calendar
 from bot.core.messages import Role
@@ -55,7 +56,7 @@ async def test_it_comes_once_a_week_to_those_who_want_it(tmp_path: Path) -> None
         await overview.send_if_due("c1", session)
         assert [chat for chat, _reply in place.said] == ["c1"]
         store.close()
-        assignments = await classroom.client.as_user(ada).assignments()
+        assignments = await classroom.client.as_user(ada).get_all(Assignment)
         (shown,) = as_shown(
             [shown_overview(assignments, Role.STUDENT, Calendar(lambda: now, ZoneInfo("UTC")))]
         )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from uuid import uuid4
 
-from bot.client import LmsClient
+from bot.client import Grade, LmsClient
 from tests.world import sign_in
 
 
@@ -15,5 +15,5 @@ async def hand_in(client: LmsClient) -> None:
 
 
 async def points(client: LmsClient) -> dict[str, int]:
-    grades = await client.as_user(await sign_in(client, "grace")).grades("A1")
+    grades = await client.as_user(await sign_in(client, "grace")).get_all(Grade, assignment_id="A1")
     return {each.student: each.points for each in grades}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError
+from bot.client import Assignment, LmsClient, LmsError
 from bot.core.messages import Incoming
 from tests.cards.course import mid_term
 from tests.cards.scenes import LONGER, LOWER
@@ -34,7 +34,7 @@ def staff(course):
 
 
 async def drafts(course):
-    return {each.title: each.drafts for each in await staff(course).assignments() if each.drafts}
+    return {each.title: each.drafts for each in await staff(course).get_all(Assignment) if each.drafts}
 
 
 async def test_two_cards_end_the_term(course):

@@ -9,12 +9,13 @@ from uuid import uuid4
 
 import pytest
 
-from bot.client import LmsClient, LmsError
+from bot.client import Assignment, LmsError, Submission, Team
 from bot.client.connection import Calls
 from bot.core.previews import effects
 from lms_cluster.classroom.rules_versions import FIFTH_RULES_VERSION
 from lms_cluster.node.replication import Proposer
-from storage.state.models.submissions import Submission
+from storage.state.models import submissions
+from tests.bot.client.intercepting import intercept
 from tests.cards.course import mid_term
 from tests.cards.scenes import LONGER, LOWER, SCENES, TEAM_WORK, UNRELATED
 
@@ -32,7 +33,8 @@ ada: [Hand in]
 def attempts(course, assignment):
     """Whether each of Ada's attempts is late."""
     with course.classroom.reading():
-        own = Submission.select().where(Submission.assignment == assignment, Submission.student == "ada")
+        table = submissions.Submission
+        own = table.select().where(table.assignment == assignment, table.student == "ada")
         return {row.attempt: row.late for row in own}
 
 
@@ -189,24 +191,26 @@ async def test_save_names_the_member_whom_a_colleague_has_graded():
 
 
 @pytest.mark.parametrize("rival", ["ada", "linus"])
-@pytest.mark.parametrize("read", ["effects_of_submission", "assignment", "submissions", "teams"])
+@pytest.mark.parametrize(
+    ("read", "kind"),
+    [("effects_of_submission", str), ("get", Assignment), ("get_all", Submission), ("get_all", Team)],
+)
 async def test_work_that_arrives_between_the_reads_of_a_card_is_counted_and_never_replaced_unseen(
-    monkeypatch, rival, read
+    monkeypatch, rival, read, kind
 ):
     async with mid_term() as course:
         await course.play(
             "grace: /setteams A7 ada linus | [Confirm]\nada: /submit A7 First. | [Hand in] | /submit A7"
         )
         other_device = course.classroom.client.as_user(course.classroom.open_session(rival))
-        original = getattr(LmsClient, read)
 
-        async def after_other_work(*arguments):
+        async def after_other_work(proceed):
             work = other_device.submit(uuid4().hex, "A7", "Other.", ())
             await asyncio.create_task(work, context=Context())
-            return await original(*arguments)
+            return await proceed()
 
         with monkeypatch.context() as patch:
-            patch.setattr(LmsClient, read, after_other_work)
+            intercept(patch, read, kind, after_other_work)
             (card,) = await course.play("ada: Mine.")
         offered, replaced = map(int, re.findall(r"attempt (\d+)", card.text.plain))
         assert offered == replaced + 1
@@ -218,4 +222,5 @@ async def test_work_that_arrives_between_the_reads_of_a_card_is_counted_and_neve
             card, (reply,) = reply, await course.play("ada: [Hand in]")
         assert f"This replaces your team's attempt {newest} " in card.text.plain
         assert reply.saved
-        assert [each.text for each in await other_device.submissions("A7")][newest:] == ["Mine."]
+        handed_in = await other_device.get_all(Submission, assignment_id="A7")
+        assert [each.text for each in handed_in][newest:] == ["Mine."]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.arguments.kept_lists import KeptLists
+from bot.client import Assignment, Extension, Grade, NewSections, Thread
 from bot.core.bad_values import BadValue
 from protos.shared.text_caches import clear_text_caches
 from tests.cards.course import mid_term
@@ -60,7 +61,10 @@ async def test_an_extension_names_team_members_shortens_no_date_and_grants_reque
         grace = client_of(course, "grace")
 
         async def days() -> dict[str, int]:
-            return {extension.student: extension.due.day for extension in await grace.extensions("A3")}
+            return {
+                extension.student: extension.due.day
+                for extension in await grace.get_all(Extension, assignment_id="A3")
+            }
 
         await course.play("grace: /extend A3 dora 2026-11-25 | [Confirm]")
         card = await said(course, "grace: /extend A3 ada, dora 2026-11-20")
@@ -71,7 +75,7 @@ async def test_an_extension_names_team_members_shortens_no_date_and_grants_reque
         await course.play("grace: /extend A3 edsger, dora 2026-11-12 12:00 | [Confirm]")
         assert await days() == {"ada": 20, "linus": 20, "dora": 12}
         await course.play("grace: /extend A2 ada, edsger 2026-11-20 | [Confirm]")
-        assert (await grace.thread("Q4")).time_request.granted_due.day == 20
+        assert (await grace.get(Thread, "Q4")).time_request.granted_due.day == 20
 
 
 async def test_an_excuse_says_what_it_replaces_and_is_a_draft() -> None:
@@ -79,7 +83,7 @@ async def test_an_excuse_says_what_it_replaces_and_is_a_draft() -> None:
         card = await said(course, "tess: /excuse A2 ada, edsger, dora")
         assert "replaces the points of Ada.\nHanded in, and not graded yet: Edsger" in card
         await course.play("tess: [Confirm]")
-        grades = await client_of(course, "grace").grades("A2")
+        grades = await client_of(course, "grace").get_all(Grade, assignment_id="A2")
         assert {grade.student for grade in grades if grade.excused} == {"ada", "edsger", "dora"}
         assert not any(grade.released for grade in grades)
 
@@ -88,8 +92,8 @@ async def test_the_overviews_message_is_for_the_own_section_as_it_was_at_the_pre
     async with mid_term() as course:
         await course.play("grace: /newassignment Sketch 5 +2d Draw. | [Confirm]")
         grace = client_of(course, "grace")
-        await grace.set_sections("the-section", ["tess", "ada", "linus"], ["Hall"])
-        sketch = next(work.id for work in await grace.assignments() if work.title == "Sketch")
+        await grace.post("the-section", NewSections(usernames=["tess", "ada", "linus"], sections=["Hall"]))
+        sketch = next(work.id for work in await grace.get_all(Assignment) if work.title == "Sketch")
         assert "\nAda, Linus\n" in await said(
             course, f"tess: /message outstanding={sketch} | It is due soon."
         )

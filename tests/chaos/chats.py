@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewAnnouncement
 from tests.chaos import bot_turns
 from tests.chaos.chat_processes import ORIGIN, WEBS, ChatProcesses, WatchedTelegram
 from tests.chaos.chat_users import BalancedPage, BrowserUser, ChatUser, TelegramUser
@@ -192,7 +192,7 @@ class Chats:
         instructor = self._client.as_user(self._classroom.tokens[GRADERS[0]])
         for number in itertools.count():
             with suppress(LmsError):
-                await instructor.announce(f"chaos-news-{number}", f"News {number}.")
+                await instructor.post(f"chaos-news-{number}", NewAnnouncement(text=f"News {number}."))
                 self._announced.append(f"News {number}.")
             await asyncio.sleep(ANNOUNCE_SECONDS)
 

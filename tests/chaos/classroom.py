@@ -6,7 +6,7 @@ import asyncio
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
-from bot.client import LmsClient
+from bot.client import LmsClient, NewUser
 from demo.classroom import add_first_administrator
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.world import PEOPLE, sign_in
@@ -36,12 +36,14 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
     token = await sign_in(client, root.username)
     for person in PEOPLE.values():
         if person != root:
-            await client.as_user(token).add_user(
+            await client.as_user(token).post(
                 f"chaos-user-{person.username}",
-                person.username,
-                person.display_name,
-                person.role,
-                person.password,
+                NewUser(
+                    username=person.username,
+                    display_name=person.display_name,
+                    role=person.role,
+                    password=person.password,
+                ),
             )
     tokens = {username: await sign_in(client, username) for username in (*STUDENTS, *GRADERS)}
     tokens[root.username] = token

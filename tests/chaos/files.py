@@ -11,7 +11,7 @@ from itertools import count
 from random import Random
 from typing import TypeVar
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewUser
 from lms_cluster.node.health import Alarm
 from raft import NodeId
 from storage.files import FILES_FOLDER
@@ -66,7 +66,12 @@ class FileFaults:
     async def _erase_beside_upload(self) -> None:
         """A new student hands in two files, and is erased while another one uploads one of these."""
         name, root = f"leaver{next(self._numbers)}", self._client.as_user(self._classroom.tokens["root"])
-        await self._insist(lambda: root.add_user(f"chaos-add-{name}", name, name, "student", PASSWORD))
+        await self._insist(
+            lambda: root.post(
+                f"chaos-add-{name}",
+                NewUser(username=name, display_name=name, role="student", password=PASSWORD),
+            )
+        )
         token = (await self._insist(lambda: self._client.login(name, PASSWORD))).token
         shared, own = self._content(), self._content()
         for content in shared, own:

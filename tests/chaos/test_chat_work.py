@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.client import Submission
 from bot.core.messages import Button
 from tests.cards.course import mid_term
 from tests.chaos.chat_users import ChatUser, Shown
@@ -56,7 +57,7 @@ async def test_lost_or_repeated_work_and_wrong_cards_are_reported():
             await work.take_next_step()
         (card,) = work.read_replies()
         ada = course.classroom.client.as_user(course.classroom.open_session("ada"))
-        first, second = await ada.submissions("A7")
+        first, second = await ada.get_all(Submission, assignment_id="A7")
 
     def reported(submissions=(first, second), in_drafts=("text ada-2",)):
         return [violation.partition(":")[0] for violation in work.violations(submissions, in_drafts)]

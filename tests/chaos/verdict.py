@@ -70,4 +70,4 @@ def judge_times(submissions: Sequence[Submission], opened_at: datetime) -> list[
 
 
 async def all_submissions(client: LmsClient, instructor: str, assignment: str) -> list[Submission]:
-    return await client.as_user(instructor).submissions(assignment)
+    return await client.as_user(instructor).get_all(Submission, assignment_id=assignment)

@@ -10,7 +10,8 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from random import Random
 from typing import TypeVar
 
-from bot.client import LmsClient, LmsError
+from bot.client import Grade as StoredGrade
+from bot.client import LmsClient, LmsError, Submission
 from raft import NodeId
 from tests.chaos.classroom import GRADERS, STUDENTS, Classroom, hand_in
 from tests.chaos.grades import CHANGED, Change, Grade, Look
@@ -119,7 +120,7 @@ class Workload:
         since = time.monotonic()
         try:
             found = await self._try(
-                self._other(), lambda each: each.as_user(token).submission(submission), FIND_SECONDS
+                self._other(), lambda each: each.as_user(token).get(Submission, submission), FIND_SECONDS
             )
         except LmsError as error:
             self.record.failed("find", error, since, writes=False)
@@ -143,7 +144,7 @@ class Workload:
         invoked_at = self._now()
         seen: Grade = 0, ""
         try:
-            grade = await client.as_user(token).grade(submission)
+            grade = await client.as_user(token).get(StoredGrade, submission)
             seen = grade.version, grade.feedback
         except LmsError as error:
             if error.reason != "NO_SUCH_ITEM":

@@ -11,7 +11,23 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import ListSlice, LmsClient, MinimumState, Selection
+from bot.client import (
+    Announcement,
+    Assignment,
+    Comment,
+    Grade,
+    ListSlice,
+    LmsClient,
+    Material,
+    MinimumState,
+    Progress,
+    Regrade,
+    ReviewReport,
+    Selection,
+    StudentList,
+    Submission,
+    TeamRatings,
+)
 from demo import classroom as demo
 from demo.assessment.loading import load_assessment
 from demo.fifth_week.loading import load_fifth_week
@@ -28,13 +44,13 @@ COUNTS = {"assignments": 8, "submissions": 9, "released": 23, "drafts": 3, "ques
 
 
 async def counts(lms: LmsClient) -> Mapping[str, int]:
-    grades = await lms.grades()
+    grades = await lms.get_all(Grade)
     return {
-        "assignments": len(await lms.assignments()),
-        "submissions": sum(each.attempt > 0 for each in await lms.submissions()),
+        "assignments": len(await lms.get_all(Assignment)),
+        "submissions": sum(each.attempt > 0 for each in await lms.get_all(Submission)),
         **Counter("released" if each.released else "drafts" for each in grades),
         "questions": len(await Released(lms).queries()),
-        "announcements": len(await lms.announcements()),
+        "announcements": len(await lms.get_all(Announcement)),
     }
 
 
@@ -44,19 +60,19 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         now += timedelta(minutes=2)
         staff, amara = await signed_in(classroom, "okonkwo"), await signed_in(classroom, "amara")
         assert await counts(staff) == COUNTS
-        weights, (own,) = await staff.grade_weights(), await amara.progress()
+        weights, (own,) = await staff.grade_weights(), await amara.get_all(Progress)
         assert (len(weights.groups), len(weights.rules), weights.ungrouped) == (3, 2, ())
         assert own.total.letter
         assert own.total.applied
 
-        materials = await amara.materials()
+        materials = await amara.get_all(Material)
         assert {each.id for each in materials if each.passages} == {f"M{n}" for n in range(1, 13)}
         this_week = [
             each for each in materials if timedelta() <= now - each.placement.week_start < timedelta(7)
         ]
         assert {(each.id, each.placement.week) for each in this_week} == {("M5", 5), ("M6", 5)}
 
-        assignments = {each.id: each for each in await staff.assignments()}
+        assignments = {each.id: each for each in await staff.get_all(Assignment)}
         assert {
             id_: (each.title, (each.due - START).days, each.past_due) for id_, each in assignments.items()
         } == {
@@ -69,17 +85,21 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
             "A7": ("Choosing a timeout", 0, True),
             "A8": ("Replication quiz", 3, False),
         }
-        work = [each for each in await staff.submissions() if each.attempt > 0]
+        work = [each for each in await staff.get_all(Submission) if each.attempt > 0]
         assert {(each.assignment_id, each.late) for each in work} == {("A6", False), ("A7", False)}
-        waiting = await staff.submissions(pending=True)
+        waiting = await staff.get_all(Submission, pending=True)
         assert {Path(file.name).suffix for each in waiting for file in each.files} >= {".pdf", ".jpg", ".py"}
-        assert [each.student for each in await staff.progress() if each.assignments_graded < 3] == ["tavita"]
+        assert [each.student for each in await staff.get_all(Progress) if each.assignments_graded < 3] == [
+            "tavita"
+        ]
         assert len(await Released(staff).queries(pending=True)) == 2
-        (request,) = (await staff.regrades_part(ListSlice(0, 10), pending=True)).items
+        (request,) = (await staff.get_part(Regrade, ListSlice(0, 10), pending=True)).items
         assert request.messages[0].mark.comment.text.startswith("No jitter")
         assert not any(each.claimed_by for each in waiting)
-        assert sorted(each.uses for each in await staff.comments("A7") if each.deductions) == [1, 1, 2]
-        (grade,) = await amara.grades("A6")
+        assert sorted(
+            each.uses for each in await staff.get_all(Comment, assignment_id="A7") if each.deductions
+        ) == [1, 1, 2]
+        (grade,) = await amara.get_all(Grade, assignment_id="A6")
         assert (grade.earned, [mark.places[0].first_line for mark in grade.marks]) == (1800, [10, 16])
 
         session = await classroom.client.login("amara", ACCOUNTS["amara"].password)
@@ -95,13 +115,15 @@ async def test_the_further_ways_to_assess_are_added_once() -> None:
         await load()
         assert await counts(staff) == before
         amara = await signed_in(classroom, "amara")
-        (reviewed,) = [each for each in await amara.assignments() if each.reviews_left == 2]
-        first, *_others = (await staff.review_report(reviewed.id)).works
+        (reviewed,) = [each for each in await amara.get_all(Assignment) if each.reviews_left == 2]
+        first, *_others = (await staff.get(ReviewReport, reviewed.id)).works
         assert (first.author_names, first.disputed) == (("Amara Diallo",), True)
-        assert [each.is_owed for each in await amara.own_ratings()] == [True]
-        (dmitri,) = (await staff.select_students(Selection(minimum_states=(MinimumState.UNMET,)))).rows
+        assert [each.is_owed for each in await amara.get_all(TeamRatings)] == [True]
+        (dmitri,) = (
+            await staff.get_only(StudentList, selection=Selection(minimum_states=(MinimumState.UNMET,)))
+        ).rows
         assert (dmitri.username, dmitri.letter, dmitri.failed) == ("dmitri", "5.4", True)
-        (carmen,) = await staff.progress("carmen")
+        (carmen,) = await staff.get_all(Progress, student="carmen")
         assert [(each.before, each.after) for each in carmen.total.applied if each.rule.cap] == [
             (6_000, 7_000)
         ]
@@ -130,8 +152,10 @@ async def test_an_interrupted_load_is_completed_and_keeps_what_a_visitor_did() -
             now += timedelta(days=1)
             assert [refusal.reason for refusal in await load()] == ["GRADE_CHANGED"]
             assert await counts(staff) == COUNTS
-        assert [each.feedback for each in await staff.grades("A6", "mei")] == ["Mine."]
-        assert [each.text for each in await emeka.submissions("A7")] == ["Mine."]
+        assert [each.feedback for each in await staff.get_all(Grade, assignment_id="A6", student="mei")] == [
+            "Mine."
+        ]
+        assert [each.text for each in await emeka.get_all(Submission, assignment_id="A7")] == ["Mine."]
 
 
 async def test_a_slow_load_has_all_work_and_none_is_late() -> None:
@@ -148,7 +172,7 @@ async def test_a_slow_load_has_all_work_and_none_is_late() -> None:
         assert await load_fifth_week(partial(signed_in, classroom), lambda: now - timedelta(seconds=31)) == []
         staff = await signed_in(classroom, "okonkwo")
         assert await counts(staff) == COUNTS
-        assert not any(each.late for each in await staff.submissions() if each.attempt > 0)
+        assert not any(each.late for each in await staff.get_all(Submission) if each.attempt > 0)
 
 
 async def test_the_demo_of_an_earlier_release_gets_nothing_new(tmp_path: Path) -> None:

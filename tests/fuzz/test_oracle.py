@@ -10,7 +10,7 @@ import pytest
 
 from bot.adapters.console import output as console
 from bot.adapters.telegram import api_calls as telegram
-from bot.client import LmsClient
+from bot.client import LmsClient, NewAnnouncement
 from bot.core.command import Command
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
@@ -46,7 +46,9 @@ class Broken:
 
     async def writes_and_refuses(self) -> list[str]:
         async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
-            await self.client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
+            await self.client.as_user(conversation.token).post(
+                conversation.request_id, NewAnnouncement(text="Free ice cream.")
+            )
             raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
 
         return await self.found(run)

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from bot.adapters.telegram import api_calls, incoming, pieces
+from bot.client import NewAnnouncement
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
@@ -79,7 +80,9 @@ async def test_this_mistake_is_noticed(
 async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly() -> None:
     async def announce_and_refuse(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         client = room.classroom.client
-        await client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
+        await client.as_user(conversation.token).post(
+            conversation.request_id, NewAnnouncement(text="Free ice cream.")
+        )
         raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
 
     def with_broken(registry: Registry) -> Registry:
@@ -99,7 +102,9 @@ async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPat
     async def act(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         if "write" in values["how"]:
             client = room.classroom.client.as_user(conversation.token)
-            await client.announce(conversation.request_id, f"News {conversation.request_id}")
+            await client.post(
+                conversation.request_id, NewAnnouncement(text=f"News {conversation.request_id}")
+            )
         return Reply(plain("Over."), refused="refuse" in values["how"])
 
     def with_act(registry: Registry) -> Registry:

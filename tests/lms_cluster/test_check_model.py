@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import demo
+from bot.client import Tutoring
 from lms_cluster.lmsctl.check_model import Verdict, beliefs, check_model, verdict_of
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.tutor_client.client import TutorUnavailable
@@ -42,7 +43,7 @@ async def test_only_a_model_that_tells_true_from_false_passes(
         course.model.plays = [raw(event({"content": each}, "stop")) for each in ["Loaded.", *replies]]
         with nullcontext() if passed else pytest.raises(CommandFailed, match="has failed the check"):
             await asyncio.to_thread(check_model, course.cluster_file)
-        check = (await course.client_of("grace").tutoring()).model_server.check
+        check = (await course.client_of("grace").get_only(Tutoring)).model_server.check
         assert (check.false_agreed, check.true_denied, check.unclear, check.passed) == (*mistakes, passed)
         assert {each["max_tokens"] for each in course.model.asked} == {MAX_TOKENS}
         assert set(course.model.authorized) == {f"Bearer {KEY}"}

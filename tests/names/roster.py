@@ -108,7 +108,7 @@ async def _fill(classroom: SoloClassroom) -> None:
     for number, title in enumerate(TITLES):
         await grace.add_assignment(f"assignment-{number}", title, "Solve it.", 20, NOW + timedelta(hours=2))
         file = await grace.upload(f"{number}.md", "text/markdown", f"Text {'x' * number}.".encode())
-        await grace.add_material(f"material-{number}", NewMaterial(title=title, file=file))
+        await grace.post(f"material-{number}", NewMaterial(title=title, file=file))
 
 
 async def completions(person: Person, line: str) -> list[str]:

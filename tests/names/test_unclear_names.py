@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import User
+from bot.client import Grade, NewTeamMembership, User
 from bot.content.tables.student_rows import StudentRows
 from bot.core.messages import Moment, View
 from protos.shared.name_search import Fit, fit
@@ -20,7 +20,7 @@ ZOE = USERNAMES["Zoë Brûlé"]
 async def grades(person: Person) -> dict[str, str]:
     """The feedback for A1, by student."""
     lms = person.course.classroom.client.as_user(person.state.session.token)
-    return {each.student: each.feedback for each in await lms.grades("A1")}
+    return {each.student: each.feedback for each in await lms.get_all(Grade, assignment_id="A1")}
 
 
 @pytest.mark.parametrize(
@@ -193,9 +193,11 @@ async def test_a_repeated_invitation_gets_its_outcome_after_the_class_has_change
     await grace.say("/setteams A1 up to 3")
     await grace.press("Confirm")
     lms = course.classroom.client.as_user(ben.state.session.token)
-    first = await lms.invite("the-same-request", "A1", ["obrien"])
+    first = await lms.post("the-same-request", NewTeamMembership(assignment_id="A1", invited=["obrien"]))
     course.classroom.seat("obrien", "Pat Miller", "student", "correct horse")
-    assert await lms.invite("the-same-request", "A1", ["obrien"]) == first
+    assert (
+        await lms.post("the-same-request", NewTeamMembership(assignment_id="A1", invited=["obrien"])) == first
+    )
 
 
 async def test_a_partner_with_a_capital_is_a_name(course: Course) -> None:

@@ -13,7 +13,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import Browser, expect
 
-from bot.client import LmsClient
+from bot.client import JoinRequest, LmsClient
 from bot.core.declarations.sign_in_ways import SignInWays
 from lms_cluster.config import SignInConfig
 from lms_cluster.dev_cluster.process import free_ports
@@ -111,7 +111,7 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         await campus.at_provider(tab, SIGN_IN, "barbara")
         await tab.shows("Your request has the number J1")
         root = campus.client.as_user(await sign_in(campus.client, "root"))
-        assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
+        assert (await root.get(JoinRequest, "J1")).introduction == "barbara Example (barbara)"
 
 
 async def test_a_second_person_whom_the_provider_refuses_finds_its_sign_out(campus: Campus) -> None:

@@ -15,7 +15,7 @@ from joserfc import jwt
 from joserfc.jwk import OctKey
 from structlog.testing import capture_logs
 
-from bot.client import LmsClient, LmsError
+from bot.client import JoinRequest, LmsClient, LmsError, NewInvitation, NewPassword, NewTeaching, NewUser
 from lms_cluster.api.provider_sign_in import SIGN_INS_PER_HOUR
 from lms_cluster.config import RosterField
 from lms_cluster.openid.check import provider_problems
@@ -133,8 +133,13 @@ async def test_a_token_that_two_nodes_verify_at_once_opens_one_session(
         await cluster.bootstrap()
         root = first.as_user((await cluster.login("root")).token)
         with pytest.raises(LmsError, match="only administrators have passwords"):
-            await root.add_user("with a password", "ada", "Ada", "student", "correct horse ada")
-        await root.add_user("without one", "ada", "Ada", "student", "")
+            await root.post(
+                "with a password",
+                NewUser(username="ada", display_name="Ada", role="student", password="correct horse ada"),
+            )
+        await root.post(
+            "without one", NewUser(username="ada", display_name="Ada", role="student", password="")
+        )
         returned = await provider.visit(first, ADA)
         provider.before_token = asyncio.Barrier(2).wait
         copies = (replace(returned, token=secrets.token_urlsafe()).finish(client) for client in others)
@@ -178,7 +183,7 @@ async def test_one_account_at_the_provider_cannot_fill_the_log(
         0
     ] == "TOO_MANY_SIGN_INS"
     grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
-    assert len(await grace.join_requests()) == 1
+    assert len(await grace.get_all(JoinRequest)) == 1
 
 
 async def test_user_info_completes_the_claims_of_the_same_subject(
@@ -209,19 +214,29 @@ async def test_without_passwords_only_administrators_have_or_use_one(
         for username in ("ada", "grace"):
             with pytest.raises(LmsError, match="Wrong username or password"):
                 await sign_in(client, username)
-        code = (await root.set_invitation("an invitation")).item.code
+        code = (await root.post("an invitation", NewInvitation())).item.code
         request = await client.ask_to_join(code, "Barbara Liskov", invited := secrets.token_urlsafe(), "")
         await root.approve("an approval", [(request.id, "")])
         reset = await client.login_by_link((await root.reset_password("a reset!", "grace")).item.code)
         connected = (await provider.sign_in(client, ADA)).status.session
         for token in (invited, reset.token, connected.token):
             with pytest.raises(LmsError, match="only administrators have passwords"):
-                await client.as_user(token).set_password("a password", "", "a new long password")
+                await client.as_user(token).post(
+                    "a password", NewPassword(old_password="", new_password="a new long password")
+                )
         for token in (invited, classroom.open_session("linus")):
             assert await client.login_by_link((await client.as_user(token).own_link("a device")).item.code)
-        await root.add_user("a colleague", "root2", "Second", "administrator", "a new long password")
-        await root.start_teaching("teaching")
-        await root.set_password("a password", PEOPLE["root"].password, "a new long password")
+        await root.post(
+            "a colleague",
+            NewUser(
+                username="root2", display_name="Second", role="administrator", password="a new long password"
+            ),
+        )
+        await root.post("teaching", NewTeaching())
+        await root.post(
+            "a password",
+            NewPassword(old_password=PEOPLE["root"].password, new_password="a new long password"),
+        )
         assert await client.login("root", "a new long password")
 
 

@@ -19,7 +19,7 @@ import grpc
 import pytest
 from google.protobuf.json_format import MessageToDict
 
-from bot.client import AssignmentRules, EmbeddedFile, NewMaterial
+from bot.client import Assignment, AssignmentRules, EmbeddedFile, NewMaterial
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.memory.shown_answers import ShownAnswers
@@ -68,7 +68,7 @@ async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
     the tutor quotes from the materials into the FAQ."""
     stored = [await grace.lms.upload(name, "", content) for name, content in files.items()]
     for number, file in enumerate(stored):
-        await grace.lms.add_material(f"material-{number}", NewMaterial(title=file.name, file=file))
+        await grace.lms.post(f"material-{number}", NewMaterial(title=file.name, file=file))
     await grace.lms.record_embedded(
         "M1", stored[0].sha256, [EmbeddedFile(path=each.name, file=each) for each in stored]
     )
@@ -193,7 +193,7 @@ async def test_nothing_that_a_student_can_obtain_tells_of_a_hidden_part(seed: in
         client = Client(channel, ada.token)
 
         async def is_ready() -> bool:
-            return all(file.size for file in (await ada.lms.assignment("A1")).rules.files)
+            return all(file.size for file in (await ada.lms.get(Assignment, "A1")).rules.files)
 
         await eventually(is_ready)
         assert PUBLIC in repr(await ada.lms.faq())

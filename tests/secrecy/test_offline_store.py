@@ -8,7 +8,7 @@ import pytest
 from playwright.async_api import expect
 
 from bot.adapters.web.offline_files import offline_files
-from bot.client import NewMaterial
+from bot.client import NewMaterial, NewMaterialVersion, NewMaterialWithdrawal
 from tests.bot.web.browser.conftest import browser, site  # noqa: F401
 from tests.bot.web.browser.devices import OWN_PHONE, cached, keep, until_stored
 from tests.bot.web.browser.tabs import Tab
@@ -71,8 +71,11 @@ async def test_the_store_has_no_secret_and_follows_the_course_and_the_session(si
 
     await page.goto(f"{tab.url}#device")
     file = await lms.upload("sheet.md", "", b"Find the answer.")
-    await lms.replace_material("correction", corrected, NewMaterial(title="Second sheet", file=file))
-    await lms.withdraw_material("withdrawal", with_hidden_parts)
+    await lms.post(
+        "correction",
+        NewMaterialVersion(material_id=corrected, material=NewMaterial(title="Second sheet", file=file)),
+    )
+    await lms.post("withdrawal", NewMaterialWithdrawal(material_id=with_hidden_parts))
     rows = page.locator("#device").get_by_role("listitem")
     await expect(rows).to_have_count(1)
     await expect(rows).to_contain_text("Second sheetKept offline")

@@ -9,7 +9,19 @@ from datetime import UTC, datetime
 
 from openpyxl import load_workbook
 
-from bot.client import MinimumState, Presence, Selection
+from bot.client import (
+    Assignment,
+    Lecture,
+    MinimumState,
+    PeerReview,
+    Presence,
+    Progress,
+    Register,
+    ReviewReport,
+    Selection,
+    StudentList,
+    TeamRatings,
+)
 from protos import lms_pb2 as lms
 from storage.state.models.log import Event
 from tests.situations.room import Room
@@ -57,7 +69,7 @@ class Results:
         await self._reviews()
 
     async def read_before_the_resit(self) -> None:
-        for row in (await self._room.client().select_students(Selection())).rows:
+        for row in (await self._room.client().get_only(StudentList, selection=Selection())).rows:
             self._add("minimums", "Exam before the resit", row.username, STATES[row.minimums[0].state])
 
     async def read_at_the_end(self) -> None:
@@ -68,8 +80,8 @@ class Results:
         await self._reminders()
 
     async def _totals_and_minimums(self) -> None:
-        for row in (await self._room.client().select_students(Selection())).rows:
-            (own,) = await self._room.client(row.username).progress(row.username)
+        for row in (await self._room.client().get_only(StudentList, selection=Selection())).rows:
+            (own,) = await self._room.client(row.username).get_all(Progress, student=row.username)
             self._add("totals", "for staff", row.username, f"{number(row.total)} {row.letter}")
             total = f"{number(own.total.percent_hundredths)} {own.total.letter}"
             self._add("totals", "for the student", row.username, total)
@@ -92,8 +104,8 @@ class Results:
 
     async def _attendance(self) -> None:
         staff = self._room.client()
-        for register in await staff.registers():
-            for row in (await staff.select_students(Selection(register_id=register.id))).rows:
+        for register in await staff.get_all(Register):
+            for row in (await staff.get_only(StudentList, selection=Selection(register_id=register.id))).rows:
                 self._add(
                     "attendance", register.name, row.username, f"{row.present}/{row.present + row.absences}"
                 )
@@ -102,30 +114,34 @@ class Results:
                 if any(each.presence is Presence.EXCUSED for each in meeting.attendees):
                     self._add("attendance", "excused on", student, _day(meeting.started_at))
         lab = next(each for each in await staff.lectures() if _day(each.started_at) == "Tue 10")
-        for attendee in (await staff.lecture(lab.id)).attendees:
+        for attendee in (await staff.get(Lecture, lab.id)).attendees:
             self._add("attendance", "listed on Tue 10", attendee.student, "yes")
 
     async def _ratings(self) -> None:
-        ratings = await self._room.client().team_ratings(await self._room.id_of("Project"))
+        ratings = await self._room.client().get_first(
+            TeamRatings, assignment_id=await self._room.id_of("Project")
+        )
         for member in (member for team in ratings.teams for member in team.members):
             self._add("ratings", "staff wait for them", member.username, not member.has_rated)
             self._add("ratings", "factor", member.username, number(member.factor_percent))
 
     async def _reviews(self) -> None:
         staff, essay = self._room.client(), await self._room.id_of("Essay")
-        report = await staff.review_report(essay)
+        report = await staff.get(ReviewReport, essay)
         for reviewer in report.reviewers:
             self._add(
                 "reviews", "staff wait for them", reviewer.student, reviewer.written < reviewer.expected
             )
         for work in report.works:
             self._add("reviews", "work is listed", work.author_names[0].lower(), "yes")
-        for review in await staff.peer_reviews(essay):
+        for review in await staff.get_all(PeerReview, assignment_id=essay):
             author = review.author_names[0].lower()
             self._add("reviews", "work is dealt", author, "yes")
-            received = {each.id for each in await self._room.client(author).peer_reviews(essay)}
+            received = {
+                each.id for each in await self._room.client(author).get_all(PeerReview, assignment_id=essay)
+            }
             self._add("reviews", "review arrives", review.reviewer_name.lower(), review.id in received)
-        reviews = await staff.peer_reviews(await self._room.id_of("Project"))
+        reviews = await staff.get_all(PeerReview, assignment_id=await self._room.id_of("Project"))
         for name, team in TEAMS.items():
             for review in (each for each in reviews if name in each.author_names):
                 self._add("reviews", "gets in Project", review.reviewer_name.lower(), team)
@@ -145,7 +161,7 @@ class Results:
 
     async def _reminders(self) -> None:
         """From the stored events, because a disabled student cannot read theirs."""
-        titles = {each.id: each.title for each in await self._room.client().assignments()}
+        titles = {each.id: each.title for each in await self._room.client().get_all(Assignment)}
         kinds = lms.EVENT_KIND_DUE_SOON, lms.EVENT_KIND_RATINGS_REQUESTED
         with self._room.classroom.reading():
             events = list(Event.select().where(Event.kind.in_(kinds)).order_by(Event.log_index))

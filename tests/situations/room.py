@@ -7,7 +7,15 @@ from contextlib import asynccontextmanager, closing, contextmanager
 from datetime import UTC, datetime, timedelta
 from uuid import uuid4
 
-from bot.client import LmsClient, LmsError, TeammateScore
+from bot.client import (
+    Assignment,
+    LmsClient,
+    LmsError,
+    NewReviewClaim,
+    NewTeamRating,
+    TeammateScore,
+    TeamRatings,
+)
 from bot.core.messages import Reply
 from tests.bot.commands.conftest import Clock
 from tests.cards.course import Course
@@ -31,7 +39,7 @@ class Room:
         return self._clients[username]
 
     async def id_of(self, title: str) -> str:
-        return next(each.id for each in await self.client().assignments() if each.title == title)
+        return next(each.id for each in await self.client().get_all(Assignment) if each.title == title)
 
     def join(self, students: str) -> None:
         for student in students.split():
@@ -78,19 +86,23 @@ class Room:
         """Each gives 4 to the members of their team who are not in `scores`. None leaves a member out."""
         for rater in raters.split():
             with self._noting(f"{rater} rates"):
-                (ratings,) = await self.client(rater).own_ratings()
+                (ratings,) = await self.client(rater).get_all(TeamRatings)
                 given = [
                     TeammateScore(student=member.username, criterion=0, score=score)
                     for member in ratings.teams[0].members
                     if (score := scores.get(member.username, 4)) is not None
                 ]
-                await self.client(rater).rate_team(uuid4().hex, ratings.id, given)
+                await self.client(rater).post(
+                    uuid4().hex, NewTeamRating(assignment_id=ratings.id, scores=given)
+                )
 
     async def review(self, title: str, reviewers: str) -> None:
         assignment = await self.id_of(title)
         for reviewer in reviewers.split():
             with self._noting(f"{reviewer} reviews {title}"):
-                dealt = await self.client(reviewer).claim_review(uuid4().hex, assignment)
+                dealt = await self.client(reviewer).post(
+                    uuid4().hex, NewReviewClaim(assignment_id=assignment)
+                )
                 await self.client(reviewer).write_review(uuid4().hex, dealt.item, [("", 700)], "Clear.")
 
     @contextmanager

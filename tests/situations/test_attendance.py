@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import Presence, Selection
+from bot.client import Grade, Lecture, Presence, Register, Selection, StudentList
 from tests.situations import room as rooms
 
 pytestmark = pytest.mark.slow
@@ -21,7 +21,7 @@ async def room():
 
 async def record(room, student):
     """The meetings attended and missed, on which staff's lists and the student's record must agree."""
-    (row,) = (await room.client().select_students(Selection(usernames=(student,)))).rows
+    (row,) = (await room.client().get_only(StudentList, selection=Selection(usernames=(student,)))).rows
     own = (await room.ask("/attendance", student)).text.plain
     assert f"present: {row.present} · absent: {row.absences}" in own
     return row.present, row.absences
@@ -30,11 +30,11 @@ async def record(room, student):
 async def listed(room):
     staff = room.client()
     newest = max(await staff.lectures(), key=lambda each: int(each.id[1:]))
-    return " ".join(each.student for each in (await staff.lecture(newest.id)).attendees)
+    return " ".join(each.student for each in (await staff.get(Lecture, newest.id)).attendees)
 
 
 async def coming(room, username="grace"):
-    (register,) = await room.client(username).registers()
+    (register,) = await room.client(username).get_all(Register)
     return [(each.student, f"{each.day:%a} {each.day.day}") for each in register.advance_excuses]
 
 
@@ -107,7 +107,7 @@ async def test_visits_in_the_week_of_a_move_make_up_for_no_other_week(room):
     await room.wait_until("Thu 12 12:00")
     await room.staff("/move cem A\n/takeattendance cem,dora section=B\n/gradeattendance 10 0")
     assert await record(room, "cem") == (1, 1)
-    assert [grade.earned for grade in await room.client().grades(student="cem")] == [500]
+    assert [grade.earned for grade in await room.client().get_all(Grade, student="cem")] == [500]
 
 
 async def test_a_new_name_in_mid_week_is_no_move(room):

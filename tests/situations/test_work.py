@@ -6,7 +6,17 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import BehindLimits, CellState, MinimumState, Selection
+from bot.client import (
+    Announcement,
+    BehindLimits,
+    CellState,
+    MinimumState,
+    Progress,
+    Selection,
+    StudentList,
+    TeamRatings,
+    User,
+)
 from protos import lms_pb2 as lms
 from storage.state.models.log import Event
 from tests.situations import room as rooms
@@ -28,12 +38,12 @@ async def room():
 
 
 async def selected(room, **conditions):
-    rows = (await room.client().select_students(Selection(**conditions))).rows
+    rows = (await room.client().get_only(StudentList, selection=Selection(**conditions))).rows
     return " ".join(row.username for row in rows)
 
 
 async def minimum(room, student):
-    (row,) = (await room.client().select_students(Selection(usernames=(student,)))).rows
+    (row,) = (await room.client().get_only(StudentList, selection=Selection(usernames=(student,)))).rows
     return row.minimums[0]
 
 
@@ -62,7 +72,7 @@ async def test_only_expected_work_counts_in_the_share_that_is_missing(room):
     await room.hand_in("Sheet", "ada ben cem")
     await room.wait_until("Sat 21 09:00")
     assert await selected(room, behind=BehindLimits(quiet_days=300)) == "lars"
-    assert (await room.client().progress("lars"))[0].assignments == 1
+    assert (await room.client().get_all(Progress, student="lars"))[0].assignments == 1
 
 
 async def test_work_is_expected_of_a_student_who_joins_in_its_last_minute(room):
@@ -103,7 +113,7 @@ async def test_an_excuse_does_not_make_an_unfinished_rating_count(room):
     await room.rate("ada cem dora")
     await room.rate("ben", ada=0, dora=None)
     await room.staff("/excuse Sheet dora\n/release Sheet")
-    (team,) = (await room.client().team_ratings(await room.id_of("Sheet"))).teams
+    (team,) = (await room.client().get_first(TeamRatings, assignment_id=await room.id_of("Sheet"))).teams
     assert {each.username: each.factor_percent for each in team.members} == {
         "ada": 100,
         "ben": 100,
@@ -187,9 +197,12 @@ async def test_nobody_misses_a_resit_and_only_those_who_need_it_are_chased(room)
     await room.staff("/excuse Exam cem\n/release Exam")
     retake = await room.id_of("Retake")
     assert await selected(room, assignment_id=retake, states=(CellState.OUTSTANDING,)) == "ben cem"
-    assert [each.username for each in await room.client().students_without_work(retake)] == ["ben", "cem"]
+    assert [
+        each.username
+        for each in await room.client().get_all(User, enabled_role="student", without_work=retake)
+    ] == ["ben", "cem"]
     await room.staff('/announce outstanding=Retake Do not forget it.\n/weights rules="resit Exam: Retake"')
-    assert [len(await room.client(each).announcements()) for each in room.students] == [0, 1, 1]
+    assert [len(await room.client(each).get_all(Announcement)) for each in room.students] == [0, 1, 1]
     await room.wait_until("Sat 21 09:00")
     assert await selected(room, assignment_id=retake, states=(CellState.MISSING,)) == ""
 

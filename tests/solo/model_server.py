@@ -8,7 +8,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from bot.client import NewMaterial
+from bot.client import NewMaterial, NewModelConsent
 from lms_cluster.config import load_config, write_config
 from lms_cluster.operator_client import operator_client
 from lms_cluster.tutor_client.client import TutorClient
@@ -38,12 +38,12 @@ class WithModel:
         """Adds a material on bread, and the result of a check."""
         alan = self.client_of("alan")
         file = await alan.upload("bread.md", "text/markdown", PAGE.encode())
-        await alan.add_material("bread-page", NewMaterial(title="Bread", file=file))
+        await alan.post("bread-page", NewMaterial(title="Bread", file=file))
         check = lms.ModelCheck(false_beliefs=12, true_beliefs=12, passed=True)
         request = lms.RecordModelCheckRequest(request_id="model-check", server_id=self.server_id, check=check)
         await asyncio.to_thread(operator_client(load_config(self.cluster_file)).record_model_check, request)
         if on:
-            await alan.set_explanations("explanations-on", self.server_id)
+            await alan.post("explanations-on", NewModelConsent(server_id=self.server_id))
 
 
 @asynccontextmanager

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import Audit, LmsError
+from bot.client import Audit, LmsError, NewDisabling
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.lmsctl import main
 from lms_cluster.operator_client import OperationRefused, OperatorClient
@@ -65,7 +65,7 @@ def lmsctl(classroom: SoloClassroom, tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 async def newest_act(classroom: SoloClassroom) -> Audit:
     root = await sign_in(classroom.client, "root")
-    return (await classroom.client.as_user(root).audit())[0]
+    return (await classroom.client.as_user(root).get_all(Audit))[0]
 
 
 async def refused(call: Awaitable[object]) -> str:
@@ -141,7 +141,7 @@ async def test_it_is_for_an_enabled_administrator_only(
     classroom: SoloClassroom, lmsctl: Lmsctl, username: str, said: str
 ) -> None:
     root, ada = await sign_in(classroom.client, "root"), await sign_in(classroom.client, "ada")
-    await classroom.client.as_user(root).set_disabled("disabling", "ruth", True)
+    await classroom.client.as_user(root).post("disabling", NewDisabling(username="ruth", disabled=True))
     with pytest.raises(SystemExit, match=said):
         await lmsctl("administrator", "reset", username)
     assert (await newest_act(classroom)).deed == "disable and enable users"

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import Answer, LmsError
+from bot.client import Announcement, Answer, LmsError, NewAnnouncement
 from bot.core.context import FIRST_SENT
 from lms_cluster.tutor_client.client import TutorUnavailable
 from protos import lms_pb2
@@ -25,8 +25,8 @@ NOON = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 async def test_two_classrooms_know_nothing_of_each_other() -> None:
     async with seated() as one, seated() as other:
         grace = await sign_in(one.client, "grace")
-        await one.client.as_user(grace).announce("announcement", "Only here.")
-        assert not await other.client.as_user(await sign_in(other.client, "ada")).announcements()
+        await one.client.as_user(grace).post("announcement", NewAnnouncement(text="Only here."))
+        assert not await other.client.as_user(await sign_in(other.client, "ada")).get_all(Announcement)
         with pytest.raises(LmsError):
             await other.client.as_user(grace).account()
 
@@ -36,7 +36,9 @@ async def test_what_happens_happens_at_the_time_of_the_clock() -> None:
     async with seated(lambda: now) as classroom:
         grace = await sign_in(classroom.client, "grace")
         for _ in range(2):
-            said = await classroom.client.as_user(grace).announce(f"announced {now:%H:%M}", "It is late.")
+            said = await classroom.client.as_user(grace).post(
+                f"announced {now:%H:%M}", NewAnnouncement(text="It is late.")
+            )
             assert said.item.announced_at == now
             now += timedelta(hours=1)
 
@@ -48,16 +50,16 @@ async def test_a_button_cannot_repeat_a_request_whose_outcome_is_forgotten(
     now = NOON
     async with seated(lambda: now) as classroom:
         grace = await sign_in(classroom.client, "grace")
-        await classroom.client.as_user(grace).announce("announcement", "Once.")
+        await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
         FIRST_SENT.set(NOON.timestamp())
-        await classroom.client.as_user(grace).announce("announcement", "Once.")
+        await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
         for number in range(5):
             now += timedelta(days=1)
             FIRST_SENT.set(0.0)
-            await classroom.client.as_user(grace).announce(f"news of day {number}", "News.")
+            await classroom.client.as_user(grace).post(f"news of day {number}", NewAnnouncement(text="News."))
         FIRST_SENT.set(NOON.timestamp())
         with pytest.raises(LmsError, match="too old to repeat safely") as refused:
-            await classroom.client.as_user(grace).announce("announcement", "Once.")
+            await classroom.client.as_user(grace).post("announcement", NewAnnouncement(text="Once."))
         assert refused.value.reason == "REQUEST_TOO_OLD"
 
 

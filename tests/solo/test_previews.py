@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsError
+from bot.client import Assignment, LmsError
 from protos import lms_pb2 as lms
 from tests.released_client import Released
 from tests.solo.classroom import seated, time_of_day
@@ -21,9 +21,9 @@ async def test_a_preview_saves_nothing_and_leaves_its_request_id_unused() -> Non
         due = time_of_day() + timedelta(days=1)
         shown = await grace.previewing.add_assignment("the-request", "Essay", "", 10, due)
         assert shown.item.title == "Essay"
-        assert not await grace.assignments()
+        assert not await grace.get_all(Assignment)
         await grace.add_assignment("the-request", "Lab", "", 10, due)
-        assert [each.title for each in await grace.assignments()] == ["Lab"]
+        assert [each.title for each in await grace.get_all(Assignment)] == ["Lab"]
 
 
 async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() -> None:

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import AssignmentRules, LatePolicy
+from bot.client import Assignment, AssignmentRules, LatePolicy, Submission
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
@@ -42,10 +42,10 @@ async def test_a_day_late_costs_a_day_when_the_clocks_are_changed(
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         await client.as_user(grace).add_assignment("the-assignment", "Essay", "", 10, due_at, TENTH_A_DAY)
         time = submitted_at
-        shown = (await client.as_user(ada).assignment("A1")).lateness
+        shown = (await client.as_user(ada).get(Assignment, "A1")).lateness
         assert (shown.late, shown.percent) == (True, percent)
         submission = (await client.as_user(ada).submit("the-work", "A1", "Text", ())).item
         assert submission.late_percent == percent
-        assert (await client.as_user(grace).submission(submission.id)).late_percent == percent
+        assert (await client.as_user(grace).get(Submission, submission.id)).late_percent == percent
         grade = (await client.as_user(grace).put_grade("the-grade", submission.id, 10, "", 0)).item
         assert grade.late_percent == percent

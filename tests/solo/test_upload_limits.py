@@ -11,7 +11,7 @@ from hashlib import sha256
 import pytest
 import pytest_asyncio
 
-from bot.client import AssignmentRules, File, LmsError, QuizQuestion
+from bot.client import AssignmentRules, File, LmsError, NewQuizAnswer, QuizQuestion
 from lms_cluster.config import HourlyLimits
 from lms_cluster.node import upload_cleaner
 from lms_cluster.node.replication import Proposer
@@ -116,13 +116,18 @@ async def test_practice_has_the_same_limit_but_a_quiz_with_one_attempt_never_wai
     ]
     practice, test = (quiz.item.id for quiz in quizzes)
     for attempt in range(1, 31):
-        await classroom.client.as_user(ada).answer_quiz(
-            f"attempt-{attempt}", practice, attempt, 0, number="2"
+        await classroom.client.as_user(ada).post(
+            f"attempt-{attempt}",
+            NewQuizAnswer(assignment_id=practice, attempt=attempt, question=0, number="2"),
         )
     with pytest.raises(LmsError) as refused:
-        await classroom.client.as_user(ada).answer_quiz("attempt-31", practice, 31, 0, number="2")
+        await classroom.client.as_user(ada).post(
+            "attempt-31", NewQuizAnswer(assignment_id=practice, attempt=31, question=0, number="2")
+        )
     assert refused.value.reason == "SUBMISSIONS_PER_HOUR"
-    await classroom.client.as_user(ada).answer_quiz("the-test", test, 1, 0, number="2")
+    await classroom.client.as_user(ada).post(
+        "the-test", NewQuizAnswer(assignment_id=test, attempt=1, question=0, number="2")
+    )
 
 
 async def test_uploads_beyond_the_hourly_limit_are_refused_before_they_are_sent(clock: Clock) -> None:

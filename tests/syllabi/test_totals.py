@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 import pytest
 
-from bot.client import ImportedGrade, MinimumState, Selection
+from bot.client import ImportedGrade, MinimumState, Selection, StudentList
 from tests.bot.everybody import conversations
 
 pytestmark = pytest.mark.slow
@@ -114,7 +114,7 @@ async def test_totals_grades_passes_and_admissions_agree(name: str, tmp_path: Pa
             cells = {row["student"]: row[title] for row in students if row[title] or "resit" not in title}
             grades = [_grade(student, f"A{number}", cell) for student, cell in cells.items()]
             await lms.import_grades(f"the-grades-of-{title}", grades)
-        found = {row.username: row for row in (await lms.select_students(Selection())).rows}
+        found = {row.username: row for row in (await lms.get_only(StudentList, selection=Selection())).rows}
     differences = []
     for row in students:
         own = found[row["student"]]

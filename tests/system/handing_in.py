@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from datetime import UTC, datetime, timedelta
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from tests.world import sign_in
 
 PAUSE_SECONDS = 0.05
@@ -21,4 +21,4 @@ async def new_assignment(client: LmsClient) -> str:
 
 async def texts_of(client: LmsClient, token: str) -> Counter[str]:
     """How often each text was handed in, by whomever the caller may see."""
-    return Counter(submission.text for submission in await client.as_user(token).submissions())
+    return Counter(submission.text for submission in await client.as_user(token).get_all(Submission))

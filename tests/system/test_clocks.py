@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import AssignmentRules, LmsClient, LmsError
+from bot.client import Assignment, AssignmentRules, LmsClient, LmsError, Submission
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.process import Process
 from lms_cluster.lmsctl import main
@@ -70,7 +70,7 @@ async def test_work_is_on_time_whichever_clock_is_wrong(
     with pytest.raises(LmsError, match=f"clock of the course server {wrong} is wrong") as caught:
         await through_wrong.as_user(ada).submit("through-wrong", assignment, "Text", ())
     assert caught.value.reason == "CLOCK_WRONG"
-    assert (await through_wrong.as_user(ada).assignment(exam)).instructions == ""
+    assert (await through_wrong.as_user(ada).get(Assignment, exam)).instructions == ""
     await through_wrong.close()
     through_all = connect(cluster)
     while (first := through_all._nodes.preferred) != wrong:
@@ -118,5 +118,5 @@ async def test_an_operator_resets_a_time_that_has_run_ahead(
     assert "time is that of the clocks again" in capsys.readouterr().out
     submission = (await client.as_user(ada).submit("work-afterwards", assignment, "Text", ())).item
     assert not submission.late
-    assert not any(submission.late for submission in await client.as_user(ada).submissions())
+    assert not any(submission.late for submission in await client.as_user(ada).get_all(Submission))
     cluster.wait_equal_state()

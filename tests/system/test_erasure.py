@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.__main__ import main
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewAnnouncement, NewRegrade, NewUser
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.purge import PURGED_FILE
@@ -45,7 +45,7 @@ async def write_until(stop: asyncio.Event, grace: LmsClient) -> int:
     for count in itertools.count():
         if stop.is_set():
             return count
-        await grace.announce(f"announcement-{count}", f"Number {count}")
+        await grace.post(f"announcement-{count}", NewAnnouncement(text=f"Number {count}"))
         await asyncio.sleep(0.02)
     raise AssertionError
 
@@ -56,7 +56,7 @@ async def write_until_erased(her: LmsClient) -> None:
     for count in itertools.count():
         try:
             await her.upload("zqxname.txt", "text/plain", b"zqxupload %d " % count * 5_000)
-            await her.request_regrade(f"regrade-{count}", "A1", "zqxregrade")
+            await her.post(f"regrade-{count}", NewRegrade(assignment_id="A1", reason="zqxregrade"))
         except LmsError as error:
             refused += error.reason == "SESSION_ENDED"
         if refused > 20:
@@ -69,7 +69,9 @@ async def test_no_file_has_a_person_who_was_erased_under_load_while_a_node_and_a
     cluster: LocalCluster, client: LmsClient
 ) -> None:
     root, grace = [client.as_user(await sign_in(client, username)) for username in ("root", "grace")]
-    await root.add_user("add-user", HER, "Zqxfirst Zqxlast", "student", PASSWORD)
+    await root.post(
+        "add-user", NewUser(username=HER, display_name="Zqxfirst Zqxlast", role="student", password=PASSWORD)
+    )
     await grace.add_assignment("assignment", "Essay", "Write.", 10, datetime.now(UTC) + timedelta(days=1))
     assert "Your data" in await console(cluster, "bot", BEFORE)
     await console(cluster, "offline", SIGN_IN + "/submit A1 zqxoffline\n")
@@ -100,4 +102,4 @@ async def test_no_file_has_a_person_who_was_erased_under_load_while_a_node_and_a
     await asyncio.to_thread(cluster.wait_equal_state)
     assert list(cluster.folder.rglob("*.log"))
     assert markers_below(cluster.folder) == {}
-    assert (await grace.announce("last-one", "Done")).item.id == f"N{count + 1}"
+    assert (await grace.post("last-one", NewAnnouncement(text="Done"))).item.id == f"N{count + 1}"

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from bot.__main__ import main
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests import programs
@@ -62,4 +62,4 @@ async def test_one_byte_more_is_refused_with_the_limit_named(
     essay.write_bytes(bytes(STUDENT_BYTES_DEFAULT + 1))
     answered = await console(cluster, tmp_path / "ada", "ada", f"/submit {assignment}", f":file {essay}")
     assert "100 MB" in answered
-    assert await client.as_user(await sign_in(client, "ada")).submissions() == []
+    assert await client.as_user(await sign_in(client, "ada")).get_all(Submission) == []

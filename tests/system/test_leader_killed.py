@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, LmsError, RosterRow
+from bot.client import LmsClient, LmsError, NewStaffMessage, RosterRow
 from bot.client.long_work import long_work
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from protos import lms_pb2 as lms
@@ -107,7 +107,9 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
         try:
             for follower in followers:
                 follower.signal(signal.SIGSTOP)
-            sending = asyncio.create_task(grace.message_students("the-message", students, text))
+            sending = asyncio.create_task(
+                grace.post("the-message", NewStaffMessage(usernames=students, text=text))
+            )
             with suppress(TimeoutError):  # on a busy machine, the leader may step down first
                 async with asyncio.timeout(5):
                     while not await asyncio.to_thread(_is_in_a_log, cluster, text):  # noqa: ASYNC110
@@ -121,7 +123,7 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
         await asyncio.to_thread(cluster.wait_ready, [cluster.node(leader)], [cluster.address(leader)])
         leader = await asyncio.to_thread(cluster.wait_for_leader)
         await asyncio.to_thread(cluster.node(leader).kill)
-        assert await grace.message_students("the-message", students, text) == receipt
+        assert await grace.post("the-message", NewStaffMessage(usernames=students, text=text)) == receipt
         cluster.node(leader).start()
         await asyncio.to_thread(cluster.wait_ready, [cluster.node(leader)], [cluster.address(leader)])
         threads = await grace.threads(2_000, lms.THREAD_SELECTION_SENT)

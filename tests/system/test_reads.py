@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.system.conftest import connect
 from tests.system.handing_in import new_assignment
@@ -20,7 +20,7 @@ async def test_a_read_through_another_node_never_sees_the_past(
     for number in range(ROUNDS):
         writer, reader = clients[number % 3], clients[(number + 1 + number // 3 % 2) % 3]
         written = await writer.as_user(token).submit(f"linear-{number}", assignment, f"text {number}", ())
-        seen = await reader.as_user(token).submission(written.item.id)
+        seen = await reader.as_user(token).get(Submission, written.item.id)
         assert seen.text == f"text {number}"
     for each in clients:
         await each.close()

@@ -13,7 +13,7 @@ import pytest
 from bot import app
 from bot.adapters.telegram import rate_limits
 from bot.adapters.web.settings import WebSettings
-from bot.client import LmsClient
+from bot.client import LmsClient, NewAnnouncement
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Dialog, Session
 from bot.core.messages import Role
@@ -72,7 +72,9 @@ async def test_a_running_and_a_stopped_bot_ask_for_a_sign_in_skip_no_notificatio
 
             await asyncio.to_thread(restore, cluster, backup)
             await eventually(lambda: serves(1))
-            await client.as_user(await sign_in(client, "grace")).announce("announcement", "We are back.")
+            await client.as_user(await sign_in(client, "grace")).post(
+                "announcement", NewAnnouncement(text="We are back.")
+            )
             assert "draft may be lost" in text_of(await ada.shows("everybody was signed out"))
             assert not ada.chat["user"]
             assert not any("zqx" in text for text in ada.texts)

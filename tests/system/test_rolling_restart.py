@@ -7,7 +7,7 @@ import itertools
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from lms_cluster.dev_cluster.cluster import LocalCluster, restart_all
 from tests.system.conftest import connect
 from tests.system.handing_in import new_assignment, texts_of
@@ -24,7 +24,7 @@ async def work(client: LmsClient, assignment: str, number: int, stop: asyncio.Ev
             return count
         text = f"{number}-{count}"
         posted = await client.as_user(token).submit(f"rolling-{text}", assignment, text, ())
-        assert (await client.as_user(token).submission(posted.item.id)).text == text
+        assert (await client.as_user(token).get(Submission, posted.item.id)).text == text
     raise AssertionError
 
 

@@ -12,7 +12,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot import client as values
-from bot.client import LmsClient
+from bot.client import LmsClient, NewAutograder
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import own_sleep, processes_of, require_sandbox
@@ -43,7 +43,7 @@ async def test_an_interrupted_run_is_repeated(
     assignment = (await instructor.add_assignment("assignment", "Sum", "Add.", 10, due)).item.id
     tests = await instructor.upload("tests.zip", "application/zip", zipped({"run_autograder": script}))
     settings = values.AutograderSettings(tests=tests, limits=values.RunLimits(seconds=300))
-    await instructor.set_autograder("the-tests", assignment, settings)
+    await instructor.post("the-tests", NewAutograder(assignment_id=assignment, settings=settings))
     work = await student.upload("a", "text/plain", b"7")
     submission = (await student.submit("the-work", assignment, "", (work,))).item.id
 

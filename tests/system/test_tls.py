@@ -13,7 +13,7 @@ import pytest
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 
 from bot.app import open_classroom
-from bot.client import LmsClient
+from bot.client import Announcement, LmsClient, NewAnnouncement
 from bot.config import from_file
 from lms_cluster.config import CLUSTER_FILE, load_config
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -59,10 +59,10 @@ async def client(cluster: LocalCluster) -> AsyncIterator[LmsClient]:
 
 async def test_a_class_works_over_encrypted_connections(cluster: LocalCluster, client: LmsClient) -> None:
     grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-    await client.as_user(grace).announce("announcement", ESSAY)
+    await client.as_user(grace).post("announcement", NewAnnouncement(text=ESSAY))
     leader = cluster.wait_for_leader()
     cluster.node(leader).kill()
-    assert [item.text for item in await client.as_user(ada).announcements()] == [ESSAY]
+    assert [item.text for item in await client.as_user(ada).get_all(Announcement)] == [ESSAY]
     cluster.node(leader).start()
     cluster.wait_caught_up(leader)
     cluster.wait_equal_state()
@@ -165,7 +165,7 @@ async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None
                     await writing
         async with open_classroom(from_file(file)) as classroom:
             ada = await sign_in(classroom.client, "ada")
-            found = {item.text for item in await classroom.client.as_user(ada).announcements()}
+            found = {item.text for item in await classroom.client.as_user(ada).get_all(Announcement)}
         assert posted
         assert found >= set(posted)
         with open_blocking_channel(cluster.address("n1"), None) as channel, pytest.raises(grpc.RpcError):
@@ -179,7 +179,7 @@ async def announce_on_and_on(client: LmsClient, posted: list[str]) -> None:
     grace = await sign_in(client, "grace")
     while True:
         text = f"Announcement {len(posted)}"
-        await client.as_user(grace).announce(text, text)
+        await client.as_user(grace).post(text, NewAnnouncement(text=text))
         posted.append(text)
         await asyncio.sleep(PAUSE_SECONDS)
 

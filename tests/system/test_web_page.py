@@ -9,7 +9,7 @@ from uuid import uuid4
 
 from playwright.async_api import expect
 
-from bot.client import LmsClient
+from bot.client import LmsClient, NewCalendarFeed, Submission
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.bot.web.browser.tabs import PHONE, chromium, opened
 from tests.bot.web.serving import serving
@@ -22,7 +22,7 @@ async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_i
 ) -> None:
     await new_assignment(client)
     student = client.as_user(await sign_in(client, "ada"))
-    await student.set_calendar_feed(str(uuid4()), on=True)
+    await student.post(str(uuid4()), NewCalendarFeed(on=True))
     calendar = f"calendar/{await student.calendar_code()}.ics"
     content = random.Random(0).randbytes(4 * 2**20)
     async with (
@@ -44,5 +44,5 @@ async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_i
         assert "Due: Essays" in await (await ada.page.request.get(served.url + calendar)).text()
 
     grace = client.as_user(await sign_in(client, "grace"))
-    (submission,) = await grace.submissions()
+    (submission,) = await grace.get_all(Submission)
     assert (await grace.download(submission.id, submission.files[0].sha256))[1] == content

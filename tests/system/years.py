@@ -18,7 +18,7 @@ from io import StringIO
 from pathlib import Path
 
 from bot.app import open_classroom
-from bot.client import LmsClient
+from bot.client import Announcement, LmsClient, NewAnnouncement
 from bot.config import from_file
 from lms_cluster import lmsctl
 from lms_cluster.config import CLUSTER_FILE
@@ -83,8 +83,10 @@ async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> Non
         if day in RESTART_DAYS:
             await restart(cluster, "n3")
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-        made = await client.as_user(grace).announce(f"announcement {day}", f"It is day {day}.")
-        assert made.item in await client.as_user(ada).announcements()
+        made = await client.as_user(grace).post(
+            f"announcement {day}", NewAnnouncement(text=f"It is day {day}.")
+        )
+        assert made.item in await client.as_user(ada).get_all(Announcement)
         await asyncio.to_thread(run, "--config", config, "backup", "--keep", 2, backups)
         _, line = await asyncio.to_thread(check, config)
         print(day, line, flush=True)

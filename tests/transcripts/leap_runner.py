@@ -9,6 +9,7 @@ from contextlib import asynccontextmanager
 from types import ModuleType
 from unittest.mock import patch
 
+from bot.client import TestEnvironment
 from documents.archives import Archive
 from protos import lms_pb2 as lms
 from protos import runner_pb2
@@ -26,7 +27,7 @@ async def leap_runner(classroom: SoloClassroom) -> AsyncIterator[None]:
     running = asyncio.create_task(_run(await PlayedRunner.of(classroom)))
     try:
         async with asyncio.timeout(SECONDS):
-            while not await grace.test_environments():  # noqa: ASYNC110 -- there is no event
+            while not await grace.get_all(TestEnvironment):  # noqa: ASYNC110 -- there is no event
                 await asyncio.sleep(0.01)
         yield
     finally:

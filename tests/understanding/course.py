@@ -15,7 +15,16 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from bot.client import AssignmentRules, LmsClient, NewMaterial, QuizQuestion, team_change
+from bot.client import (
+    AssignmentRules,
+    LmsClient,
+    NewAnnouncement,
+    NewMaterial,
+    NewQuizAnswer,
+    NewRegrade,
+    QuizQuestion,
+    team_change,
+)
 from bot.commands.registry import build_registry
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Run
@@ -176,9 +185,7 @@ async def _fill(classroom: SoloClassroom, clock: Clock) -> None:
     for path in sorted((COURSE / "materials").glob("*.md")):
         file = await instructor.upload(path.name, "text/markdown", path.read_bytes())
         title = path.read_text(encoding="utf-8").splitlines()[0].lstrip("# ")
-        await instructor.add_material(
-            request(), NewMaterial(title=title, topic="Distributed systems", file=file)
-        )
+        await instructor.post(request(), NewMaterial(title=title, topic="Distributed systems", file=file))
     assignments = tomllib.loads((COURSE / "course.toml").read_text(encoding="utf-8"))["assignment"]
     for each, day in zip(assignments, (2, 10, 17), strict=True):
         await instructor.add_assignment(
@@ -195,16 +202,18 @@ async def _fill(classroom: SoloClassroom, clock: Clock) -> None:
         ("emeka", "A2"),
     ):
         await users[name].submit(request(), assignment, f"The solution of {name}.", ())
-    await users["bilal"].answer_quiz(request(), "A4", 1, 0, (0,))
-    await users["bilal"].answer_quiz(request(), "A4", 1, 1, number="2")
+    await users["bilal"].post(
+        request(), NewQuizAnswer(assignment_id="A4", attempt=1, question=0, choices=(0,))
+    )
+    await users["bilal"].post(request(), NewQuizAnswer(assignment_id="A4", attempt=1, question=1, number="2"))
     for submission, points, released in (("S1", 16, True), ("S2", 14, False), ("S3", 12, True)):
         await instructor.put_grade(request(), submission, points, "See page 1.", 0, release=released)
-    await users["carmen"].request_regrade(request(), "A1", "The diagram is on page 2.")
+    await users["carmen"].post(request(), NewRegrade(assignment_id="A1", reason="The diagram is on page 2."))
     await Released(users["bilal"]).ask_staff(request(), "Are handwritten diagrams accepted?")
     await Released(users["amara"]).ask_staff(request(), "Is the exam open book?")
     await Released(instructor).answer(request(), "Q2", "Yes, it is.")
     await users["amara"].ask_tutor(request(), "What is partial failure?")
-    await instructor.announce(request(), "Office hours move to Thursday.")
+    await instructor.post(request(), NewAnnouncement(text="Office hours move to Thursday."))
     clock.time = NOW
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.client import Submission
 from bot.core.chat_state import NEXT_MESSAGE, Dialog
 from bot.understanding.intents import QUESTION, family, intents
 from tests.understanding.course import Course, Person
@@ -122,8 +123,8 @@ async def _values(person: Person, dialog: Dialog) -> dict[str, str]:
             r"(?:([AMQS]\d+)(?: ([a-z]+))?)?|.*", words.get(arg, ""), re.DOTALL
         ).groups("")
         if item.startswith("S"):
-            submission = await person.course.classroom.client.as_user(person.state.session.token).submission(
-                item
+            submission = await person.course.classroom.client.as_user(person.state.session.token).get(
+                Submission, item
             )
             item, student = submission.assignment_id, submission.student
         if item:

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import AssignmentRules
+from bot.client import AssignmentRules, NewQuizAnswer
 from tests.understanding.course import NOW, Course, Person
 
 pytestmark = pytest.mark.slow
@@ -97,7 +97,9 @@ async def test_a_draft_has_not_arrived_until_it_is_handed_in(course: Course) -> 
 async def test_an_unfinished_quiz_has_not_arrived(course: Course) -> None:
     amara = await course.sign_in("amara")
     lms = course.classroom.client.as_user(amara.state.session.token)
-    await lms.answer_quiz("an-answer-of-amara", "A5", 1, 0, (0,))
+    await lms.post(
+        "an-answer-of-amara", NewQuizAnswer(assignment_id="A5", attempt=1, question=0, choices=(0,))
+    )
     unfinished = "No. Raft basics is not finished: you have answered 1 of 2 questions."
     assert await first_line(amara, "did my quiz go through") == unfinished
 

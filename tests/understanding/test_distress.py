@@ -5,6 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from bot.client import Submission
 from bot.core.messages import Awaited, FromGroup
 from bot.understanding.distress.examples import confusion_digest, digest
 from bot.understanding.distress.model import CONFUSION_FILE, load_distress_model
@@ -136,7 +137,9 @@ async def test_work_gets_the_reply_and_is_handed_in_unchanged(
         reply = await amara.say(message)
     assert reply.startswith("If these words are about you")
     await amara.press("Hand in")
-    handed_in = await course.classroom.client.as_user(amara.state.session.token).submissions("A3")
+    handed_in = await course.classroom.client.as_user(amara.state.session.token).get_all(
+        Submission, assignment_id="A3"
+    )
     assert [each.text for each in handed_in] == [ESSAY]
 
 

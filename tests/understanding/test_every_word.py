@@ -8,6 +8,7 @@ from random import Random
 
 import pytest
 
+from bot.client import Submission, Thread
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs.dialog import message_arg
 from bot.core.messages import Role
@@ -87,7 +88,7 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_valu
                     rows += [*dialog.batch.open_rows, *(each.words for each in dialog.batch.checked)]
                 values = [value for row in rows for value in row.values()]
                 # Earlier messages have become threads, which their strange words can now name.
-                named = [await staff.thread(each) for each in values if re.fullmatch(r"Q\d+", each)]
+                named = [await staff.get(Thread, each) for each in values if re.fullmatch(r"Q\d+", each)]
                 values += (thread.posts[0].text for thread in named)
                 kept = " ".join([*values, *dialog.periods.values(), *dialog.unused, quoted]).lower()
                 if not all(word in kept for word in strange):
@@ -285,7 +286,9 @@ async def test_a_pasted_essay_is_offered_for_handing_in(course: Course) -> None:
             assert "Which assignment?" in await amara.say(piece)
         await amara.press("Five logs")
         await amara.press("Hand in")
-        handed_in = await course.classroom.client.as_user(amara.state.session.token).submissions("A3")
+        handed_in = await course.classroom.client.as_user(amara.state.session.token).get_all(
+            Submission, assignment_id="A3"
+        )
         assert handed_in[-1].text == "\n\n".join(sent)
     assert "[Hand in]" in await amara.say(PARAGRAPH * 8)
     assert course.asked == []

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from bot.client import Grade, NewUser
 from bot.commands.places.student_filters import StudentFilter, TypedCondition
 from bot.commands.places.students import TickedStudents
 from bot.commands.places.views import PlaceRequest
@@ -76,7 +77,9 @@ class Lecturer(Person):
         course.engine.memories.note_place(chat, place, request, outcome.reply.result, lists)
 
     async def points(self) -> dict[str, float]:
-        grades = await self.course.classroom.client.as_user(self.state.token).grades("A2")
+        grades = await self.course.classroom.client.as_user(self.state.token).get_all(
+            Grade, assignment_id="A2"
+        )
         return {grade.student: grade.points for grade in grades}
 
 
@@ -114,7 +117,10 @@ async def test_them_means_all_pages(staff: Lecturer, command: str) -> None:
     admin = await staff.course.sign_in("admin")
     for name in "Ann", "Bea", "Cem":
         lms = staff.course.classroom.client.as_user(admin.state.token)
-        await lms.add_user(f"add-the-student-{name}", name.lower(), f"{name} Newman", "student", "")
+        await lms.post(
+            f"add-the-student-{name}",
+            NewUser(username=name.lower(), display_name=f"{name} Newman", role="student", password=""),
+        )
     shown = await staff.say(command)
     assert "Page 1 of" in shown
     await staff.mean(request("excuse", {"assignment": "A3", "students": THEM}))

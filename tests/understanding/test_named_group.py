@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from bot.client import Assignment, NewSections, NewStaffChange, NewUser
 from tests.understanding.course import Course, Person, password_of
 
 pytestmark = pytest.mark.slow
@@ -72,11 +73,16 @@ async def test_an_assistant_needs_only_the_permission_for_assignments(course: Co
     await _with_groups(course)
     classroom = course.classroom
     administrator = classroom.client.as_user(classroom.open_session("admin"))
-    await administrator.add_user("request-add-tom", "tom", "Tom", "assistant", password_of("tom"))
+    await administrator.post(
+        "request-add-tom",
+        NewUser(username="tom", display_name="Tom", role="assistant", password=password_of("tom")),
+    )
     lms = classroom.client.as_user(classroom.open_session("okonkwo"))
-    await lms.change_staff("request-staff", "tom", ["assignments"], ["extensions"])
-    await lms.set_sections("request-sections", ["mei"], ["Tuesday"])
-    due = (await lms.assignment("A1")).due
+    await lms.post(
+        "request-staff", NewStaffChange(username="tom", allow=["assignments"], forbid=["extensions"])
+    )
+    await lms.post("request-sections", NewSections(usernames=["mei"], sections=["Tuesday"]))
+    due = (await lms.get(Assignment, "A1")).due
     await lms.set_section_due("request-section-due", "A1", "Tuesday", due + timedelta(days=1))
     tom = await course.sign_in("tom")
     assert "The due dates of sections are not copied" in await tom.say("/copyassignment A1 Again +7d")

@@ -13,7 +13,7 @@ from random import Random
 
 import pytest
 
-from bot.client import AssignmentRules, QuizQuestion
+from bot.client import AssignmentRules, NewAssignmentWithdrawal, QuizQuestion
 from bot.core.memory.recent import Sight
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from protos.lms_pb2 import Answer
@@ -51,7 +51,7 @@ async def student_in(works: Sequence[Work], folder: Path) -> AsyncIterator[Perso
             else:
                 await grace.add_assignment(request(), title, "Mind the zebra.", 10, due, rules)
             if "withdrawn" in traits:
-                await grace.withdraw_assignment(request(), f"A{number}")
+                await grace.post(request(), NewAssignmentWithdrawal(assignment_id=f"A{number}"))
         clock.time = NOW
         course = Course(classroom, clock, folder)
         try:

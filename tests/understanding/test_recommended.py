@@ -47,7 +47,7 @@ async def _add(course: Course, assignments: list[str], materials: list[str]) -> 
         await instructor.add_assignment(uuid4().hex, title, "Do it.", 20, NOW + timedelta(days=4))
     for title in materials:
         file = await instructor.upload("a.md", "text/markdown", f"# {title}\nIt is due to chance.".encode())
-        await instructor.add_material(uuid4().hex, NewMaterial(title=title, topic="More", file=file))
+        await instructor.post(uuid4().hex, NewMaterial(title=title, topic="More", file=file))
 
 
 async def test_the_recommended_sentences_start_their_commands(course: Course) -> None:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
+    from bot.client.derived import Assignment
     from bot.client.derived import AssignmentContent
     from bot.client.derived import LatePolicy
     from bot.client.values.files import File
@@ -147,6 +150,47 @@ class Lateness:
     late: bool = False
     percent: int = 0
     late_days: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAssignmentWithdrawal(Post["Assignment"]):
+    assignment_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExtension(Post["Extension"]):
+    assignment_id: str
+    student: str
+    due: datetime
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExtensionList(Post["tuple[Extension, ...]"]):
+    assignment_id: str
+    usernames: Sequence[str]
+    due: datetime
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExtraAttempt(Post["Assignment"]):
+    assignment_id: str
+    student: str
+    due: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewSentTimeAcceptance(Post["Submission"]):
+    submission_id: str
+    decline: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewStaffSubmission(Post["Submission"]):
+    assignment_id: str
+    student: str
+    text: str
+    files: Sequence[File]
+    received_at: datetime
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

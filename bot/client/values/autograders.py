@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.values.files import File
@@ -82,6 +84,27 @@ class FailedTest:
     name: str = ""
     failed: int = 0
     students: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAutograder(Post["Autograder"]):
+    assignment_id: str
+    settings: AutograderSettings
+    remove: bool = False
+    accepted_checks: Sequence[SetupCheck] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRerun(Post["Autograder"]):
+    assignment_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTrial(Post["Trial"]):
+    assignment_id: str
+    settings: AutograderSettings
+    files: Sequence[File]
+    points: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

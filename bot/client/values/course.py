@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.values.materials import Heading
@@ -40,10 +41,18 @@ class LaterDates:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class NewAnnouncement:
-    text: str = ""
+class NewAnnouncement(Post["Announcement"]):
+    text: str
     sections: tuple[str, ...] = ()
     without_work: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAnnouncementEdit(Post["Announcement"]):
+    announcement_id: str
+    text: str
+    edits: int
+    silent: bool
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

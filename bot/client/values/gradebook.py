@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import GroupTotal
@@ -191,6 +193,14 @@ class GridColumn:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class GridFilter:
+    sort_by: str = ""
+    descending: bool = False
+    states: int = 0
+    row_count: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class GridRow:
     student: str = ""
     cells: tuple[GridCell, ...] = ()
@@ -277,6 +287,31 @@ class NeededScores:
     others: tuple[AssumedScore, ...] = ()
     others_percent_hundredths: int = 0
     total: CourseTotal
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExtraLateDays(Post["LateDays"]):
+    student: str
+    days: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewFinalGrade(Post["FinalGrade"]):
+    student: str
+    grade: FinalGrade
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewGradeWeights:
+    groups: Sequence[GradeGroup] = ()
+    dry_run: bool = False
+    rules: TotalRules | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewScores(Post["tuple[ScoreEdit, ...]"]):
+    edits: Sequence[ScoreEdit]
+    bonus: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -445,6 +480,21 @@ class TotalPart:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class TotalProposal:
+    weights: NewGradeWeights | None = None
+    letters: LetterScale | None = None
+    numbers: NumberScale | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TotalQuestion:
+    letter: str | None = None
+    percent_hundredths: int | None = None
+    assignment_id: str = ""
+    supposed: Sequence[AssumedScore] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class TotalRule:
     kind: RuleKind
     work: RuleWork
@@ -461,6 +511,11 @@ class TotalRule:
     admits_to: RuleWork | None = None
     below: int = 0
     keeps_grade: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TotalRules:
+    rules: Sequence[TotalRule] = ()
 
 
 class WhyNoTotal(Enum):

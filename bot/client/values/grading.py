@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import RubricScore
@@ -152,6 +154,40 @@ class MarkPlace:
     last_line: int = 0
     cell: int = 0
     name: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewDivision(Post["Division"]):
+    assignment_id: str
+    evenly: bool
+    graders: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRegion(Post["Regions"]):
+    assignment_id: str
+    criterion: str
+    place: MarkPlace | None = None
+    on_every_page: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRegrade(Post["Regrade"]):
+    assignment_id: str
+    reason: str
+    mark_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRegradeReply(Post["Regrade"]):
+    regrade_id: str
+    text: str
+    resolve: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRegradeWithdrawal(Post["Regrade"]):
+    regrade_id: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

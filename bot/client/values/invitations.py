@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import Session
@@ -66,3 +67,11 @@ class JoinStatus:
     state: JoinState | None = None
     id: str = ""
     session: Session | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewInvitation(Post["Invitation"]):
+    expires: datetime | None = None
+    off: bool = False
+    admission: Admission | None = None
+    new_code: bool = False

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.values.assignments import EarlierFile
+    from bot.client.values.course import NewAnnouncement
+    from bot.client.values.course import Scheduled
     from bot.client.values.files import File
 
 
@@ -57,13 +61,63 @@ class MaterialsWithHiddenParts:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class NewMaterial:
+class NewMaterial(Post["Material"]):
     title: str = ""
     topic: str = ""
     file: File
     silent: bool = False
     unquotable: bool = False
     captions: File | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewMaterialVersion(Post["Material"]):
+    material_id: str
+    material: NewMaterial
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewMaterialWithdrawal(Post["Material"]):
+    material_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewScheduleChange(Post["Scheduled"]):
+    scheduled_id: str
+    at: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewScheduledAnnouncement(Post["Scheduled"]):
+    at: datetime
+    announcement: NewAnnouncement
+    scheduled_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewScheduledMaterial(Post["Scheduled"]):
+    at: datetime | None = None
+    material: NewMaterial
+    scheduled_id: str = ""
+    material_id: str = ""
+    awaited_week_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewWeekChange(Post["Week"]):
+    week_id: str
+    title: str | None = None
+    item_ids: Sequence[str] = ()
+    delete: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewWeekPublication(Post["Week"]):
+    week_id: str
+    now: bool = False
+    at: datetime | None = None
+    solution_ids: Sequence[str] = ()
+    solved_ids: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

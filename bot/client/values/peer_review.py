@@ -4,9 +4,28 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.values.files import File
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReviewClaim(Post["str"]):
+    assignment_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReviewGrades(Post["str"]):
+    assignment_id: str
+    points: int = 0
+    title: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReviewHiding(Post["None"]):
+    id: str
+    hidden: bool
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 from bot.core.i18n import LazyText
 
 if TYPE_CHECKING:
@@ -50,6 +52,73 @@ class LinkCode:
     code: str = ""
     expires: datetime
     is_bot_known: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewCalendarFeed(Post["None"]):
+    on: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewDisabling(Post["User"]):
+    username: str
+    disabled: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewLinkCodes(Post["tuple[LinkCode, ...]"]):
+    usernames: Sequence[str] = ()
+    newcomers: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewMailSetting(Post["None"]):
+    on: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewName(Post["User"]):
+    username: str
+    new_username: str
+    display_name: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPassword(Post["User"]):
+    old_password: str
+    new_password: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReading(Post["None"]):
+    material_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewSections(Post["None"]):
+    usernames: Sequence[str]
+    sections: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewStaffChange(Post["User"]):
+    username: str
+    allow: Sequence[str]
+    forbid: Sequence[str]
+    role: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTeaching(Post["User"]):
+    pass
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewUser(Post["User"]):
+    username: str
+    display_name: str
+    role: str
+    password: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

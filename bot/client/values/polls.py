@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import QuizQuestion
@@ -26,6 +28,13 @@ class AttendanceColumn:
     free_absences: int = 0
     graded_at: datetime | None = None
     polls_percent: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AttendanceStatus:
+    student: str = ""
+    presence: Presence | None = None
+    seen: Presence | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -74,6 +83,84 @@ class LivePoll:
     hides_answer: bool = False
     assignment_id: str = ""
     next_question: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAttendance(Post["None"]):
+    lecture_id: str
+    student: str = ""
+    presence: Presence | None = None
+    counts: bool | None = None
+    register_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAttendanceGrades(Post["None"]):
+    title: str = ""
+    points: int = 0
+    free_absences: int | None = None
+    polls_percent: int | None = None
+    register_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewAttendanceList(Post["str"]):
+    lecture_id: str = ""
+    register_id: str = ""
+    sections: Sequence[str] = ()
+    day: datetime | None = None
+    statuses: Sequence[AttendanceStatus] = ()
+    rest_present: bool = False
+    in_advance: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPoll(Post["LivePoll"]):
+    text: str | None = None
+    assignment_id: str | None = None
+    poll_id: str | None = None
+    prepared_poll_id: str | None = None
+    choices: Sequence[str] = ()
+    question_number: int = 0
+    sections: Sequence[str] = ()
+    has_code: bool | None = None
+    in_group: bool = False
+    register_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPollChange(Post["LivePoll"]):
+    poll_id: str
+    close: bool = False
+    show_answer: bool = False
+    has_code: bool | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPreparedPoll(Post["PreparedPoll"]):
+    prepared_poll_id: str = ""
+    text: str = ""
+    choices: Sequence[str] = ()
+    removed: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRegister(Post["Register"]):
+    register_id: str = ""
+    name: str | None = None
+    by_section: bool | None = None
+    right_percent: int | None = None
+    removed: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewVote(Post["LivePoll"]):
+    poll_id: str
+    choices: Sequence[int] = ()
+    number: str = ""
+    text: str = ""
+    toggle: bool = False
+    code: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 from bot.core.i18n import LazyText
 
 if TYPE_CHECKING:
     from bot.client.derived import Answer
     from bot.client.derived import Citation
+    from bot.client.derived import Query
     from bot.client.derived import TimeRequest
+    from bot.client.derived import User
     from bot.client.values.files import File
 
 
@@ -119,6 +123,59 @@ class ModelServer:
     on: bool = False
     check: ModelCheck | None = None
     checked_at: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExplanation(Post["None"]):
+    query_id: str
+    server_id: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewModelConsent(Post["None"]):
+    server_id: str
+    despite_failure: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewRating(Post["Query"]):
+    query_id: str
+    rating: Rating
+    with_earlier: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewResolution(Post["str"]):
+    query_id: str = ""
+    dismissed_ids: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReveal(Post["User"]):
+    post: int = 0
+    query_id: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewSupportContact(Post["None"]):
+    text: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTutoring(Post["Tutoring"]):
+    policy: TutorPolicy | None = None
+    reuses_questions: bool | None = None
+    code_check_off: bool | None = None
+    protection_off: bool | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewWording(Post["Query"]):
+    query_id: str
+    text: str
+    publish: bool = False
+    of_answer: bool = False
 
 
 class Outdated(Enum):

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import QuizQuestion
+    from bot.client.values.assignments import Submission
     from bot.client.values.files import File
 
 
@@ -24,6 +27,49 @@ class ExtraTime:
     id: str = ""
     student_name: str = ""
     percent: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewExtraTime(Post["None"]):
+    student: str
+    percent: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewQuizAnswer(Post["Submission | None"]):
+    assignment_id: str
+    attempt: int
+    question: int
+    choices: Sequence[int] = ()
+    number: str = ""
+    text: str = ""
+    version: int | None = None
+    draft: bool = False
+    remove_draft: bool = False
+    undecided_sha256: str = ""
+    salt: str = ""
+    shown: bool = False
+    sent_again: bool = False
+    replaces: int | None = None
+    clear: bool = False
+    keep_open: bool = False
+    open_items: Sequence[int] = ()
+    typed_at: datetime | None = None
+    was_offline: bool = False
+    left: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewQuizHandIn(Post["Submission"]):
+    assignment_id: str
+    attempt: int
+    revisions: Sequence[int]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewQuizStart(Post["None"]):
+    assignment_id: str
+    attempt: int
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

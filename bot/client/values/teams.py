@@ -2,8 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import TYPE_CHECKING
+from bot.client.contract import Post
+
+if TYPE_CHECKING:
+    from bot.client.derived import Team
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTeamMembership(Post["Team"]):
+    assignment_id: str = ""
+    invited: Sequence[str] = ()
+    team_id: str = ""
+    leave: bool = False
+    resolved_names: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTeamRating(Post["None"]):
+    assignment_id: str
+    scores: Sequence[TeammateScore] = ()
+    comment: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

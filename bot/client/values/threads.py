@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.derived import Answer
@@ -37,6 +39,97 @@ class ForumMode(Enum):
     OPEN = "open"
     HELD = "held"
     OFF = "off"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GapAnswer:
+    same_query_ids: Sequence[str] = ()
+    wording: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Handover:
+    with_earlier: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewForumMode(Post["str"]):
+    mode: ForumMode
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewModeration(Post["str"]):
+    thread_id: str
+    action: str
+    post: int = 0
+    merge_into: str = ""
+    text: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPostDeletion(Post["str"]):
+    thread_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPostEdit(Post["str"]):
+    thread_id: str
+    post: int
+    text: str
+    remove_files: bool = False
+    edits: int | None = None
+    silent: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPostReport(Post["str"]):
+    thread_id: str
+    post: int
+    reason: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewReply(Post["str"]):
+    thread_id: str
+    text: str = ""
+    named: bool | None = None
+    files: Sequence[File] = ()
+    private: bool = False
+    endorse: bool = False
+    handover: Handover | None = None
+    corrects_tutor: bool | None = None
+    gap: GapAnswer | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewStaffMessage(Post["str"]):
+    usernames: Sequence[str]
+    text: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewThread(Post["str"]):
+    text: str = ""
+    audience: ThreadAudience
+    named: bool = False
+    subject_id: str = ""
+    files: Sequence[File] = ()
+    publishable: bool = False
+    time_request: NewTimeRequest | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewThreadMark(Post["str"]):
+    thread_id: str
+    read: bool = False
+    read_until: datetime | None = None
+    follow: bool | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewTimeRequest:
+    assignment_id: str
+    due: datetime
 
 
 class PostState(Enum):
@@ -102,3 +195,16 @@ class ThreadPost:
     reports: tuple[str, ...] = ()
     may_edit: bool = False
     citations: tuple[Citation, ...] = ()
+
+
+class ThreadSelection(Enum):
+    UNANSWERED = "unanswered"
+    UNREAD = "unread"
+    FOLLOWED = "followed"
+    ENDORSED = "endorsed"
+    NEEDS_REVIEW = "needs_review"
+    TUTOR = "tutor"
+    WITH_TUTOR = "with_tutor"
+    SENT = "sent"
+    TIME_REQUESTS = "time_requests"
+    OWN = "own"

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section, describe_sections
 from bot.chat import Chat
-from bot.client import Announcement, ListSlice, NewAnnouncement, current_term
+from bot.client import Announcement, ListSlice, NewAnnouncement, NewScheduledAnnouncement, User, current_term
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import scheduled_card
@@ -36,7 +37,7 @@ EXCERPT_CHARACTERS = 300
 
 
 async def show_announcement(chat: Chat, announcement_id: str) -> Reply:
-    announcement = await chat.lms.announcement(announcement_id)
+    announcement = await chat.lms.get(Announcement, announcement_id)
     edit = [_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []
     when = chat.calendar.absolute(announcement.announced_at)
     return card(
@@ -75,11 +76,11 @@ async def list_announcements(chat: Chat, values: AnnouncementsArgs) -> Reply:
     if values["announcement"] is not None:
         return await show_announcement(chat, values["announcement"])
     if words := values["search"] or "":
-        everything = reversed(await chat.lms.announcements())
+        everything = reversed(await chat.lms.get_all(Announcement))
         found = [each for each in everything if arguments.has_words(words, each.text, each.author)]
         page = paginate(found, values["page"], "announcements", *searched(words))
     else:
-        fetch = chat.lms.announcements_part
+        fetch = partial(chat.lms.get_part, Announcement)
         page = await read_page(fetch, values["page"], "announcements", newest_first=True)
     if not (page.total or words):
         return card(_("There are no announcements yet."), buttons=[menu_button("assignments")])
@@ -149,7 +150,7 @@ async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
         return await _preview_for_outstanding(chat, values["outstanding"], values)
     with current_term():
         students, instructors = [
-            (await chat.lms.enabled_users(role.value, ListSlice(0, 1))).total
+            (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
             for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
     when = [_("It is sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
@@ -180,7 +181,9 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
     if assignment.rules.on_paper or assignment.opens_later:
         raise BadValue(refusal(assignment, chat.calendar))
     with current_term():
-        missing = await chat.lms.students_without_work(assignment.id, with_zeros=True)
+        missing = await chat.lms.get_all(
+            User, enabled_role="student", without_work=assignment.id, with_zeros=True
+        )
     if not missing:
         raise BadValue(_("Everybody has handed in {assignment}.", assignment=assignment.label))
     return card(
@@ -219,8 +222,14 @@ async def announce(chat: Chat, values: AnnounceArgs) -> Reply:
             text=values["text"], sections=tuple(SECTIONS.get()), without_work=without_work
         )
         return scheduled_card(
-            chat, await chat.lms.schedule_announcement(chat.request_id, values["at"], content)
+            chat,
+            await chat.lms.post(
+                chat.request_id, NewScheduledAnnouncement(at=values["at"], announcement=content)
+            ),
         )
-    receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get(), without_work)
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewAnnouncement(text=values["text"], sections=SECTIONS.get(), without_work=without_work),
+    )
     title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

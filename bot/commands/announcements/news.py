@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Grade, ListSlice, Query, Thread
+from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Query, Thread
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -48,7 +48,7 @@ class NewsArgs(TypedDict):
 )
 async def show_news(chat: Chat, values: NewsArgs) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY
-    assignments = await chat.lms.assignments()
+    assignments = await chat.lms.get_all(Assignment)
     sections = {
         _("Announcements"): await _announcements(chat, since),
         **await _assignments(chat, assignments, since),
@@ -137,12 +137,12 @@ def _beginning(text: str, characters: int) -> Text | None:
 
 
 async def _announcements(chat: Chat, since: datetime) -> list[Row]:
-    latest = await chat.lms.announcements_part(ListSlice(0, NEWEST_READ, newest_first=True))
+    latest = await chat.lms.get_part(Announcement, ListSlice(0, NEWEST_READ, newest_first=True))
     return [announcement_row(chat, each) for each in latest.items if each.announced_at >= since]
 
 
 async def _materials(chat: Chat, since: datetime) -> list[Row]:
-    found = await chat.lms.materials()
+    found = await chat.lms.get_all(Material)
     return [
         material_row(each) for each in reversed(found) if each.published_at >= since and not each.withdrawn
     ]
@@ -177,7 +177,7 @@ async def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime)
 
 
 async def _for_student(chat: Chat, since: datetime) -> dict[str, list[Row]]:
-    grades = await chat.lms.grades()
+    grades = await chat.lms.get_all(Grade)
     answers = [answer for answer in await read_staff_answers(chat, NEWEST_READ) if answer.at >= since]
     return {
         _("New grades"): [grade_row(each) for each in reversed(grades) if released_at(each) >= since],

@@ -46,8 +46,8 @@ async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
     """A student's released grades and newest attempts."""
     if chat.role is not Role.STUDENT:
         return OwnWork()
-    grades = await chat.lms.grades(assignment_id)
-    attempts = await chat.lms.submissions(assignment_id)
+    grades = await chat.lms.get_all(Grade, assignment_id=assignment_id)
+    attempts = await chat.lms.get_all(Submission, assignment_id=assignment_id)
     return OwnWork(
         # Lists are sorted by id: the newest attempt is last.
         {grade.assignment_id: grade for grade in grades if not grade.outdone},

@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.days import Days, read_days
 from bot.chat import Chat
-from bot.client import Assignment, AssignmentChange, Extension
+from bot.client import Assignment, AssignmentChange, Extension, Quiz, Team
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
 from bot.commands.assignments.rating_links import missing_teams, rating_buttons
@@ -127,7 +127,7 @@ async def list_assignments(chat: Chat, values: AssignmentsArgs) -> Reply:
 
 
 async def _find(chat: Chat, values: AssignmentsArgs) -> Reply:
-    found = await chat.lms.assignments()
+    found = await chat.lms.get_all(Assignment)
     about, days = values["about"], values["when"]
     if not found and not (about == _LEFT and chat.role is Role.INSTRUCTOR):
         command = "newassignment" if chat.role is Role.INSTRUCTOR else "materials"
@@ -332,7 +332,7 @@ async def _own_team(chat: Chat, assignment: Assignment) -> str | None:
     """The members who have joined. Staff can also set teams where students cannot form any."""
     if chat.role is not Role.STUDENT or not chat.incoming.private:
         return None
-    for team in await chat.lms.teams(assignment.id):
+    for team in await chat.lms.get_all(Team, assignment_id=assignment.id):
         names = [member.display_name for member in team.members if not member.invited]
         if len(names) > 1 and not team.invited:
             return phrases.names_together(names)
@@ -376,7 +376,7 @@ def _change_row(chat: Chat, change: AssignmentChange) -> Row:
 
 async def _poll_button(chat: Chat, assignment: Assignment) -> list[Button]:
     is_quiz = assignment.questions and not (assignment.withdrawn or assignment.past_term)
-    if is_quiz and chat.role is Role.INSTRUCTOR and (await chat.lms.quiz(assignment.id)).practice:
+    if is_quiz and chat.role is Role.INSTRUCTOR and (await chat.lms.get(Quiz, assignment.id)).practice:
         return [button(_("Ask in the lecture"), "poll", f"quiz={assignment.id}")]
     return []
 
@@ -464,8 +464,8 @@ def _change_buttons(assignment: Assignment) -> list[Button]:
 async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
     """Raises BadValue with a list of the open assignments if there is no such assignment."""
     with ignoring("NOT_FOUND"):
-        return await chat.lms.assignment(assignment_id)
-    open_ones = ", ".join(each.label for each in await chat.lms.assignments() if each.is_open)
+        return await chat.lms.get(Assignment, assignment_id)
+    open_ones = ", ".join(each.label for each in await chat.lms.get_all(Assignment) if each.is_open)
     if not open_ones:
         raise BadValue(_("There is no assignment {assignment}. None is open.", assignment=assignment_id))
     raise BadValue(
@@ -517,14 +517,14 @@ def require_not_withdrawn(assignment: Assignment, title: str) -> None:
 
 async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Extension]:
     """The newest extension of each student, without revoked ones."""
-    granted = await chat.lms.extensions(assignment.id)
+    granted = await chat.lms.get_all(Extension, assignment_id=assignment.id)
     newest = {extension.student: extension for extension in granted}
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
 async def assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
-    found = await chat.lms.assignments(counts=False)
+    found = await chat.lms.get_all(Assignment, without_counts=True)
     why_none = _("All assignments were withdrawn.") if found else _("There are no assignments yet.")
     return arguments.item_choices((each for each in found if not each.withdrawn), why_none)
 

@@ -17,6 +17,7 @@ from bot.client import (
     ChangedAssignment,
     LmsClient,
     LmsError,
+    NewAssignmentWithdrawal,
     Receipt,
     Rescoring,
     assignment_change,
@@ -332,7 +333,9 @@ async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Repl
     title=N_("Withdraw an assignment"),
 )
 async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Reply:
-    receipt = await chat.lms.withdraw_assignment(chat.request_id, values["assignment"])
+    receipt = await chat.lms.post(
+        chat.request_id, NewAssignmentWithdrawal(assignment_id=values["assignment"])
+    )
     assignment = receipt.item
     return saved_card(
         receipt,

@@ -10,6 +10,7 @@ from bot.arguments import only_choice
 from bot.arguments.assignment_rules import due_question
 from bot.arguments.people import student_name
 from bot.chat import Chat
+from bot.client import Assignment, Submission
 from bot.commands.assignments.assignments import active_extensions, assignment_choices, find_assignment
 from bot.commands.assignments.section_dates import section_called
 from bot.core.bad_values import BadValue
@@ -50,7 +51,7 @@ async def only_extended(chat: Chat, values: GivenSoFar) -> str | None:
         return await only_choice(assignment_choices)(chat, values)
     found = [
         assignment.id
-        for assignment in await chat.lms.assignments(counts=False)
+        for assignment in await chat.lms.get_all(Assignment, without_counts=True)
         if not assignment.withdrawn and values["student"] in await active_extensions(chat, assignment)
     ]
     return found[0] if len(found) == 1 else None
@@ -66,7 +67,10 @@ async def new_due(chat: Chat, values: ExtendArgs) -> datetime:
         return assignment.everybodys_due
     if "," in student or await section_called(chat, student):
         raise BadArgument("due", _("For several students, give a date after their late hand-ins."))
-    times = [work.submitted_at for work in await chat.lms.submissions_of(assignment.id, [student])]
+    times = [
+        work.submitted_at
+        for work in await chat.lms.get_for(Submission, [student], assignment_id=assignment.id)
+    ]
     if not times or max(times) <= assignment.everybodys_due:
         raise await not_late(chat, student, assignment.label)
     return max(times).replace(second=0, microsecond=0) + timedelta(minutes=1)

@@ -11,7 +11,17 @@ from bot.arguments import people, student_lists
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.people import student_name
 from bot.chat import Chat
-from bot.client import Access, Assignment, Extension, ListSlice, LmsError
+from bot.client import (
+    Access,
+    Assignment,
+    Extension,
+    ListSlice,
+    LmsError,
+    NewExtension,
+    NewExtraAttempt,
+    Team,
+    User,
+)
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
@@ -64,7 +74,7 @@ async def _require_student_or_section(chat: Chat, words: str) -> None:
 
 
 async def _count_students(chat: Chat, values: object) -> int:
-    return (await chat.lms.enabled_users(Role.STUDENT.value, ListSlice(0, 1))).total
+    return (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=Role.STUDENT.value)).total
 
 
 async def _students_as_choices(chat: Chat, values: object) -> list[Choice]:
@@ -190,7 +200,9 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
         return await extend_for_list(chat, values["assignment"], [chosen, *others], due)
     if section := await section_called(chat, chosen):
         return await extend_for(chat, values["assignment"], section, due)
-    receipt = await chat.lms.extend(chat.request_id, values["assignment"], chosen, due)
+    receipt = await chat.lms.post(
+        chat.request_id, NewExtension(assignment_id=values["assignment"], student=chosen, due=due)
+    )
     extension = receipt.item
     details, buttons = await extension_effects(chat, extension)
     return saved_card(
@@ -209,7 +221,7 @@ async def extend(chat: Chat, values: ExtendArgs) -> Reply:
 async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str], list[Button]]:
     """The lines and buttons after an extension: who is notified, and the assignment."""
     # The extension is granted anyway.
-    assignment = await unless_failed(chat.lms.assignment(extension.assignment_id))
+    assignment = await unless_failed(chat.lms.get(Assignment, extension.assignment_id))
     partners = await _partners_with(chat, assignment, extension) if assignment else []
     details = [
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
@@ -315,8 +327,11 @@ async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     student = await student_name(chat, values["student"])
     team = await _with_team(chat, values["assignment"], values["student"], student)
     names = list(team.values())
-    receipt = await chat.lms.allow_attempt(
-        chat.request_id, values["assignment"], values["student"], values["due"] or None
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewExtraAttempt(
+            assignment_id=values["assignment"], student=values["student"], due=values["due"] or None
+        ),
     )
     assignment = receipt.item
     return saved_card(
@@ -333,7 +348,7 @@ async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
 
 async def _with_team(chat: Chat, assignment_id: str, username: str, name: str) -> dict[str, str]:
     """Maps user names to names, for the student's team or else the student alone."""
-    teams = await chat.lms.teams_of(assignment_id, [username])
+    teams = await chat.lms.get_for(Team, [username], assignment_id=assignment_id)
     found = [team.joined for team in teams if any(each.username == username for each in team.joined)]
     return {member.username: member.display_name for member in found[0]} if found else {username: name}
 

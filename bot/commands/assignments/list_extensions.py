@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot.arguments.student_lists import names_of
 from bot.chat import Chat
-from bot.client import Assignment
+from bot.client import Assignment, NewExtensionList
 from bot.commands.assignments.section_dates import new_date_line, reopening_warnings
 from bot.core import phrases
 from bot.core.errors import BadArgument
@@ -21,7 +21,9 @@ from bot.replies.student_actions import all_names, name_lines, name_or_count
 
 async def preview_for_list(chat: Chat, assignment: Assignment, students: list[str], due: datetime) -> Reply:
     chosen = await names_of(chat, students)
-    preview = await chat.lms.previewing.extend_students(chat.request_id, assignment.id, students, due)
+    preview = await chat.lms.previewing.post(
+        chat.request_id, NewExtensionList(assignment_id=assignment.id, usernames=students, due=due)
+    )
     extended = {extension.student: extension.student_name for extension in preview.item}
     if not extended:
         raise BadArgument("due", _("All of them already have this date or a later one."))
@@ -46,7 +48,9 @@ async def preview_for_list(chat: Chat, assignment: Assignment, students: list[st
 
 
 async def extend_for_list(chat: Chat, assignment_id: str, students: Sequence[str], due: datetime) -> Reply:
-    receipt = await chat.lms.extend_students(chat.request_id, assignment_id, students, due)
+    receipt = await chat.lms.post(
+        chat.request_id, NewExtensionList(assignment_id=assignment_id, usernames=students, due=due)
+    )
     count = len(receipt.item)
     return saved_card(
         receipt,

@@ -14,11 +14,15 @@ from bot.client import (
     Assignment,
     AssignmentContent,
     AssignmentRules,
+    Autograder,
     AutograderSettings,
     File,
     ListSlice,
+    NewAutograder,
+    Quiz,
     Receipt,
     RubricLine,
+    Team,
 )
 from bot.client.derived import LatePolicy
 from bot.client.quizzes import encoded_assignment
@@ -156,7 +160,7 @@ async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
     """That of a past term may be gone."""
     if not values["assignment"] or values["resit"] is not None or not total_group.may_propose(chat):
         return ""
-    name = (await chat.lms.assignment(values["assignment"])).rules.group
+    name = (await chat.lms.get(Assignment, values["assignment"])).rules.group
     return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")
 
 
@@ -178,7 +182,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
         raise BadArgument("group", _("A resit has no group, because it counts in place of the first try."))
     content = total_group.GROUP.put(_copied(chat, template, values), group.name)
     notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
-    quiz = await chat.lms.quiz(template.id) if template.questions else None
+    quiz = await chat.lms.get(Quiz, template.id) if template.questions else None
     doubts = await doubts_about_copy(chat, content.title, template)
     shown, _has_remarks = _publication_card(
         chat, content, template.rules.files, notes, template.questions, doubts
@@ -219,7 +223,9 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     copy = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
     receipt = await chat.lms.add_copy(chat.request_id, template.id, copy)
     if tests is not None:
-        await chat.lms.set_autograder(f"{chat.request_id}-tests", receipt.item.id, tests)
+        await chat.lms.post(
+            f"{chat.request_id}-tests", NewAutograder(assignment_id=receipt.item.id, settings=tests)
+        )
     if template.team_max > 1:
         change = team_change(receipt.item.id, (), template.team_max)
         await chat.lms.set_teams(f"{chat.request_id}-teams", change)
@@ -232,7 +238,7 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
 
 
 async def _teams_of_copy(chat: Chat, template: Assignment) -> list[str]:
-    has_teams = (await chat.lms.teams_part(template.id, ListSlice(0, 1))).total
+    has_teams = (await chat.lms.get_part(Team, ListSlice(0, 1), assignment_id=template.id)).total
     left_out = [_("The teams are not copied. You can set them afterwards.")] if has_teams else []
     return [*team_size(template), *left_out]
 
@@ -240,7 +246,7 @@ async def _teams_of_copy(chat: Chat, template: Assignment) -> list[str]:
 async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings | None:
     if not template.autograded:
         return None
-    settings = (await chat.lms.autograder(template.id)).settings
+    settings = (await chat.lms.get(Autograder, template.id)).settings
     file, data = await chat.lms.download(template.id, settings.tests.sha256)
     await chat.lms.upload(file.name, file.media_type, data)
     return settings

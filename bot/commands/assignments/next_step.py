@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from bot.chat import Chat
-from bot.client import Assignment, Statistics
+from bot.client import Assignment, Statistics, TeamRatings
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import column_button
 from bot.commands.assignments.staff_tasks import drafts_of, regrade_tasks
@@ -105,7 +105,10 @@ async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
 
 async def _rating(chat: Chat, assignment: Assignment) -> Step | None:
     """Released grades count too, because ratings can arrive or change until a factor is released."""
-    if not (assignment.rules.ratings_due and (ratings := await chat.lms.team_ratings(assignment.id))):
+    if not (
+        assignment.rules.ratings_due
+        and (ratings := await chat.lms.get_first(TeamRatings, assignment_id=assignment.id))
+    ):
         return None
     if any(member.is_outdated for team in ratings.teams for member in team.members):
         reason = _("The grades do not include the current ratings")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice, TeamRatings
+from bot.client import Assignment, ListSlice, Team, TeamRatings
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.errors import unless_failed
@@ -21,7 +21,7 @@ async def owed_ratings(chat: Chat, assignments: Iterable[Assignment]) -> list[Te
     """For a student. A course without ratings costs no read."""
     if not any(assignment.rules.ratings_due for assignment in assignments):
         return []
-    return [ratings for ratings in await chat.lms.own_ratings() if ratings.is_owed]
+    return [ratings for ratings in await chat.lms.get_all(TeamRatings) if ratings.is_owed]
 
 
 def ratings_to_do(chat: Chat, owed: Iterable[TeamRatings]) -> list[Listing]:
@@ -56,5 +56,5 @@ async def missing_teams(chat: Chat, assignment: Assignment) -> list[Listing]:
     can_have_teams = not (assignment.withdrawn or assignment.past_term or assignment.rules.awaited_week_id)
     if not (assignment.rules.ratings_due and can_have_teams) or assignment.team_max > 1:
         return []
-    teams = await unless_failed(chat.lms.teams_part(assignment.id, ListSlice(0, 1)))
+    teams = await unless_failed(chat.lms.get_part(Team, ListSlice(0, 1), assignment_id=assignment.id))
     return [] if teams is None or teams.total else [Listing([no_teams_row(assignment.id)])]

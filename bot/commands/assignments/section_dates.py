@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.arguments import people
 from bot.arguments.sections import find_section, sections_called
 from bot.chat import Chat
-from bot.client import Assignment, Section
+from bot.client import Assignment, Quiz, Section, User
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
@@ -19,9 +19,9 @@ from bot.replies.early_reading import published_solutions
 async def section_called(chat: Chat, words: str) -> Section | None:
     """Finds the section that the words name, unless they are a student's user name. Raises BadValue if
     several match."""
-    if people.names_of_students(await chat.lms.users_among([words])).get(words):
+    if people.names_of_students(await chat.lms.get_for(User, [words])).get(words):
         return None
-    sections = {each.id: each for each in await chat.lms.sections()}
+    sections = {each.id: each for each in await chat.lms.get_all(Section)}
     return sections[find_section(words, sections)] if sections_called(words, sections) else None
 
 
@@ -30,7 +30,7 @@ async def answers_warning(chat: Chat, assignment: Assignment, until: datetime | 
     closes."""
     if not assignment.questions or (until and chat.calendar.is_past(until)):
         return []
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     warning = _("The quiz has closed, so the class may have seen the right answers.")
     return [warning] if quiz.answers_shown and not quiz.practice else []
 

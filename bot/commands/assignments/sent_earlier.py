@@ -152,12 +152,14 @@ async def read_waiting(
 ) -> Window[Submission]:
     """Reads the first `count` submissions that wait to be accepted."""
     part = ListSlice(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
-    return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
+    return await chat.lms.get_part(
+        Submission, part, assignment_id=assignment_id, student=student, sent_earlier=True
+    )
 
 
 async def waiting_students(chat: Chat, assignment_id: str) -> set[str]:
     """The usernames of those whose work waits to be accepted."""
-    found = await chat.lms.submissions(assignment_id, sent_earlier=True)
+    found = await chat.lms.get_all(Submission, assignment_id=assignment_id, sent_earlier=True)
     return {each.student for each in found}
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.arguments.sections import chosen_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Forum, ListSlice, LmsError, Window
+from bot.client import Assignment, Forum, Grade, ListSlice, LmsError, Regrade, Submission, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
@@ -47,12 +47,12 @@ async def staff_tasks(
     `sections` are by default those of an assistant."""
     lms, one_per_team = chat.lms, ListSlice(0, 1, one_per_team=True)
     with only_sections(await chosen_sections(chat, None) if sections is None else sections):
-        ungraded = await _count(lms.submissions_part(one_per_team, pending=True))
-        held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))
+        ungraded = await _count(lms.get_part(Submission, one_per_team, pending=True))
+        held = await _count(lms.get_part(Submission, one_per_team, sent_earlier=True))
         regrades = await regrade_tasks(chat)
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
-    forum = forum or await lms.forum()
+    forum = forum or await lms.get_only(Forum)
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
@@ -86,7 +86,7 @@ async def staff_tasks(
 
 
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:
-    count = await _count(chat.lms.regrades_part(_FIRST, pending=True, assignment_id=assignment_id))
+    count = await _count(chat.lms.get_part(Regrade, _FIRST, pending=True, assignment_id=assignment_id))
     line = ngettext("{count} regrade request", "{count} regrade requests", count)
     return [Task(count, line, menu_button("regrades"))] if count else []
 
@@ -101,7 +101,7 @@ async def drafts_of(chat: Chat, assignment: Assignment) -> int:
     """The number of draft grades in the sections that the command is limited to."""
     if not (assignment.drafts and SECTIONS.get()):
         return assignment.drafts
-    grades = await chat.lms.grades(assignment.id)
+    grades = await chat.lms.get_all(Grade, assignment_id=assignment.id)
     # Sorted by submission: a later attempt overwrites an earlier one.
     return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 

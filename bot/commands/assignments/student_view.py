@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, File, Material, Scheduled
+from bot.client import Assignment, File, Material, Quiz, Scheduled
 from bot.content.files.hidden_parts import removed_from_assignment, removed_from_stored
 from bot.content.quiz_formats.display import to_answer
 from bot.content.quiz_formats.groups import describe_groups
@@ -56,7 +56,7 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
     groups = [files] if fit_together else [(file,) for file in files]
     shown = paginate(groups, page, "assignments", _YES, assignment.id, size=1)
     questions = await _questions(chat, assignment)
-    pictured = (await chat.lms.quiz(assignment.id)).questions if questions and not page else ()
+    pictured = (await chat.lms.get(Quiz, assignment.id)).questions if questions and not page else ()
     return card(
         _headline(assignment.id, assignment.title),
         *await removed_from_assignment(chat, assignment),
@@ -78,7 +78,7 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
 async def _questions(chat: Chat, assignment: Assignment) -> list[Text]:
     if not assignment.questions:
         return []
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     questions, shown = quiz.questions, [lines(each) for each in describe_groups(quiz.groups, quiz.questions)]
     for number, question in enumerate(questions, start=1):
         label = _("Question {number} of {count}", number=number, count=len(questions))

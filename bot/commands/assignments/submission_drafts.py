@@ -55,7 +55,7 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             buttons.append(button(_("Hand in"), COMMAND))
             continue
         try:
-            assignment = await chat.lms.assignment(assignment_id)
+            assignment = await chat.lms.get(Assignment, assignment_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.chat import Chat
+from bot.client import NewCalendarFeed
 from bot.commands.assignments import router
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
@@ -32,7 +33,7 @@ class CalendarLinks:
 @router.action("subscribe_calendar", SIGNED_IN)
 async def subscribe_calendar(chat: Chat, request: Nothing) -> CalendarLinks:
     """An existing address stays the same."""
-    await chat.lms.set_calendar_feed(chat.request_id, on=True)
+    await chat.lms.post(chat.request_id, NewCalendarFeed(on=True))
     if not (secret := await chat.lms.calendar_code()):
         raise BadValue(_("Your calendar's address is revoked"))
     return CalendarLinks(_links(chat, secret))
@@ -54,7 +55,7 @@ async def set_subscription(chat: Chat, *, on: bool) -> Reply:
         raise BadValue(_("A calendar's address is private. Ask me for it in a private chat."))
     if on and not _web_url(chat):
         raise BadValue(_("I know no web address of this course. For a file, send /assignments calendar=yes."))
-    await chat.lms.set_calendar_feed(chat.request_id, on=on)
+    await chat.lms.post(chat.request_id, NewCalendarFeed(on=on))
     if not (secret := on and await chat.lms.calendar_code()):
         return card(
             _("Your calendar's address is revoked"),

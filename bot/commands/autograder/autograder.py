@@ -11,7 +11,19 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, TestLayout, Trial
+from bot.client import (
+    Assignment,
+    Autograder,
+    AutograderSettings,
+    File,
+    LmsError,
+    NewAutograder,
+    NewRerun,
+    NewTrial,
+    TestEnvironment,
+    TestLayout,
+    Trial,
+)
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.autograder import router
 from bot.content.autograder import exercises, options, overview, trials
@@ -59,7 +71,7 @@ def _assignment_or_none(word: str) -> str:
 
 
 async def _for_programs(chat: Chat) -> list[Assignment]:
-    listed = await chat.lms.assignments(counts=False)
+    listed = await chat.lms.get_all(Assignment, without_counts=True)
     return [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
 
 
@@ -244,7 +256,7 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
             buttons=[add, action_button(_("For an unpublished assignment"), NONE)],
         )
         return replace(reply, awaits=Awaited.FILES, on_files=add.data)
-    tests = await chat.lms.autograder(assignment.id)
+    tests = await chat.lms.get(Autograder, assignment.id)
     changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
     return card(
         _("Tests of {assignment}", assignment=assignment.label),
@@ -270,7 +282,7 @@ async def _settings_question(chat: Chat, values: TestsArgs) -> Reply | None:
         return None
     tests = await _set(chat, values, settings)
     if "environment" not in options.given(values) and (
-        why := exercises.unfit_environment(tests.settings, await chat.lms.test_environments())
+        why := exercises.unfit_environment(tests.settings, await chat.lms.get_all(TestEnvironment))
     ):
         raise BadArgument("environment", why)
     question = (
@@ -315,7 +327,9 @@ def _needs_rerun(before: AutograderSettings | None, tests: Autograder) -> bool:
 
 async def _save(chat: Chat, values: TestsArgs) -> Reply:
     current, settings = await _settings(chat, values, values["files"])
-    receipt = await chat.lms.set_autograder(chat.request_id, values["assignment"], settings)
+    receipt = await chat.lms.post(
+        chat.request_id, NewAutograder(assignment_id=values["assignment"], settings=settings)
+    )
     tests = receipt.item
     if _needs_rerun(current, tests):
         return await _rerun(chat, tests.id, f"{chat.request_id}-rerun")
@@ -335,7 +349,9 @@ async def _set(chat: Chat, values: TestsArgs, settings: AutograderSettings) -> A
     """What the nodes would make of the settings. The bot asks again for what they refuse."""
     try:
         return (
-            await chat.lms.previewing.set_autograder(chat.request_id, values["assignment"], settings)
+            await chat.lms.previewing.post(
+                chat.request_id, NewAutograder(assignment_id=values["assignment"], settings=settings)
+            )
         ).item
     except LmsError as error:
         raise _about_argument(error, values) from error
@@ -387,7 +403,9 @@ async def _start_trial(chat: Chat, values: TestsArgs) -> Reply:
     assignment_id = "" if values["assignment"] == NONE else values["assignment"]
     solution = await upload_files(chat, values["files"])
     try:
-        receipt = await chat.lms.start_trial(chat.request_id, assignment_id, settings, solution)
+        receipt = await chat.lms.post(
+            chat.request_id, NewTrial(assignment_id=assignment_id, settings=settings, files=solution)
+        )
     except LmsError as error:
         raise _about_argument(error, values) from error
     unsaved = [_("These tests count only after you choose “Use these tests”.")] if values["archive"] else []
@@ -398,7 +416,7 @@ async def _start_trial(chat: Chat, values: TestsArgs) -> Reply:
 async def _trial_report(chat: Chat, trial_id: str | None) -> Reply:
     if trial_id is None:
         raise BadValue(_("Choose “Whole report” below the result of a trial."))
-    trial = await chat.lms.trial(trial_id)
+    trial = await chat.lms.get(Trial, trial_id)
     if trial.report is None:
         return card(trials.trial_title(trial), _("The work waits for its tests."))
     return trials.trial_card(trial, trial.report)
@@ -419,8 +437,11 @@ async def _accept_question(chat: Chat, assignment_id: str) -> Reply:
 
 async def _accept(chat: Chat, assignment_id: str) -> Reply:
     tests = await _undecided(chat, assignment_id)
-    receipt = await chat.lms.accept_checks(
-        chat.request_id, assignment_id, tests.settings, tests.failed_checks
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewAutograder(
+            assignment_id=assignment_id, settings=tests.settings, accepted_checks=tests.failed_checks
+        ),
     )
     tests = receipt.item
     return saved_card(
@@ -439,7 +460,7 @@ def _rerun_lines() -> list[str]:
 
 
 async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
-    receipt = await chat.lms.rerun(request_id, assignment_id)
+    receipt = await chat.lms.post(request_id, NewRerun(assignment_id=assignment_id))
     tests = receipt.item
     if not (count := tests.rerun.waiting if tests.rerun else 0):
         return saved_card(receipt, _("No submissions yet."))
@@ -475,8 +496,8 @@ async def _stored_settings(
     """Returns the settings of the assignment, and those that the arguments change, which a trial can give."""
     current = None
     if values["assignment"] != NONE and (await find_assignment(chat, values["assignment"])).autograded:
-        current = (await chat.lms.autograder(values["assignment"])).settings
-    return current, (await chat.lms.trial(values["trial"])).settings if values["trial"] else current
+        current = (await chat.lms.get(Autograder, values["assignment"])).settings
+    return current, (await chat.lms.get(Trial, values["trial"])).settings if values["trial"] else current
 
 
 async def _settings(
@@ -508,7 +529,7 @@ async def _upload_tests(chat: Chat, files: Sequence[FileRef]) -> File:
 async def _existing(chat: Chat, assignment_id: str) -> Autograder:
     if assignment_id == NONE or not (await find_assignment(chat, assignment_id)).autograded:
         raise _without_tests(assignment_id)
-    return await chat.lms.autograder(assignment_id)
+    return await chat.lms.get(Autograder, assignment_id)
 
 
 def _without_tests(assignment_id: str) -> BadValue:
@@ -518,7 +539,7 @@ def _without_tests(assignment_id: str) -> BadValue:
 
 
 async def _how(chat: Chat, tests: Autograder | Trial, *more: tuple[str, str | None]) -> list[Content]:
-    environments = await chat.lms.test_environments()
+    environments = await chat.lms.get_all(TestEnvironment)
     return options.describe(tests.settings, environments, *more, has_setup_script=tests.has_setup_script)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import NodeStatus
+from bot.client import PAGE_SIZE, NodeStatus, User
 from bot.client.cluster import TutorServer, TutorWriter, problem_lines
 from bot.client.node_versions import RELEASE_MIN, RULES_VERSION_MIN
 from bot.commands.chat import router
@@ -71,7 +71,9 @@ async def status(chat: Chat, values: object) -> Reply:
 async def _refused_mail_lines(chat: Chat) -> list[str]:
     """A node's status is public, so it names nobody."""
     # The status also works without a majority.
-    users = await unless_failed(chat.lms.users_with_refused_mail()) or []
+    users = (
+        await unless_failed(chat.lms.get_all(User, refused_mail=True, with_left=True, limit=PAGE_SIZE)) or []
+    )
     return [
         _("Mail was not sent to {user}: {address}", user=each.username, address=each.email) for each in users
     ]

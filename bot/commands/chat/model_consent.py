@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import ModelServer, TutorPolicy
+from bot.client import ModelServer, NewModelConsent, Tutoring, TutorPolicy
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import ButtonOption, Option
@@ -38,7 +38,7 @@ async def consent_card(chat: Chat) -> Reply:
     """Raises BadValue."""
     if not TUTOR.may_change(chat):
         raise BadValue(_("Only instructors and administrators can turn explanations on."))
-    if (server := (await chat.lms.tutoring()).model_server) is None:
+    if (server := (await chat.lms.get_only(Tutoring)).model_server) is None:
         raise BadValue(
             _(
                 "This course has no model server. Ask the operator to add one to cluster.toml. "
@@ -65,9 +65,9 @@ async def consent_card(chat: Chat) -> Reply:
 async def save_consent(chat: Chat, consent: str) -> Reply:
     """An empty `consent` turns explanations off."""
     server_id = consent.removesuffix(_DESPITE_FAILURE)
-    quotes = (await chat.lms.tutoring()).policy is TutorPolicy.QUOTE
-    receipt = await chat.lms.set_explanations(
-        chat.request_id, server_id, despite_failure=server_id != consent
+    quotes = (await chat.lms.get_only(Tutoring)).policy is TutorPolicy.QUOTE
+    receipt = await chat.lms.post(
+        chat.request_id, NewModelConsent(server_id=server_id, despite_failure=server_id != consent)
     )
     back = [menu_button("course")]
     if not server_id:

@@ -13,7 +13,7 @@ from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.arguments.sections import describe_place, listed
 from bot.chat import Chat
-from bot.client import FoundChat, LmsError, Session, User
+from bot.client import Assignment, FoundChat, LmsError, NewPassword, Session, User
 from bot.commands.chat import provider, router
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
@@ -387,7 +387,10 @@ class PasswordArgs(TypedDict):
 async def change_password(chat: Chat, values: PasswordArgs) -> Reply:
     was_connected = bool(chat.ways.provider) and (await chat.lms.account()).connected
     try:
-        receipt = await chat.lms.set_password(chat.request_id, values["old_password"], values["new_password"])
+        receipt = await chat.lms.post(
+            chat.request_id,
+            NewPassword(old_password=values["old_password"], new_password=values["new_password"]),
+        )
     except LmsError as error:
         raise _password_error(error) from error
     is_disconnected = was_connected and await _is_disconnected(chat)
@@ -549,7 +552,7 @@ async def cancel(chat: Chat, values: object) -> Reply:
         scope = Scope.in_call(chat.expected)
         if claimed := submission_in(chat.expected):
             with suppress(LmsError, BadValue):  # the claim has ended already, or expires by itself
-                key = scope.key(claimed, await chat.lms.assignment(item))
+                key = scope.key(claimed, await chat.lms.get(Assignment, item))
                 await chat.lms.claim(chat.request_id, key, stop=True)
         if (waiting := chat.registry.command_of(chat.expected)) and waiting.on_leave:
             with suppress(LmsError):

@@ -13,7 +13,7 @@ from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import LmsError, NewMailSetting
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.core.bad_values import BadValue
@@ -292,7 +292,7 @@ async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
             raise BadValue(_(ERRORS["MAIL_OFF"][1]))
         if not chat.signed_in:
             raise BadValue(_("Please sign in first."))
-        await chat.lms.set_mail(chat.request_id, on=values["mail"])
+        await chat.lms.post(chat.request_id, NewMailSetting(on=values["mail"]))
     before = chat.settings
     changed = _changed(chat, values)
     if changed.time_zone == _COURSE:

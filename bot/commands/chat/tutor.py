@@ -77,7 +77,7 @@ async def tutor(chat: Chat, values: TutorArgs) -> Reply:
             consent_card(chat) if values["explain"] else save_consent(chat, values["consent"] or "")
         )
     if not TUTOR.table.given(values):
-        current = await chat.lms.tutoring()
+        current = await chat.lms.get_only(Tutoring)
         if current.paused_by:
             return card(why_off(current), buttons=[menu_button("ask")])
         return _card(chat, current)

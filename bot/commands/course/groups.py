@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import LmsError, Tutoring
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -94,7 +94,7 @@ async def _is_linked(chat: Chat) -> bool:
     if not chat.signed_in:
         return False
     with ignoring("UNAUTHENTICATED"):
-        await chat.lms.tutoring()
+        await chat.lms.get_only(Tutoring)
         return True
     return False
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.chat import Chat
+from bot.client import NewTeaching
 from bot.commands.chat.session import first_steps
 from bot.commands.course import router
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -32,7 +33,7 @@ async def preview_teaching(chat: Chat, values: object) -> Reply | None:
     label=N_("Teach this course"),
 )
 async def teach(chat: Chat, values: object) -> Reply:
-    receipt = await chat.lms.start_teaching(chat.request_id)
+    receipt = await chat.lms.post(chat.request_id, NewTeaching())
     user = receipt.item
     chat.change_role(user)
     return saved_card(

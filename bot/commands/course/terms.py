@@ -10,6 +10,8 @@ from typing import TypedDict
 from bot import arguments
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
+    Material,
     MovedAssignment,
     Term,
     TermEffects,
@@ -56,7 +58,7 @@ async def _known_start(chat: Chat, values: object) -> str | None:
 
 async def _current(chat: Chat) -> Term | None:
     """Returns None in the first term, which is stored only when it ends."""
-    terms = await chat.lms.terms()
+    terms = await chat.lms.get_all(Term)
     return next((term for term in terms if term.ended_at is None), None)
 
 
@@ -154,7 +156,7 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Co
 async def _section_dates(chat: Chat) -> list[str]:
     """An administrator cannot read the assignments."""
     with current_term():
-        assignments = await unless_failed(chat.lms.assignments(counts=False)) or []
+        assignments = await unless_failed(chat.lms.get_all(Assignment, without_counts=True)) or []
     note = _("The due dates of sections are not copied, because the sections end with this class.")
     return [note] if any(each.section_dues and not each.withdrawn for each in assignments) else []
 
@@ -194,7 +196,7 @@ async def _faq_hint(chat: Chat) -> list[str]:
 async def _staying_solutions(chat: Chat) -> list[str]:
     found = [
         each.id
-        for each in await chat.lms.materials()
+        for each in await chat.lms.get_all(Material)
         if not (each.unquotable or each.withdrawn)
         and is_named_as_solution(each.title, each.file.name if each.file else "")
     ]
@@ -235,7 +237,7 @@ class TermArgs(TypedDict):
     label=N_("Terms"),
 )
 async def show_term(chat: Chat, values: TermArgs) -> Reply:
-    terms = await chat.lms.terms()
+    terms = await chat.lms.get_all(Term)
     past = [term for term in terms if term.ended_at is not None]
     if values["term"] is None:
         return _list_terms(chat, terms, past)
@@ -287,13 +289,13 @@ def term_label(term: Term) -> str:
 
 async def latest_term_name(chat: Chat) -> str:
     """The current term, or the last one of a student who has left. Empty while the course has only one."""
-    terms = await chat.lms.terms()
+    terms = await chat.lms.get_all(Term)
     return term_label(terms[-1]) if terms else ""
 
 
 async def past_term_named(chat: Chat, words: str) -> Term:
     """Finds a past term by its number or a part of its name. Raises BadValue."""
-    terms = [term for term in await chat.lms.terms() if term.ended_at is not None]
+    terms = [term for term in await chat.lms.get_all(Term) if term.ended_at is not None]
     ids = [term.id for term in terms if term.id == words] or called(
         words, {term.id: term_label(term) for term in terms}
     )

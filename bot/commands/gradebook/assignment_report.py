@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.chat import Chat
-from bot.client import Assignment, PartStatistics, Statistics
+from bot.client import Assignment, Autograder, PartStatistics, Quiz, Statistics
 from bot.commands.gradebook.grader_statistics import clear_differences, frequent_deductions
 from bot.content.quiz_formats.display import question_excerpt
 from bot.core import phrases
@@ -88,7 +88,7 @@ def _part_figure(part: PartStatistics) -> Figure:
 
 
 async def _right_answers(chat: Chat, assignment: Assignment) -> list[BarChart]:
-    quiz, figures = await chat.lms.quiz(assignment.id), []
+    quiz, figures = await chat.lms.get(Quiz, assignment.id), []
     for number, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1):
         if question.essay or question.opinion or not results.answers:
             continue
@@ -103,7 +103,7 @@ async def _right_answers(chat: Chat, assignment: Assignment) -> list[BarChart]:
 
 
 async def _failed_tests(chat: Chat, assignment: Assignment) -> list[Table]:
-    tests = (await chat.lms.autograder(assignment.id)).failed_tests[:FAILED_TESTS_SHOWN]
+    tests = (await chat.lms.get(Autograder, assignment.id)).failed_tests[:FAILED_TESTS_SHOWN]
     rows = [
         (phrases.shorten(one_line(test.name), 100), count_of(test.failed, test.students)) for test in tests
     ]

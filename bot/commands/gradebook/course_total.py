@@ -15,6 +15,7 @@ from bot.arguments.titles import with_ids
 from bot.arguments.total_rules import Names, parse_rules, rule_text
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
     CourseTotal,
     GradeGroup,
     GradeWeights,
@@ -25,6 +26,7 @@ from bot.client import (
     Receipt,
     TotalPart,
     TotalRule,
+    User,
     weights_change,
 )
 from bot.commands.gradebook import router
@@ -52,9 +54,9 @@ from protos.limits import QUESTION_CHARACTERS_MAX
 
 async def progress_of(chat: Chat, words: str) -> Progress:
     """`words`: a user name. Raises BadValue."""
-    if found := await chat.lms.progress(words):
+    if found := await chat.lms.get_all(Progress, student=words):
         return found[0]
-    names = names_of_students([user for user in await chat.lms.users() if not user.disabled])
+    names = names_of_students([user for user in await chat.lms.get_all(User) if not user.disabled])
     raise unknown_student(names, words)
 
 
@@ -225,7 +227,7 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
     notice = _("The students are notified.")
-    if any(task.rules.awaited_week_id for task in await chat.lms.assignments(counts=False)):
+    if any(task.rules.awaited_week_id for task in await chat.lms.get_all(Assignment, without_counts=True)):
         notice = _("The students are notified, unless the change concerns only unpublished work.")
     removed = await _removed_rules(chat, weights.rules)
     return Card(card(question, *describe_weights(weights), *removed, *changes, notice), change)
@@ -239,7 +241,7 @@ async def _removed_rules(chat: Chat, kept: Sequence[TotalRule]) -> list[Content]
 
 async def _change(chat: Chat, values: WeightsArgs) -> str:
     """The groups or the rules stay if they are not given. Raises BadArgument."""
-    assignments = await chat.lms.assignments(counts=False)
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
     if values["groups"] is not None:
         existing = {each.id for each in assignments if not each.withdrawn}
         with arguments.blaming("groups"):
@@ -259,7 +261,10 @@ class _GivenGroups(TypedDict):
 
 
 async def _present(chat: Chat, values: _GivenGroups) -> Present:
-    weights, assignments = await chat.lms.grade_weights(), await chat.lms.assignments(counts=False)
+    weights, assignments = (
+        await chat.lms.grade_weights(),
+        await chat.lms.get_all(Assignment, without_counts=True),
+    )
     groups, rules = (weights.groups, weights.rules) if weights else ((), ())
     # The rules in the form can name groups that are not saved yet. Their assignments have ids, so that the
     # stored text means the same with any groups.

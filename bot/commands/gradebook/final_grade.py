@@ -10,7 +10,7 @@ from bot.arguments.letter_scales import scale_in_use
 from bot.arguments.people import person_name, student_name
 from bot.arguments.total_rules import letter_or_percent, letter_or_percent_text
 from bot.chat import Chat
-from bot.client import CourseTotal, Event, FinalGrade
+from bot.client import CourseRules, CourseTotal, Event, FinalGrade, NewFinalGrade
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import progress_of
 from bot.commands.routing import Notice, menu_button
@@ -65,7 +65,7 @@ async def _new_grade(chat: Chat, values: FinalGradeArgs, total: CourseTotal) -> 
         letter, percent = letter_or_percent(word)
     if not (reason := values["reason"] or stored.reason):
         raise BadArgument("reason", _("A final grade by hand needs a reason."))
-    letter = letter_called(letter, scale_in_use(await chat.lms.course_rules())) or letter
+    letter = letter_called(letter, scale_in_use(await chat.lms.get_only(CourseRules))) or letter
     return FinalGrade(letter=letter, percent_hundredths=percent, reason=reason)
 
 
@@ -73,7 +73,7 @@ async def _preview(chat: Chat, values: FinalGradeArgs) -> Reply | None:
     if not (values["grade"] or values["reason"]):
         return None
     name, total = await _total(chat, values)
-    grade, scale = await _new_grade(chat, values, total), scale_in_use(await chat.lms.course_rules())
+    grade, scale = await _new_grade(chat, values, total), scale_in_use(await chat.lms.get_only(CourseRules))
     if grade == _CALCULATED:
         return card(_("Calculate the final grade of {student} again?", student=name))
     is_foreign = grade.letter and all(each.name != grade.letter for each in scale.letters)
@@ -137,7 +137,7 @@ async def set_final_grade(chat: Chat, values: FinalGradeArgs) -> Reply:
             f"{name}: {total_and_letter(total)}", *set_by_hand(total.final_grade), *how, buttons=buttons
         )
     grade = await _new_grade(chat, values, total)
-    receipt = await chat.lms.set_final_grade(chat.request_id, values["student"], grade)
+    receipt = await chat.lms.post(chat.request_id, NewFinalGrade(student=values["student"], grade=grade))
     if grade == _CALCULATED:
         return saved_card(
             receipt, _("The final grade of {student} is calculated again", student=name), buttons=buttons

@@ -142,7 +142,9 @@ async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str
     with suppress(BadValue):  # the card reports it
         sheet = await asyncio.to_thread(csv_files.read, content)
         is_wide = not has_row_per_grade(long_columns(sheet.columns))
-        if is_wide and any(each.rules.late for each in await chat.lms.assignments(counts=False)):
+        if is_wide and any(
+            each.rules.late for each in await chat.lms.get_all(Assignment, without_counts=True)
+        ):
             book = await _gradebook_for(chat, sheet, columns)
             late = await late_scores(chat.lms, read_grades(sheet, book, columns).grades, book)
             return question_about(late, book)
@@ -153,7 +155,7 @@ async def _assignments_and_users(
     chat: Chat, sheet: ImportedTable, columns: Mapping[str, str]
 ) -> tuple[list[Assignment], list[User]]:
     """The assignments and users that the sheet can refer to."""
-    assignments = await chat.lms.assignments(counts=False)
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
     return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
 
 
@@ -262,7 +264,7 @@ async def check_sheet(
         )
         return CheckedSheet(details=kept, nothing=BadValue("\n".join([up_to_date, *left_out])))
     changed = [differing[each.row] for each in result.changes]
-    user = await chat.lms.user(chat.username)
+    user = await chat.lms.get(User, chat.username)
 
     def is_of_other(change: Change) -> bool:
         return change.before is not None and change.before.grader != user.name
@@ -353,7 +355,7 @@ async def _gradebook_for(chat: Chat, sheet: ImportedTable, columns: Mapping[str,
     book = empty_gradebook(users, assignments)
     grades: list[Grade] = []
     for id_, students in students_by_assignment(read_grades(sheet, book, columns).grades).items():
-        grades += await chat.lms.grades_of(id_, students)
+        grades += await chat.lms.get_for(Grade, students, assignment_id=id_)
     return with_grades(book, grades)
 
 

@@ -173,7 +173,7 @@ def _about_scores(*, with_drafts: bool) -> str:
 
 async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     """Reads only the grades of the students on the page."""
-    fetch = partial(chat.lms.progress_part, words=words)
+    fetch = partial(chat.lms.get_part, Progress, words=words)
     shown = await read_page(
         fetch, page, "gradebook", *searched(words), size=STUDENTS_SHOWN, by_family_name=True
     )
@@ -181,7 +181,7 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         return card(nobody_matches(words), buttons=[button(_("Gradebook"), "gradebook")])
     if not shown.total:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-    found = await chat.lms.assignments()
+    found = await chat.lms.get_all(Assignment)
     assignments = [each for each in found if not each.withdrawn]
     if not assignments:
         return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.arguments.all_assignments import all_missing_button, release_all_button
 from bot.chat import Chat
-from bot.client import Assignment, CourseTotal, GradeWeights, ListSlice
+from bot.client import Assignment, CourseTotal, GradeWeights, ListSlice, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.routing import menu_button
 from bot.content.tables.gradebook import counted_without_zeros, zeros_left_out
@@ -44,7 +44,9 @@ async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int 
 async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
     """Returns the work that still needs a zero, a grade or a decision, and the buttons that lead to it."""
     notes, buttons = await sent_earlier.waiting(chat)
-    if ungraded := (await chat.lms.submissions_part(ListSlice(0, 1, one_per_team=True), pending=True)).total:
+    if ungraded := (
+        await chat.lms.get_part(Submission, ListSlice(0, 1, one_per_team=True), pending=True)
+    ).total:
         notes.append(
             ngettext(
                 "{count} submission is not graded yet, so scores and totals can still change.",

@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import ListSlice
+from bot.client import ListSlice, Submission
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
     find_assignment,
@@ -74,7 +74,9 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         if drafts and chat.roles & MAY_RELEASE:
             release = button(_("Release {assignment}", assignment=title), "release", assignment.id)
             buttons.insert(0, release.primary)
-        ungraded = await chat.lms.submissions_part(ListSlice(0, 1), assignment.id, pending=True)
+        ungraded = await chat.lms.get_part(
+            Submission, ListSlice(0, 1), assignment_id=assignment.id, pending=True
+        )
         headline = _released(title, stats.released, stats.graded + ungraded.total)
         return card(headline, counts, buttons=buttons)
     scores = stats.scores_hundredths

@@ -12,7 +12,7 @@ from bot.arguments.goals import Goal, letters_line, read_goal
 from bot.arguments.letter_scales import exact_percent, scale_in_use
 from bot.arguments.pass_or_fail import score_or_result
 from bot.chat import Chat
-from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
+from bot.client import CourseRules, CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.gradebook.course_total import (
     from_groups_to_total,
@@ -70,7 +70,7 @@ def _is_about_goal(values: TotalArgs) -> bool:
 async def _ask_for_goal(chat: Chat, values: TotalArgs) -> PartQuestion | None:
     if values["goal"] or not _is_about_goal(values) or await chat.lms.grade_weights() is None:
         return None
-    scale = scale_in_use(await chat.lms.course_rules())
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
     if scale.numbers:
         question = _("Which final grade do you aim for?") + " " + letters_line(scale)
     elif scale.letters:
@@ -123,10 +123,10 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
             _("The instructors have not defined a course total, so I cannot calculate this."),
             buttons=[button(_("Progress"), "progress", *([student] if student else []))],
         )
-    scale = scale_in_use(await chat.lms.course_rules())
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
     lines: Sequence[Content]
     if weights is None:
-        answer = next(iter(await chat.lms.progress(student)), None)
+        answer = next(iter(await chat.lms.get_all(Progress, student=student)), None)
         lines = _sum_of_points(answer) if answer else []
     elif score := values["score"]:
         assignment_id = await _assignment_id(chat, values["on"])

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
-from bot.client import Assignment, CellState, ImportedGrade, LmsError, Receipt, Selection, User
+from bot.client import Assignment, CellState, ImportedGrade, LmsError, Receipt, Selection, StudentList, User
 from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -41,7 +41,7 @@ _REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND", "
 async def joined_later_note(chat: Chat, assignment_id: str = "") -> list[str]:
     """Names the students who get no zero for this assignment, or for any, because they joined later."""
     selection = Selection(assignment_id=assignment_id, states=(CellState.JOINED_LATER,))
-    names = [each.name for each in (await chat.lms.select_students(selection)).rows]
+    names = [each.name for each in (await chat.lms.get_only(StudentList, selection=selection)).rows]
     note = _(
         "No zero for work that was due before they joined: {students}. To require it, grant an extension.",
         students=phrases.excerpt(name_list(names), 1_000),
@@ -54,7 +54,7 @@ async def preview_zeros(chat: Chat) -> Card:
     rows, left_out = [], []
     zeros: list[str] = []
     for assignment in await chat.lms.assignments_lacking_zeros():
-        missing = await chat.lms.students_without_work(assignment.id)
+        missing = await chat.lms.get_all(User, enabled_role="student", without_work=assignment.id)
         if why := await _why_unfinished(chat, assignment, missing):
             left_out.append(Row(assignment.label, body=plain(why)))
         elif missing:
@@ -171,7 +171,9 @@ async def _release_as_shown(chat: Chat, assignment_id: str, digest: int) -> Rece
 
 async def _with_drafts(chat: Chat) -> list[Assignment]:
     return [
-        each for each in await chat.lms.assignments() if not each.withdrawn and await drafts_of(chat, each)
+        each
+        for each in await chat.lms.get_all(Assignment)
+        if not each.withdrawn and await drafts_of(chat, each)
     ]
 
 
@@ -191,7 +193,9 @@ async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[
 
 
 async def _why_not_released(chat: Chat, assignment: Assignment, preview: Preview) -> str:
-    if why := await _why_unfinished(chat, assignment, await chat.lms.students_without_work(assignment.id)):
+    if why := await _why_unfinished(
+        chat, assignment, await chat.lms.get_all(User, enabled_role="student", without_work=assignment.id)
+    ):
         return why
     warnings = [
         *(

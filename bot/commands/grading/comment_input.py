@@ -61,7 +61,7 @@ async def comments_called(chat: Chat, values: DeductionsArgs, name: _Naming) -> 
 
 
 async def _candidates(chat: Chat, values: DeductionsArgs, name: _Naming) -> list[Comment]:
-    comments = most_used_first(await chat.lms.comments(values["assignment"]))
+    comments = most_used_first(await chat.lms.get_all(Comment, assignment_id=values["assignment"]))
     if name == "merge" and len(merged := _called(values["comment"], comments)) == 1:
         comments.remove(merged[0])
     return comments

@@ -9,7 +9,7 @@ from dataclasses import asdict, replace
 from bot import arguments
 from bot.arguments.titles import original_id
 from bot.chat import Chat
-from bot.client import Assignment, Comment, CommentChange, Deduction, Grade
+from bot.client import Assignment, Comment, CommentChange, Deduction, Grade, Submission
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_assignment
 from bot.commands.grading import router
 from bot.commands.grading.comment_input import (
@@ -120,7 +120,9 @@ async def deductions(chat: Chat, values: DeductionsArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     if values["comment"]:
         return await _work_with(chat, assignment, await the_comment(chat, values), values["page"])
-    return _comment_list(assignment, await chat.lms.comments(assignment.id), values["page"])
+    return _comment_list(
+        assignment, await chat.lms.get_all(Comment, assignment_id=assignment.id), values["page"]
+    )
 
 
 async def change_everywhere(chat: Chat, assignment_id: str, change: CommentChange) -> Reply:
@@ -174,9 +176,11 @@ def _comment_list(assignment: Assignment, comments: Sequence[Comment], page: int
 
 async def _work_with(chat: Chat, assignment: Assignment, comment: Comment, page: int | None) -> Reply:
     call = (COMMAND, assignment.id, f"comment={comment.id}")
-    grades = await chat.lms.grades_with(assignment.id, comment.id)
+    grades = await chat.lms.get_all(Grade, assignment_id=assignment.id, comment_id=comment.id)
     if chat.hides_names:
-        work = await chat.lms.submissions_of(assignment.id, {each.student for each in grades})
+        work = await chat.lms.get_for(
+            Submission, {each.student for each in grades}, assignment_id=assignment.id
+        )
         originals = {each.id: original_id(each) for each in work}
         grades = [_anonymous(each, originals.get(each.id, each.id)) for each in grades]
     else:

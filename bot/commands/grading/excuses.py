@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.arguments.exams import assignments_in
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
-from bot.client import RuleKind
+from bot.client import GradeGrid, NewScores, RuleKind
 from bot.client.values import GridCell, ScoreEdit
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
 from bot.commands.grading import router
@@ -37,7 +37,9 @@ class ExcuseArgs(Prepared):
 async def _cells(chat: Chat, assignment_id: str, students: Sequence[str]) -> dict[str, GridCell]:
     cells: dict[str, GridCell] = {}
     for first in range(0, len(students), FILTER_PEOPLE_MAX):
-        grid = await chat.lms.grid_rows(students[first : first + FILTER_PEOPLE_MAX], assignment_id)
+        grid = await chat.lms.get_only(
+            GradeGrid, assignment_id=assignment_id, people=students[first : first + FILTER_PEOPLE_MAX]
+        )
         cells |= {row.student: row.cells[0] for row in grid.rows if row.cells}
     return cells
 
@@ -101,7 +103,7 @@ async def excuse(chat: Chat, values: ExcuseArgs) -> Reply:
         replace(edit, student=student, seen_value=value, seen_attempt=attempt)
         for student, value, attempt in seen
     ]
-    receipt = await chat.lms.enter_scores(chat.request_id, edits)
+    receipt = await chat.lms.post(chat.request_id, NewScores(edits=edits))
     return saved_card(
         receipt,
         _(

@@ -48,7 +48,7 @@ class WorkSoFar(TypedDict):
 
 
 async def students_without_work(chat: Chat, assignment_id: str) -> list[Choice]:
-    submitted = {each.student for each in await chat.lms.submissions(assignment_id)}
+    submitted = {each.student for each in await chat.lms.get_all(Submission, assignment_id=assignment_id)}
     return [Choice(user.username, user.name) for user in await students_except(chat, submitted)]
 
 
@@ -87,7 +87,7 @@ async def grade_of_work(chat: Chat, work: str | None) -> Grade | None:
     assignment_id, _space, student = work.partition(" ")
     if not student:
         return await grade_of(chat, work)
-    grades = await chat.lms.grades_of(assignment_id, [student])
+    grades = await chat.lms.get_for(Grade, [student], assignment_id=assignment_id)
     return grades[-1] if grades else None
 
 
@@ -96,7 +96,7 @@ async def submission_of_work(chat: Chat, work: str) -> Submission | None:
     await check_work(chat, work)
     item_id, _space, student = work.partition(" ")
     if not student:
-        return await chat.lms.submission(item_id)
+        return await chat.lms.get(Submission, item_id)
     return (await newest_attempts(chat.lms, item_id, [student])).get(student)
 
 
@@ -112,7 +112,9 @@ GRADED_WORK = Subject(("submission",), _name_of_work, is_graded=True)
 
 async def next_ungraded(chat: Chat, assignment_id: str = "") -> tuple[Submission | None, int]:
     """The oldest submission to grade, and how many there are. A team's work counts once."""
-    window = await chat.lms.submissions_part(ListSlice(0, 1, one_per_team=True), assignment_id, pending=True)
+    window = await chat.lms.get_part(
+        Submission, ListSlice(0, 1, one_per_team=True), assignment_id=assignment_id, pending=True
+    )
     return next(iter(window.items), None), window.total
 
 

@@ -12,7 +12,18 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import work_label
 from bot.chat import Chat
-from bot.client import Grade, ListSlice, LmsError, Regrade, Submission
+from bot.client import (
+    Assignment,
+    Grade,
+    ListSlice,
+    LmsError,
+    NewRegrade,
+    NewRegradeReply,
+    NewRegradeWithdrawal,
+    Progress,
+    Regrade,
+    Submission,
+)
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading import own_selection, router
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
@@ -99,7 +110,7 @@ class GradesArgs(own_selection.OwnConditions):
     label=N_("My grades"),
 )
 async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
-    grades = await chat.lms.grades()
+    grades = await chat.lms.get_all(Grade)
     newest = counting_grades(grades)
     wanted = values["assignment"]
     if values["about"]:
@@ -107,7 +118,7 @@ async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
     if wanted:
         return await _one_grade(chat, wanted, newest, values)
     if not grades:
-        own = next(iter(await chat.lms.progress()), None)
+        own = next(iter(await chat.lms.get_all(Progress)), None)
         lines = [*missing_work(own), *total_details(own)] if own else []
         return card(_("You have no grades yet."), *lines, buttons=[menu_button("submissions")])
     return await _grade_list(chat, newest.values(), values)
@@ -148,7 +159,7 @@ async def require_grade(chat: Chat, grades: Mapping[str, Grade], assignment_id: 
 
 
 async def _no_grade(chat: Chat, assignment_id: str) -> str:
-    label = (await chat.lms.assignment(assignment_id)).label
+    label = (await chat.lms.get(Assignment, assignment_id)).label
     return _("You have no grade for {assignment} yet.", assignment=label)
 
 
@@ -160,7 +171,7 @@ async def _grade_list(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -
     found = [each for each in grades if not words or fit(words, each.assignment_title)]
     found.sort(key=lambda grade: arguments.number_of(grade.assignment_id), reverse=len(found) > PAGE_ITEMS)
     shown = paginate(found, page, "grades", *searched(words))
-    own = next(iter(await chat.lms.progress()), None)
+    own = next(iter(await chat.lms.get_all(Progress)), None)
     return shown.card(
         standing(own) if own else _("My grades"),
         *(missing_work(own) if own else []),
@@ -174,11 +185,11 @@ async def _grade_list(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -
 
 async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]) -> Reply:
     """`grades` are those that count, by assignment. Without an assignment the answer covers all work."""
-    attempts = await chat.lms.submissions(assignment_id)
+    attempts = await chat.lms.get_all(Submission, assignment_id=assignment_id)
     newest = {each.assignment_id: each for each in attempts}
     if not assignment_id:
         return await _what_is_graded(chat, newest, grades)
-    assignment = await chat.lms.assignment(assignment_id)
+    assignment = await chat.lms.get(Assignment, assignment_id)
     title = phrases.item_label(assignment_id, assignment.title)
     grade, attempt = grades.get(assignment_id), newest.get(assignment_id)
     if grade is not None and (attempt is None or attempt.graded):
@@ -199,7 +210,7 @@ async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, G
 
 
 async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: Mapping[str, Grade]) -> Reply:
-    assignments = await chat.lms.assignments(counts=False)
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
     waiting = [
         each.label
         for each in assignments
@@ -217,12 +228,10 @@ async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: 
 
 async def grade_card(chat: Chat, grade: Grade) -> Reply:
     chat.opened_id = grade.id
-    assignment = await chat.lms.assignment(grade.assignment_id)
+    assignment = await chat.lms.get(Assignment, grade.assignment_id)
     files, file_buttons = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
     is_zero_without_work = grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper)
-    requests = [
-        each for each in await chat.lms.regrades(pending=False) if each.assignment_id == grade.assignment_id
-    ]
+    requests = [each for each in await chat.lms.get_all(Regrade) if each.assignment_id == grade.assignment_id]
     waiting = next((each for each in requests if not each.resolved), None)
     rows = [replace(_regrade_row(chat, each), title=_("Regrade request")) for each in requests]
     new_request = (
@@ -288,7 +297,7 @@ def _open_grade(grade: Grade) -> Button:
 
 
 async def _graded_assignments(chat: Chat, values: object) -> list[Choice]:
-    grades = await chat.lms.grades()
+    grades = await chat.lms.get_all(Grade)
     if not grades:
         raise BadValue(_("You have no grades yet."))
     newest = {grade.assignment_id: grade for grade in grades}
@@ -329,8 +338,11 @@ class RegradeArgs(TypedDict):
     title=N_("Regrade request"),
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
-    receipt = await chat.lms.request_regrade(
-        chat.request_id, values["assignment"], values["reason"], values["deduction"] or ""
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewRegrade(
+            assignment_id=values["assignment"], reason=values["reason"], mark_id=values["deduction"] or ""
+        ),
     )
     regrade = receipt.item
     title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
@@ -356,8 +368,10 @@ def withdraw_button(regrade: Regrade) -> Button:
 
 
 async def withdraw_regrade(chat: Chat, regrade_id: str) -> Reply:
-    receipt = await chat.lms.withdraw_regrade(chat.request_id, regrade_id)
-    grades = counting_grades(await unless_failed(chat.lms.grades(receipt.item.assignment_id)) or ())
+    receipt = await chat.lms.post(chat.request_id, NewRegradeWithdrawal(regrade_id=regrade_id))
+    grades = counting_grades(
+        await unless_failed(chat.lms.get_all(Grade, assignment_id=receipt.item.assignment_id)) or ()
+    )
     deadline = [line for each in grades.values() for line in regrade_deadline(each, chat.calendar)]
     return saved_card(
         receipt,
@@ -390,15 +404,15 @@ class RegradesArgs(TypedDict):
 @by_section("regrades", unless=("request",))
 async def list_regrades(chat: Chat, values: RegradesArgs) -> Reply:
     if values["request"]:
-        regrade = await chat.lms.regrade(values["request"])
+        regrade = await chat.lms.get(Regrade, values["request"])
         return regrade_thread(chat, regrade)
     instructor = chat.role is Role.INSTRUCTOR
     if words := values["search"]:
-        requests = await chat.lms.regrades(pending=instructor)
+        requests = await chat.lms.get_all(Regrade, pending=instructor)
         found = in_name_order(requests, lambda each: (each.student_name, each.student), words)
         shown = paginate(found, values["page"], "regrades", *searched(words))
     else:
-        fetch = partial(chat.lms.regrades_part, pending=instructor)
+        fetch = partial(chat.lms.get_part, Regrade, pending=instructor)
         shown = await read_page(fetch, values["page"], "regrades")
     search = shown.name_search(words) if instructor else []
     if words and not shown.total:
@@ -415,14 +429,16 @@ async def list_regrades(chat: Chat, values: RegradesArgs) -> Reply:
 
 
 async def open_regrades(chat: Chat) -> list[Choice]:
-    oldest = await chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True)
+    oldest = await chat.lms.get_part(Regrade, ListSlice(0, PAGE_ITEMS), pending=True)
     return [Choice(each.id, _regrade_label(chat, each)) for each in oldest.items]
 
 
 async def buttons_to_close_regrade(chat: Chat, grade: Grade) -> list[Button]:
     """For the open request about a grade that was just released."""
     with suppress(LmsError):  # the grade is released, so an error must not hide that
-        requests = await chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True, student=grade.student)
+        requests = await chat.lms.get_part(
+            Regrade, ListSlice(0, PAGE_ITEMS), pending=True, student=grade.student
+        )
         about = (each for each in requests.items if each.assignment_id == grade.assignment_id)
         return [button(_("Close the regrade request"), "resolve", each.id) for each in about]
     return []
@@ -459,7 +475,7 @@ async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
     read the reply."""
     if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR:
         return None
-    regrade = await chat.lms.regrade(values["item"])
+    regrade = await chat.lms.get(Regrade, values["item"])
     draft = None if regrade.resolved or values["close"] is False else await _draft(chat, regrade)
     reply = [quote(values["text"]), *_not_read(regrade)] if values["text"] else []
     if draft is not None:
@@ -495,7 +511,9 @@ async def reply_to_regrade(chat: Chat, values: ResolveArgs) -> Reply:
     close = values["close"] is not False
     if not close and not values["text"]:
         raise BadArgument("text", _("Write a reply, or close the request."))
-    receipt = await chat.lms.reply_regrade(chat.request_id, values["item"], values["text"] or "", close)
+    receipt = await chat.lms.post(
+        chat.request_id, NewRegradeReply(regrade_id=values["item"], text=values["text"] or "", resolve=close)
+    )
     regrade = receipt.item
     work, draft = _work(regrade), None
     with suppress(LmsError):  # the reply is saved, so an error must not hide that

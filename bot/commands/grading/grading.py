@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import numbered_label, original_id, submission_label, work_label
 from bot.chat import Chat
-from bot.client import Assignment, File, Grade, ListSlice, LmsError, Receipt, Submission
+from bot.client import Assignment, Autograder, File, Grade, ListSlice, LmsError, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -87,15 +87,15 @@ NOT_YET_RELEASED = N_("This is a draft grade: the student sees it after its rele
 
 async def ungraded_submissions(chat: Chat) -> list[Submission]:
     """The newest attempts without a grade, oldest first. One for each team."""
-    waiting = await chat.lms.submissions(pending=True)
+    waiting = await chat.lms.get_all(Submission, pending=True)
     return sorted(one_for_each_team(waiting), key=lambda each: each.submitted_at)
 
 
 async def _listed_assignments(chat: Chat, assignment_id: str = "") -> list[Assignment]:
     """A withdrawn one is only returned if `assignment_id` names it."""
     if assignment_id:
-        return [await chat.lms.assignment(assignment_id)]
-    return [each for each in await chat.lms.assignments() if not each.withdrawn]
+        return [await chat.lms.get(Assignment, assignment_id)]
+    return [each for each in await chat.lms.get_all(Assignment) if not each.withdrawn]
 
 
 def partly_graded(count: int) -> Sequence[str]:
@@ -115,7 +115,7 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
     if not (grade.written_feedback or grade.files):
         buttons.append(button(_("Add feedback"), "feedback", grade.id, f"replaces={version_word(grade)}"))
     try:
-        assignment = await chat.lms.assignment(grade.assignment_id)
+        assignment = await chat.lms.get(Assignment, grade.assignment_id)
         onward = await _next_to_grade(chat, assignment)
         releases = (
             [await _release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
@@ -144,7 +144,7 @@ async def _next_to_grade(chat: Chat, assignment: Assignment) -> list[Button]:
 
 async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[Button]:
     """A button for each of the assignments that has drafts."""
-    assignments = [await chat.lms.assignment(each) for each in assignment_ids]
+    assignments = [await chat.lms.get(Assignment, each) for each in assignment_ids]
     buttons = [
         await _release_button(chat, each, count)
         for each in assignments
@@ -154,7 +154,7 @@ async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[But
 
 
 async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
-    return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
+    return release_warnings(await chat.lms.get(Autograder, assignment.id)) if assignment.autograded else []
 
 
 async def _release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
@@ -185,7 +185,7 @@ async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -
     """
     if error.code != "FAILED_PRECONDITION" or not submission_id.startswith("S"):
         return None
-    refused = await chat.lms.submission(submission_id)
+    refused = await chat.lms.get(Submission, submission_id)
     attempts = await newest_attempts(chat.lms, refused.assignment_id, [refused.student])
     newest = attempts.get(refused.student, refused)
     if newest.id == refused.id:
@@ -282,7 +282,9 @@ async def _versions_for_feedback(chat: Chat, values: FeedbackArgs) -> list[Choic
 
 
 async def _latest_graded(chat: Chat, values: object) -> list[Choice]:
-    latest = await chat.lms.submissions_part(ListSlice(0, CHOICES_MAX, newest_first=True, one_per_team=True))
+    latest = await chat.lms.get_part(
+        Submission, ListSlice(0, CHOICES_MAX, newest_first=True, one_per_team=True)
+    )
     return [Choice(each.id, submission_label(each, for_staff=True)) for each in latest.items if each.graded]
 
 
@@ -407,7 +409,7 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
         return await divide(chat, wanted, values["divide"])
     words, of = values["search"] or "", [wanted] if wanted else []
     shown = await read_page(
-        lambda part: chat.lms.submissions_part(part, wanted, pending=True, words=words),
+        lambda part: chat.lms.get_part(Submission, part, assignment_id=wanted, pending=True, words=words),
         values["page"],
         "pending",
         *of,
@@ -558,7 +560,9 @@ async def _better_attempt(chat: Chat, grade: Grade) -> Grade | None:
     """The grade that counts instead of this one. None if this one counts, or the other cannot be read now."""
     if not grade.outdone:
         return None
-    grades = await unless_failed(chat.lms.grades_of(grade.assignment_id, [grade.student])) or []
+    grades = (
+        await unless_failed(chat.lms.get_for(Grade, [grade.student], assignment_id=grade.assignment_id)) or []
+    )
     return next((each for each in grades if not each.outdone and each.id != grade.id), None)
 
 

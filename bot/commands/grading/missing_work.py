@@ -10,7 +10,7 @@ from bot.arguments.all_assignments import ALL, all_choice, all_missing_button, o
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import CellState, ImportedGrade, Selection, StudentRow, User
+from bot.client import CellState, ImportedGrade, Selection, StudentList, StudentRow, User
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
@@ -67,7 +67,7 @@ async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
     label = assignment.label
     words = values["search"] or ""
     selection = Selection(assignment_id=assignment.id, states=(CellState.OUTSTANDING,), words=words)
-    missing = (await chat.lms.select_students(selection)).rows
+    missing = (await chat.lms.get_only(StudentList, selection=selection)).rows
     submissions = menu_button("submissions", assignment.id)
     if not missing and not words:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
@@ -118,7 +118,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
     if not assignment.past_due:
         when = chat.calendar.deadline(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))
-    missing = await chat.lms.students_without_work(assignment.id)
+    missing = await chat.lms.get_all(User, enabled_role="student", without_work=assignment.id)
     waiting = await sent_earlier.waiting_students(chat, assignment.id)
     students = [
         each for each in missing if not (each.has_more_time or each.has_begun or each.username in waiting)

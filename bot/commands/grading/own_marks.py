@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Grade, Mark, TutorPolicy
+from bot.client import Grade, Mark, Tutoring, TutorPolicy
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
@@ -22,7 +22,9 @@ DEDUCTION = ButtonOption("deduction", arguments.bounded(MARK_ID_CHARACTERS_MAX))
 
 async def own_mark(chat: Chat, assignment_id: str, mark_id: str) -> tuple[Grade, Mark]:
     """Finds the mark in the grade that counts. Raises BadValue if that does not have it."""
-    counting = [each for each in await chat.lms.grades(assignment_id) if not each.outdone][-1:]
+    counting = [
+        each for each in await chat.lms.get_all(Grade, assignment_id=assignment_id) if not each.outdone
+    ][-1:]
     for grade in counting:
         for mark in grade.marks:
             if mark.id.upper() == mark_id.upper():
@@ -42,7 +44,7 @@ def mark_button(grade: Grade, mark: Mark) -> Button:
 async def mark_card(chat: Chat, assignment_id: str, mark_id: str) -> Reply:
     grade, mark = await own_mark(chat, assignment_id, mark_id)
     chat.opened_id = grade.id
-    has_tutor = (await chat.lms.tutoring()).policy is not TutorPolicy.OFF
+    has_tutor = (await chat.lms.get_only(Tutoring)).policy is not TutorPolicy.OFF
     request = button(_("Request a regrade of it"), "regrade", assignment_id, f"deduction={mark.id}")
     ask = button(_("Ask the tutor about it"), "ask", "tutor", f"deduction={assignment_id}/{mark.id}")
     return card(

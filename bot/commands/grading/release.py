@@ -9,7 +9,7 @@ from bot import arguments
 from bot.arguments.all_assignments import ALL, all_choice, or_all
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import Grade, LmsError
+from bot.client import Assignment, Autograder, Grade, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -51,9 +51,9 @@ _UNCHECKED = "RELEASES_UNCHECKED_PAPER"
 
 
 async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
-    if chat.incoming.may_be_program or not (await chat.lms.assignment(assignment_id)).autograded:
+    if chat.incoming.may_be_program or not (await chat.lms.get(Assignment, assignment_id)).autograded:
         return []
-    tests = await chat.lms.autograder(assignment_id)
+    tests = await chat.lms.get(Autograder, assignment_id)
     return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
 
 
@@ -138,13 +138,13 @@ class ReleaseSoFar(TypedDict):
 async def _only_one_with_drafts(chat: Chat, values: ReleaseSoFar) -> str | None:
     if chat.incoming.may_be_program or values["count"] is not None:  # with a count, no card follows
         return None
-    found = [each.id for each in await chat.lms.assignments() if each.drafts and not each.withdrawn]
+    found = [each.id for each in await chat.lms.get_all(Assignment) if each.drafts and not each.withdrawn]
     return found[0] if len(found) == 1 else None
 
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments with their number of draft grades."""
-    assignments = await chat.lms.assignments()
+    assignments = await chat.lms.get_all(Assignment)
     if not assignments:
         raise BadValue(_("There are no assignments yet."))
     drafts = {each.id: each.drafts for each in assignments if each.drafts and not each.withdrawn}

@@ -11,7 +11,17 @@ from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
 from bot.arguments.pass_or_fail import points_for_result, read_result
 from bot.chat import Chat
-from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, RubricLine, RubricScore
+from bot.client import (
+    Assignment,
+    File,
+    GivenGrade,
+    Grade,
+    LmsError,
+    Receipt,
+    RubricLine,
+    RubricScore,
+    Submission,
+)
 from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
@@ -499,5 +509,5 @@ async def _how_many_points(chat: Chat, work: str, assignment: Assignment) -> str
 async def _assignment(chat: Chat, work: str) -> Assignment:
     item_id = work.partition(" ")[0]
     if item_id.startswith("S"):
-        item_id = (await chat.lms.submission(item_id)).assignment_id
-    return await chat.lms.assignment(item_id)
+        item_id = (await chat.lms.get(Submission, item_id)).assignment_id
+    return await chat.lms.get(Assignment, item_id)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Division, User
+from bot.client import Division, NewDivision, User
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -41,10 +41,14 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
         raise BadValue(_("Name the assignment, as in /pending “Clocks” divide=evenly."))
     graders = []
     if not await _is_method(chat, how):
-        staff = [user for user in await chat.lms.users() if user.role != "student" and not user.disabled]
+        staff = [
+            user for user in await chat.lms.get_all(User) if user.role != "student" and not user.disabled
+        ]
         graders = [_grader(name.strip(), staff) for name in re.split(r"[,;]", how) if name.strip()]
     evenly = how.lower() not in _BY_SECTION
-    receipt = await chat.lms.divide_grading(chat.request_id, assignment_id, graders, evenly=evenly)
+    receipt = await chat.lms.post(
+        chat.request_id, NewDivision(assignment_id=assignment_id, graders=graders, evenly=evenly)
+    )
     start = menu_button("gradenext", assignment_id).primary
     if not receipt.item.shares:
         return saved_card(
@@ -68,7 +72,7 @@ def _grader(name: str, staff: Sequence[User]) -> str:
 
 async def shares_of(chat: Chat, assignment_id: str) -> list[Content]:
     """What /pending shows about the shares, unless no share has work left."""
-    division = await chat.lms.division(assignment_id)
+    division = await chat.lms.get(Division, assignment_id)
     return [*_described(division)] if division and any(each.left for each in division.shares) else []
 
 

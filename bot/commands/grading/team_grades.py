@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot.chat import Chat
-from bot.client import Grade, LmsError, TeamMember
+from bot.client import Assignment, Grade, LmsError, Submission, TeamMember
 from bot.commands.grading.grades import FEEDBACK_SHOWN
 from bot.commands.submissions.submissions import earlier_excuses, grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
@@ -49,13 +49,13 @@ class MemberGrade:
 
 async def team_grades(chat: Chat, submission_id: str) -> list[MemberGrade]:
     """The grade of each member, or an empty list if the submission was not handed in for a team."""
-    submission = await chat.lms.submission(submission_id)
+    submission = await chat.lms.get(Submission, submission_id)
     if not submission.team:
         return []
     members = [member.username for member in submission.team]
     # Without disabled users.
     newest = await newest_attempts(chat.lms, submission.assignment_id, members)
-    if (await chat.lms.assignment(submission.assignment_id)).rules.best_attempt:
+    if (await chat.lms.get(Assignment, submission.assignment_id)).rules.best_attempt:
         newest = {}  # no attempt replaces another
     return [
         MemberGrade(
@@ -143,7 +143,7 @@ async def recipients(chat: Chat, grade: Grade) -> Recipients:
         graded = replace(
             recipients_in(team, grade), for_ungraded=await _same_points_button(chat, team, grade)
         )
-        excuses = await earlier_excuses(chat, await chat.lms.submission(grade.id))
+        excuses = await earlier_excuses(chat, await chat.lms.get(Submission, grade.id))
     except LmsError:
         return recipients_in((), grade)
     return replace(graded, others=[*graded.others, *excuses])

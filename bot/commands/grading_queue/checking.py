@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from bot.arguments.titles import numbered_label
 from bot.chat import Chat
-from bot.client import GradedWork, GradedWorkPart, LmsError, PieceKey
+from bot.client import Assignment, Comment, GradedWork, GradedWorkPart, LmsError, PieceKey
 from bot.commands.grading_queue import router
 from bot.commands.grading_queue.outcomes import Outcome, ShownPiece, other_work
 from bot.commands.grading_queue.piece_cards import describe
@@ -46,11 +46,11 @@ class WorkToCheck:
 async def work_to_check(chat: Chat, request: Pile) -> WorkToCheck:
     """The members of a team are one piece, unless their grades differ."""
     teams = defaultdict[object, list[GradedWork]](list)
-    for work in await chat.lms.graded_work(request.assignment):
+    for work in await chat.lms.get_all(GradedWork, assignment_id=request.assignment):
         teams[work.piece_id, work.parts, work.comment_ids].append(work)
     comments = [
         CheckedComment(each.id, phrases.excerpt(describe(each), 80), Wording.of(each).criterion)
-        for each in await chat.lms.comments(request.assignment)
+        for each in await chat.lms.get_all(Comment, assignment_id=request.assignment)
     ]
     return WorkToCheck([_piece(chat, members) for members in teams.values()], comments)
 
@@ -63,8 +63,8 @@ def _piece(chat: Chat, members: Sequence[GradedWork]) -> CheckedWork:
 
 async def begin_check(chat: Chat, assignment_id: str) -> Outcome:
     """Opens the first graded piece that nobody else has open."""
-    assignment = await chat.lms.assignment(assignment_id)
-    for work in await chat.lms.graded_work(assignment_id, limit=GRADERS_MAX):
+    assignment = await chat.lms.get(Assignment, assignment_id)
+    for work in await chat.lms.get_all(GradedWork, assignment_id=assignment_id, limit=GRADERS_MAX):
         key = PieceKey(work.id, work.parts[0].name if work.parts else "", version=0)
         try:
             piece = await chat.lms.claim(f"{chat.request_id}-{work.id}", key)

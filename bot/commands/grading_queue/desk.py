@@ -8,7 +8,7 @@ from contextlib import suppress
 from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart, Regions, Submission
+from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart, Regions, Regrade, Submission
 from bot.commands.grading_queue import piece_cards
 from bot.commands.grading_queue.desk_block import (
     Desk,
@@ -145,7 +145,7 @@ def _comment(chat: Chat, work: Work, mark: Mark, is_chosen: bool) -> DeskComment
 
 
 async def _regions(chat: Chat, submission: Submission) -> Regions:
-    return await chat.lms.regions(submission.assignment_id) if paper_of(submission) else Regions()
+    return await chat.lms.get(Regions, submission.assignment_id) if paper_of(submission) else Regions()
 
 
 def _answers(submission: Submission, assignment: Assignment, regions: Regions) -> list[DeskAnswer]:
@@ -179,7 +179,7 @@ def _part(part: PiecePart, assignment: Assignment) -> DeskPart:
 async def _regrade(chat: Chat, piece: Piece, work: Work) -> DeskRegrade | None:
     if not work.scope.is_regrade:
         return None
-    regrade = await chat.lms.regrade(piece.regrade_id)
+    regrade = await chat.lms.get(Regrade, piece.regrade_id)
     messages = [
         DeskMessage(
             author=piece_cards.author_of(chat, each),

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from bot.chat import Chat
+from bot.client import Assignment
 from bot.commands.grading_queue import marking, new_comments, opening, regrading, requests, router, saving
 from bot.commands.grading_queue.desk import desk_of
 from bot.commands.grading_queue.desk_block import DeskChoice, DeskResult
@@ -40,7 +41,7 @@ async def _result(chat: Chat, outcome: Outcome) -> DeskResult:
 
 @router.action("open_pile", STAFF, adapt=without_names)
 async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
-    assignment = await chat.lms.assignment(request.assignment)
+    assignment = await chat.lms.get(Assignment, request.assignment)
     last_part, sections = await opening.where_to_resume(chat, assignment.id)
     part = last_part if request.resumes else request.part
     piece = await opening.claim_next(chat, assignment.id, part, sections)

@@ -154,7 +154,7 @@ async def place_called(chat: Chat, work: Work, words: str) -> MarkPlace:
 
 async def _comment_with(chat: Chat, words: str, work: Work) -> str:
     """Returns the id of the comment with these words. Raises BadValue."""
-    known = await chat.lms.comments(work.assignment.id)
+    known = await chat.lms.get_all(Comment, assignment_id=work.assignment.id)
     matches = [each for each in known if each.id == words.upper()] or [
         each for each in known if words.casefold() in each.text.casefold()
     ]

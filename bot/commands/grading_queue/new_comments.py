@@ -46,7 +46,7 @@ async def write(chat: Chat, work: Work, new: WriteComment) -> Outcome:
 async def reword_comment(chat: Chat, work: Work, request: RewordComment) -> Outcome:
     """A comment with points from several criteria keeps them, unless the request has other points."""
     new = request.wording.comment
-    for old in await chat.lms.comments(work.assignment.id):
+    for old in await chat.lms.get_all(Comment, assignment_id=work.assignment.id):
         if old.id == request.id and replace(Wording.of(old), words=new.text) == request.wording:
             new = replace(new, deductions=old.deductions, bonuses=old.bonuses)
     return await _change(chat, work, CommentChange(request.id, new))

@@ -8,7 +8,7 @@ from bot import arguments
 from bot.arguments.piece_scope import Scope, part_number, submission_in
 from bot.arguments.sections import SECTION, chosen_sections, keep_section_in_buttons
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import Assignment, LmsError, Submission
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading_queue import (
@@ -127,8 +127,8 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
 
 
 async def _work(chat: Chat, values: GradeNextArgs, submission_id: str) -> Work:
-    submission = await chat.lms.submission(submission_id)
-    assignment = await chat.lms.assignment(submission.assignment_id)
+    submission = await chat.lms.get(Submission, submission_id)
+    assignment = await chat.lms.get(Assignment, submission.assignment_id)
     scope = values["of"] or Scope()
     if values["part"]:
         if not (name := part_called(values["part"], assignment)):

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.arguments.piece_scope import part_name
 from bot.arguments.sections import only_sections
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Piece, PieceKey
+from bot.client import Assignment, LmsError, Piece, PieceKey, Regrade, Submission
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grades import regrade_thread
 from bot.commands.grading.grading import ungraded_submissions
@@ -45,7 +45,7 @@ async def begin(
         latest = (await chat.lms.grader_position(chat.request_id, wanted[0])).latest_assignment_id
         wanted.sort(key=lambda id_: id_ != latest)
     for id_ in wanted:
-        assignment, chosen = await chat.lms.assignment(id_), sections or ()
+        assignment, chosen = await chat.lms.get(Assignment, id_), sections or ()
         if named_part is None:
             part, chosen = await where_to_resume(chat, id_, others=others, sections=sections)
         elif isinstance(named_part, int):
@@ -135,10 +135,10 @@ async def open_in_chat(
 
 async def open_request(chat: Chat, regrade_id: str) -> Outcome | Reply:
     """Shows only the messages if the request is closed, or its work cannot be opened."""
-    regrade = await chat.lms.regrade(regrade_id)
+    regrade = await chat.lms.get(Regrade, regrade_id)
     thread = regrade_thread(chat, regrade)
     if chat.hides_names:
-        label = anonymous_label(await chat.lms.submission(regrade.submission_id))
+        label = anonymous_label(await chat.lms.get(Submission, regrade.submission_id))
         thread = card(
             label, request_lines(chat, regrade), buttons=[button(_("Show names"), "regrades", regrade.id)]
         )
@@ -150,11 +150,11 @@ async def open_request(chat: Chat, regrade_id: str) -> Outcome | Reply:
         if error.reason not in GONE:
             raise
         return thread.with_line(str(error.message))
-    return await other_work(chat, piece, await chat.lms.assignment(regrade.assignment_id))
+    return await other_work(chat, piece, await chat.lms.get(Assignment, regrade.assignment_id))
 
 
 async def name_of_work(chat: Chat, words: Mapping[str, str]) -> str:
     """Returns the label for the question which piece a line is for."""
     if chat.hides_names and "submission" in words:
-        return anonymous_label(await chat.lms.submission(words["submission"]))
+        return anonymous_label(await chat.lms.get(Submission, words["submission"]))
     return await GRADED_WORK.name(chat, words)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from bot.arguments.sections import describe_sections, with_section_in_buttons
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Piece
+from bot.client import Assignment, LmsError, Piece, Submission
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grading import release_buttons
 from bot.commands.grading_queue import piece_cards
@@ -70,7 +70,7 @@ def same_work(piece: Piece, work: Work, refusal: str = "") -> ShownPiece:
 async def other_work(chat: Chat, piece: Piece, assignment: Assignment) -> ShownPiece | NoPiece:
     if not piece.submission_id:
         return await _end(chat, piece, assignment)
-    submission = await chat.lms.submission(piece.submission_id)
+    submission = await chat.lms.get(Submission, piece.submission_id)
     return ShownPiece(piece, Work.of(piece, submission, assignment), is_new=True)
 
 

@@ -6,7 +6,7 @@ import re
 
 from bot.arguments.piece_scope import part_name
 from bot.chat import Chat
-from bot.client import Assignment
+from bot.client import Assignment, Quiz
 from bot.commands.grading_queue.typed_lines import criterion_called
 from bot.core import phrases
 
@@ -18,7 +18,7 @@ async def parts_of(chat: Chat, assignment: Assignment) -> dict[str, str]:
     if not assignment.questions:
         names = (line.criterion for line in assignment.rules.rubric)
         return {name: name for name in names if name != assignment.test_criterion}
-    questions = enumerate((await chat.lms.quiz(assignment.id)).questions, start=1)
+    questions = enumerate((await chat.lms.get(Quiz, assignment.id)).questions, start=1)
     return {
         part_name(number, assignment): f"{number}. {phrases.beginning(each.text)}"
         for number, each in questions

@@ -91,7 +91,7 @@ def _masked(chat: Chat, work: Work, content: Sequence[Content]) -> list[Content]
 
 async def offered_comments(chat: Chat, work: Work) -> list[Comment]:
     """For one part, these are the comments that give no other part points."""
-    known, part = await chat.lms.comments(work.assignment.id), work.part
+    known, part = await chat.lms.get_all(Comment, assignment_id=work.assignment.id), work.part
     return [each for each in known if not part or all(name == part for name, _amount in amounts(each))]
 
 
@@ -128,7 +128,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         *await warnings(chat, piece, work),
         *earlier_grading(piece, work),
         *([] if piece.part else essays_wait(submission, for_staff=True)),
-        request_lines(chat, await chat.lms.regrade(piece.regrade_id))
+        request_lines(chat, await chat.lms.get(Regrade, piece.regrade_id))
         if work.scope.is_regrade
         else progress(piece),
         *([italic(how_to_grade(work, open_part(piece)))] if explain or work.scope.is_regrade else []),
@@ -193,7 +193,7 @@ async def _since_the_request(chat: Chat, piece: Piece) -> list[Content]:
         found.append(_("This grade is a draft. The student still sees {points}.", points=seen))
     elif not grade.released:
         found.append(str(DRAFT))
-    messages = (await chat.lms.regrade(piece.regrade_id)).messages
+    messages = (await chat.lms.get(Regrade, piece.regrade_id)).messages
     contested = {each.mark.id: each.mark.comment for each in messages if each.mark}
     for id_ in sorted(contested.keys() - {each.id for each in grade.marks}):
         found.append(_("“{comment}” has since been removed or merged.", comment=comment_line(contested[id_])))
@@ -255,7 +255,7 @@ async def way_back(chat: Chat, work: Work) -> Reply:
     """The reply to "back" or "undo", which can mean the last comment or the last piece."""
     buttons = []
     if call := previous_call(chat, work.assignment, work):
-        earlier = await chat.lms.submission(submission_in(call))
+        earlier = await chat.lms.get(Submission, submission_in(call))
         if earlier.graded:
             buttons.append(Button(change_label(chat, earlier), call))
         else:

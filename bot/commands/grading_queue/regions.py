@@ -8,7 +8,7 @@ from typing import Annotated
 
 from bot.arguments import item_id
 from bot.chat import Chat
-from bot.client import MarkPlace, Regions
+from bot.client import Assignment, MarkPlace, NewRegion, Regions
 from bot.commands.grading_queue import router
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
@@ -60,21 +60,27 @@ class SetRegion(WhichRegions):
 
 @router.query("regions", STAFF)
 async def read_regions(chat: Chat, request: WhichRegions) -> MarkedRegions:
-    return await _marked(chat, request.assignment, await chat.lms.regions(request.assignment))
+    return await _marked(chat, request.assignment, await chat.lms.get(Regions, request.assignment))
 
 
 @router.action("set_region", STAFF)
 async def set_region(chat: Chat, request: SetRegion) -> MarkedRegions:
     place = MarkPlace(**asdict(request.region)) if request.region else None
-    receipt = await chat.lms.set_region(
-        chat.request_id, request.assignment, request.criterion, place, on_every_page=request.on_every_page
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewRegion(
+            assignment_id=request.assignment,
+            criterion=request.criterion,
+            place=place,
+            on_every_page=request.on_every_page,
+        ),
     )
     return await _marked(chat, request.assignment, receipt.item)
 
 
 async def _marked(chat: Chat, assignment_id: str, regions: Regions) -> MarkedRegions:
     places = {each.criterion: each.place for each in regions.answers}
-    rubric = (await chat.lms.assignment(assignment_id)).rules.rubric
+    rubric = (await chat.lms.get(Assignment, assignment_id)).rules.rubric
     questions = [QuestionRegion(line.criterion, Region.of(places.get(line.criterion))) for line in rubric]
     add = None if rubric else button(_("Add the questions"), "changeassignment", assignment_id, "rubric")
     return MarkedRegions(Region.of(regions.name_field), regions.name_on_every_page, questions, add)

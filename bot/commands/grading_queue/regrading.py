@@ -5,7 +5,16 @@ from __future__ import annotations
 from contextlib import suppress
 
 from bot.chat import Chat
-from bot.client import GradedPiece, ListSlice, Piece, PieceKey, Receipt, RegradeAnswer
+from bot.client import (
+    GradedPiece,
+    ListSlice,
+    NewRegradeReply,
+    Piece,
+    PieceKey,
+    Receipt,
+    Regrade,
+    RegradeAnswer,
+)
 from bot.commands.grading_queue import unapplied_lines
 from bot.commands.grading_queue.hidden_names import piece_label
 from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece, same_work
@@ -54,7 +63,7 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
         outcome = _("If the grade has changed, the request stays open until an instructor releases it.")
     words = {"save": phrases.plain_points(piece.earned), SHOWN: str(piece.effects_digest), "close": "yes"}
     words["of"] = work.scope.word
-    regrade = await chat.lms.regrade(piece.regrade_id)
+    regrade = await chat.lms.get(Regrade, piece.regrade_id)
     words["read"] = str(len(regrade.messages))
     if text:
         words["answer"] = text
@@ -82,7 +91,7 @@ async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> Show
         earned, has_seen_marks = piece.earned, is_as_expected(piece, work, request.expected)
     if has_seen_marks and work.scope.version == piece.version:
         preview = await unless_failed(preview_of(chat, work, earned, answer if may_release else None))
-        has_read = request.messages_read == len((await chat.lms.regrade(piece.regrade_id)).messages)
+        has_read = request.messages_read == len((await chat.lms.get(Regrade, piece.regrade_id)).messages)
         # With 0 the nodes refuse the write, unless it is the repetition of one that they have saved.
         digest = preview.digest if preview and has_read and piece.effects_digest in preview.digests else 0
         with using(CONSENT, Consent(digest)), suppress(EffectsChanged), ignoring("ABORTED"):
@@ -100,7 +109,10 @@ async def _save_draft(chat: Chat, work: Work, earned: int, answer: RegradeAnswer
     saved = await chat.lms.grade_piece(chat.request_id, work.key, earned)
     closes = saved.item.grades[0].released
     if answer.text or closes:
-        await chat.lms.reply_regrade(f"{chat.request_id}-reply", answer.regrade_id, answer.text, closes)
+        await chat.lms.post(
+            f"{chat.request_id}-reply",
+            NewRegradeReply(regrade_id=answer.regrade_id, text=answer.text, resolve=closes),
+        )
     if following := saved.item.next.submission_id:
         await unless_failed(chat.lms.claim(f"{chat.request_id}-stop", PieceKey(following), stop=True))
     return saved
@@ -118,7 +130,7 @@ async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece], regrade_
             "{points} is a draft. The request stays open until an instructor releases it.",
             points=grade_points(grade),
         )
-    waiting = await unless_failed(chat.lms.regrades_part(ListSlice(0, PAGE_ITEMS), pending=True))
+    waiting = await unless_failed(chat.lms.get_part(Regrade, ListSlice(0, PAGE_ITEMS), pending=True))
     unanswered = [
         each
         for each in (waiting.items if waiting else ())

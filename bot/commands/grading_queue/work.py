@@ -58,8 +58,8 @@ class Work:
 
 
 async def work_at(chat: Chat, key: PieceKey) -> Work:
-    submission = await chat.lms.submission(item_id("S")(key.submission_id))
-    assignment = await chat.lms.assignment(submission.assignment_id)
+    submission = await chat.lms.get(Submission, item_id("S")(key.submission_id))
+    assignment = await chat.lms.get(Assignment, submission.assignment_id)
     return Work(submission, assignment, Scope(part_number(key.part, assignment), key.version))
 
 

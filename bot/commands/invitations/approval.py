@@ -10,7 +10,7 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.people import person_name, require_student, student_names, user_label
 from bot.chat import Chat
-from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, current_term
+from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, User, current_term
 from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
     CLEAR,
@@ -88,7 +88,7 @@ async def _approval_card(chat: Chat, values: ApproveArgs) -> Card | NoCard | Non
         # Students of past terms are in no list of the class.
         names |= {each.username: each.name for each in request.candidates}
         username = require_student(names, values["student"])
-        student = await chat.lms.user(username)
+        student = await chat.lms.get(User, username)
     if student.unused:
         return NoCard(_prepared([(request.id, username)]))
     if not chat.roles & ADMINISTRATORS:

@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Admission, Invitation, current_term
+from bot.client import Admission, Invitation, NewInvitation, User, current_term
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
@@ -51,7 +51,7 @@ async def _present(chat: Chat, values: InviteArgs) -> Present | None:
     if not chat.roles & (INSTRUCTORS | ADMINISTRATORS) or values["action"] == "missing":
         return None
     with current_term():
-        invitation = await chat.lms.invitation()
+        invitation = await chat.lms.get_first(Invitation)
     if invitation is None:
         return Present({"until": "", "approval": ""})
     approval = {Admission.APPROVAL: "yes", Admission.OPEN: "no"}.get(invitation.admission)
@@ -95,15 +95,17 @@ async def invite(chat: Chat, values: InviteArgs) -> Reply:
     with current_term():
         if action == "missing":
             return await _not_arrived(chat)
-        invitation = await chat.lms.invitation()
+        invitation = await chat.lms.get_first(Invitation)
     if invitation and not invitation.revoked and action is None and until is None and approval is None:
         return _card(chat, invitation)
-    receipt = await chat.lms.set_invitation(
+    receipt = await chat.lms.post(
         chat.request_id,
-        expires=until,
-        admission={True: Admission.APPROVAL, False: Admission.OPEN, None: None}[approval],
-        off=invitation.off if invitation and action is None else action == "off",
-        new_code=action == "new",
+        NewInvitation(
+            expires=until,
+            admission={True: Admission.APPROVAL, False: Admission.OPEN, None: None}[approval],
+            off=invitation.off if invitation and action is None else action == "off",
+            new_code=action == "new",
+        ),
     )
     return as_saved(_card(chat, receipt.item, is_replaced=action == "new"), receipt)
 
@@ -159,8 +161,8 @@ def missing_button() -> Button:
 
 
 async def _not_arrived(chat: Chat) -> Reply:
-    students = users_in_order(await chat.lms.students_not_arrived())
-    invitation = await chat.lms.invitation()
+    students = users_in_order(await chat.lms.get_all(User, not_arrived=True))
+    invitation = await chat.lms.get_first(Invitation)
     waiting = [people_wait(invitation.waiting)] if invitation and invitation.waiting else []
     buttons = [menu_button("approve").primary] if waiting else []
     if not students:

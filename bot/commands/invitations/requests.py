@@ -33,13 +33,13 @@ TYPED_CHARACTERS_MAX = 80
 
 async def waiting_requests(chat: Chat) -> list[JoinRequest]:
     with current_term():
-        return await chat.lms.join_requests()
+        return await chat.lms.get_all(JoinRequest)
 
 
 async def require_request(chat: Chat, id_: str) -> JoinRequest:
     """Raises BadValue."""
     with ignoring("NOT_FOUND"):
-        return await chat.lms.join_request(id_)
+        return await chat.lms.get(JoinRequest, id_)
     raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_))
 
 

@@ -9,7 +9,16 @@ from typing import TypeVar
 
 from bot.arguments.titles import title_of
 from bot.chat import Chat
-from bot.client import File, Material, NewMaterial, Receipt, Scheduled
+from bot.client import (
+    File,
+    Material,
+    NewMaterial,
+    NewMaterialVersion,
+    NewScheduledMaterial,
+    Receipt,
+    Scheduled,
+)
+from bot.client.weeks import week_id
 from bot.commands.materials.scheduled import LONG_AGO
 from bot.content.files.caption_names import (
     captions_by_recording,
@@ -55,20 +64,30 @@ class Upload:
         scheduled_id = old.id if isinstance(old, Scheduled) else ""
         material_id = old.id if isinstance(old, Material) else ""
         if self.week is not None:
-            return await chat.lms.add_to_week(
-                request_id, self.week, self.content, scheduled_id=scheduled_id, material_id=material_id
+            return await chat.lms.post(
+                request_id,
+                NewScheduledMaterial(
+                    awaited_week_id=week_id(self.week),
+                    material=self.content,
+                    scheduled_id=scheduled_id,
+                    material_id=material_id,
+                ),
             )
         if self.at or scheduled_id:
-            return await chat.lms.schedule_material(
+            return await chat.lms.post(
                 request_id,
-                self.at or LONG_AGO,
-                self.content,
-                scheduled_id=scheduled_id,
-                material_id=material_id,
+                NewScheduledMaterial(
+                    at=self.at or LONG_AGO,
+                    material=self.content,
+                    scheduled_id=scheduled_id,
+                    material_id=material_id,
+                ),
             )
         if material_id:
-            return await chat.lms.replace_material(request_id, material_id, self.content)
-        return await chat.lms.add_material(request_id, self.content)
+            return await chat.lms.post(
+                request_id, NewMaterialVersion(material_id=material_id, material=self.content)
+            )
+        return await chat.lms.post(request_id, self.content)
 
 
 def main_files(files: Sequence[_Named]) -> list[_Named]:
@@ -86,8 +105,12 @@ async def stored_materials(chat: Chat, files: Sequence[File | FileRef]) -> list[
     """The published materials and then the scheduled ones, if any of the files could join one."""
     if not any(is_captions(file.name) or recording_type(file.name) for file in files):
         return []
-    published = [Stored(each, content_of(each)) for each in await chat.lms.materials() if not each.withdrawn]
-    return published + [Stored(each, each.material) for each in await chat.lms.scheduled() if each.material]
+    published = [
+        Stored(each, content_of(each)) for each in await chat.lms.get_all(Material) if not each.withdrawn
+    ]
+    return published + [
+        Stored(each, each.material) for each in await chat.lms.get_all(Scheduled) if each.material
+    ]
 
 
 def recordings_named_like(captions: str, stored: Sequence[Stored]) -> list[Stored]:
@@ -187,7 +210,7 @@ def _comes_later(captions: Stored, recording: Upload) -> bool:
 async def doubts_about_captions(chat: Chat, file: FileRef) -> list[str]:
     if not is_captions(file.name) or recordings_named_like(file.name, await stored_materials(chat, [file])):
         return []
-    withdrawn = [each.file.name for each in await chat.lms.materials() if each.file and each.withdrawn]
+    withdrawn = [each.file.name for each in await chat.lms.get_all(Material) if each.file and each.withdrawn]
     if not recordings_for(file.name, withdrawn):
         return []
     return [_("{file}: its recording is withdrawn, but students would get this text.", file=file.name)]

@@ -13,7 +13,18 @@ from bot import arguments
 from bot.arguments.titles import title_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
-from bot.client import File, ListSlice, LmsError, Material, NewMaterial, Receipt, Scheduled
+from bot.client import (
+    File,
+    ListSlice,
+    LmsError,
+    Material,
+    NewMaterial,
+    NewMaterialVersion,
+    NewReading,
+    Receipt,
+    Scheduled,
+    User,
+)
 from bot.client.long_work import long_work
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
@@ -144,7 +155,7 @@ async def list_materials(chat: Chat, values: MaterialsArgs) -> Reply:
         return listed
     if which:
         return await _search(chat, which, values)
-    if found := await chat.lms.materials():
+    if found := await chat.lms.get_all(Material):
         return course_list(chat, found, values["page"]).at("materials")
     next_step = "sync" if chat.role is Role.INSTRUCTOR else "assignments"
     return card(_("There are no materials yet."), buttons=[menu_button(next_step)])
@@ -177,18 +188,18 @@ async def _search(chat: Chat, words: str, values: MaterialsArgs) -> Reply:
 
 async def _show(chat: Chat, material_id: str, values: MaterialsArgs) -> Reply:
     if values["preview"] and chat.role is Role.INSTRUCTOR:
-        return await preview_material(chat, await chat.lms.material(material_id), values["page"])
+        return await preview_material(chat, await chat.lms.get(Material, material_id), values["page"])
     if values["read"] or values["text"] or values["file"]:
         return await _page_or_file(chat, material_id, values)
     return await _open(chat, material_id, values["earlier"], values["at"])
 
 
 async def _open(chat: Chat, material_id: str, earlier: int | None, spot: Spot | None) -> Reply:
-    material = await chat.lms.material(material_id)
+    material = await chat.lms.get(Material, material_id)
     if earlier is not None:
         return await show_earlier(chat, "materials", material, earlier)
     if chat.role is Role.STUDENT:
-        await unless_failed(chat.lms.mark_read(chat.request_id, material.id))
+        await unless_failed(chat.lms.post(chat.request_id, NewReading(material_id=material.id)))
     chat.opened_id = material.id
     display, removed = Display(chat, material), await _hidden_part_lines(chat, material)
     opens_as_text = material.file is None or format_of(material.file.name) in _OPEN_AS_TEXT
@@ -275,7 +286,7 @@ async def _original(chat: Chat, material: Material) -> list[OutgoingFile]:
 
 async def _page_or_file(chat: Chat, material_id: str, values: MaterialsArgs) -> Reply:
     """A page of the text, or the original file."""
-    material = await chat.lms.material(material_id)
+    material = await chat.lms.get(Material, material_id)
     label = phrases.item_label(material.id, material.title)
     if values["file"]:
         return card(label, files=await _original(chat, material))
@@ -351,7 +362,11 @@ async def _known_notification(chat: Chat, values: UploadArgs) -> str | None:
         return None
     if await only_adds_captions(chat, values):
         return "no"
-    return None if (await chat.lms.enabled_users(Role.STUDENT.value, ListSlice(0, 1))).total else "yes"
+    return (
+        None
+        if (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=Role.STUDENT.value)).total
+        else "yes"
+    )
 
 
 async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
@@ -443,9 +458,11 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
     notes += [*await notes_about_captions(chat, new.captions, others), *unused]
     receipt: Receipt[Any]
     if values["replaces"]:
-        if not new.captions and (await chat.lms.material(values["replaces"])).captions:
+        if not new.captions and (await chat.lms.get(Material, values["replaces"])).captions:
             notes.append(_("The old captions are under “Earlier files”. Add them again if they still fit."))
-        receipt = await chat.lms.replace_material(chat.request_id, values["replaces"], new)
+        receipt = await chat.lms.post(
+            chat.request_id, NewMaterialVersion(material_id=values["replaces"], material=new)
+        )
     else:
         receipt = await planned.save(chat, chat.request_id)
     if isinstance(receipt.item, Scheduled):
@@ -522,7 +539,7 @@ async def _missing_file_lines(chat: Chat, material: Material) -> list[str]:
     if material.file is None or format_of(material.file.name) not in WITH_PICTURES:
         return []
     try:
-        lines = missing_files(await Display(chat, await chat.lms.material(material.id)).missing())
+        lines = missing_files(await Display(chat, await chat.lms.get(Material, material.id)).missing())
     except LmsError as error:
         # The upload has succeeded.
         log.info("%s was not checked for missing files: %s", material.id, error.reason)

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from bot.arguments.weeks import week_in, week_meant, week_of
 from bot.chat import Chat
-from bot.client import Assignment, Material, Scheduled, Week
+from bot.client import Assignment, Material, NewWeekChange, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.materials.overview import Group, groups_of, material_row
@@ -91,7 +91,7 @@ def _free_number(weeks: Sequence[OutlineGroup]) -> int | None:
 async def read_outline(chat: Chat) -> Outline:
     lms = chat.lms
     stored, waiting, materials, assignments = await asyncio.gather(
-        lms.weeks(), lms.scheduled(), lms.materials(), lms.assignments()
+        lms.get_all(Week), lms.get_all(Scheduled), lms.get_all(Material), lms.get_all(Assignment)
     )
     weeks, scheduled = {each.number: each for each in stored}, {each.id: each for each in waiting}
     tasks, own = [each for each in assignments if not each.withdrawn], await own_work(chat)
@@ -130,14 +130,15 @@ async def store_guessed_weeks(chat: Chat, groups: Iterable[OutlineGroup]) -> Non
     for group in groups:
         if group.is_guessed and group.week is not None:
             item_ids = [item.id for item in group.items[-WEEK_ITEMS_MAX:]]
-            await chat.lms.change_week(
-                f"{chat.request_id}-{week_id(group.week)}", group.week, item_ids=item_ids
+            await chat.lms.post(
+                f"{chat.request_id}-{week_id(group.week)}",
+                NewWeekChange(week_id=week_id(group.week), item_ids=item_ids),
             )
 
 
 async def set_week_title(chat: Chat, week: int, title: str) -> None:
     await store_guessed_weeks(chat, [(await read_outline(chat)).week(week)])
-    await chat.lms.change_week(chat.request_id, week, title=title)
+    await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(week), title=title))
 
 
 def _with_scheduled(

@@ -111,8 +111,8 @@ def search_field(words: str = "") -> Search:
 
 async def topic_list(chat: Chat, material_id: str, page: int | None) -> Reply:
     """The materials with the same topic as this one."""
-    member = await chat.lms.material(material_id)
-    found = await chat.lms.materials()
+    member = await chat.lms.get(Material, material_id)
+    found = await chat.lms.get_all(Material)
     week = week_of(member)
     if week is not None and (
         listed := await _week_list(chat, found, f"W{week}", page, f"beside={material_id}")
@@ -128,14 +128,14 @@ async def topic_list(chat: Chat, material_id: str, page: int | None) -> Reply:
 async def week_list(chat: Chat, week: int, page: int | None) -> Reply | None:
     """Lists the week's materials, assignments and quizzes, or returns None if it has none. An assignment
     without a week counts for the week in which it is due."""
-    return await _week_list(chat, await chat.lms.materials(), str(week), page, f"week{week}")
+    return await _week_list(chat, await chat.lms.get_all(Material), str(week), page, f"week{week}")
 
 
 async def _week_list(
     chat: Chat, materials: Sequence[Material], word: str, page: int | None, call: str
 ) -> Reply | None:
     """`word` names the week, and `call` is the argument for the other pages."""
-    assignments = await chat.lms.assignments()
+    assignments = await chat.lms.get_all(Assignment)
     placements = [each.placement for items in (materials, assignments) for each in items]
     week = week_meant(word, {each.week: each.week_title for each in placements if each.week is not None})
     group = Group(week, _ordered([each for each in materials if week_of(each) == week]))

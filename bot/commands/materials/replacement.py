@@ -56,7 +56,7 @@ async def planned_uploads(chat: Chat, files: Sequence[File], values: UploadArgs)
 async def _replaced_recording(chat: Chat, values: UploadArgs) -> Stored | None:
     if not values["replaces"]:
         return None
-    old = await chat.lms.material(values["replaces"])
+    old = await chat.lms.get(Material, values["replaces"])
     return Stored(old, content_of(old)) if _is_recording(old) else None
 
 
@@ -91,7 +91,7 @@ async def _content(chat: Chat, file: File, captions: File | None, values: Upload
     By default, the tutor does not quote a material that becomes a solution."""
     content, was_solution = NewMaterial(title=title_of(file.name), file=file, captions=captions), False
     if values["replaces"]:
-        old = content_of(await chat.lms.material(values["replaces"]))
+        old = content_of(await chat.lms.get(Material, values["replaces"]))
         if old.file.sha256 == file.sha256:
             captions = captions or old.captions
         elif is_captions(old.file.name) and recording_type(file.name):

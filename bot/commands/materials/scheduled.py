@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import describe_sections
 from bot.chat import Chat
-from bot.client import Event, Receipt, Scheduled
+from bot.client import Event, NewScheduleChange, Receipt, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.routing import Notice, menu_button
@@ -72,7 +72,7 @@ class ScheduledArgs(TypedDict):
 async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
-    label = _label(await chat.lms.scheduled_item(values["item"]))
+    label = _label(await chat.lms.get(Scheduled, values["item"]))
     if values["change"] == NOW:
         return card(_("Publish {item} now?", item=label))
     return card(_("Delete {item}?", item=label)).dangerous
@@ -98,11 +98,14 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
     if id_ is None:
         return await _list(chat, values["page"])
     if change is None and values["preview"]:
-        return await preview_material(chat, await chat.lms.scheduled_item(id_), values["page"])
+        return await preview_material(chat, await chat.lms.get(Scheduled, id_), values["page"])
     if change is None:
-        return await _show(chat, await chat.lms.scheduled_item(id_))
-    receipt = await chat.lms.change_schedule(
-        chat.request_id, id_, {NOW: LONG_AGO, CANCEL: None}[change] if isinstance(change, str) else change
+        return await _show(chat, await chat.lms.get(Scheduled, id_))
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewScheduleChange(
+            scheduled_id=id_, at={NOW: LONG_AGO, CANCEL: None}[change] if isinstance(change, str) else change
+        ),
     )
     if change not in {NOW, CANCEL}:
         return scheduled_card(chat, receipt)
@@ -116,7 +119,7 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    items = [each for each in await chat.lms.scheduled() if not each.awaits_week]
+    items = [each for each in await chat.lms.get_all(Scheduled) if not each.awaits_week]
     if not items:
         return card(
             _("Nothing is scheduled."),

@@ -40,7 +40,9 @@ class _Titled(NamedTuple):
 
 async def search(chat: Chat, values: Prepared, words: str, page: int | None) -> Result:
     async def find(searched: str) -> list[ListPage[SearchHit]]:
-        shown = await read_page(partial(chat.lms.search, searched), page, "materials", searched)
+        shown = await read_page(
+            partial(chat.lms.get_part, SearchHit, words=searched), page, "materials", searched
+        )
         return [shown] if shown.items else []
 
     return await spelling.search(chat, values, words, find)

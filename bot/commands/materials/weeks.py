@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.weeks import MORNING, NOW, week_name, week_word
 from bot.chat import Chat
-from bot.client import Event, Week
+from bot.client import Event, NewWeekPublication, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.materials import router
 from bot.commands.materials.materials import UPLOADS_MAX
@@ -171,7 +171,7 @@ async def _unpublished_weeks(chat: Chat, values: object) -> list[Choice]:
 
 async def _present_time(chat: Chat, values: WhichWeek) -> Present:
     number, _group = await _find(chat, values["week"])
-    at = next((each.publish_at for each in await chat.lms.weeks() if each.number == number), None)
+    at = next((each.publish_at for each in await chat.lms.get_all(Week) if each.number == number), None)
     return Present({"when": chat.calendar.canonical(at) if at else ""}, opens=True)
 
 
@@ -182,7 +182,7 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
     items = [item for item in group.items if item.is_unpublished]
     if not items:
         return None
-    solutions = {scheduled.id for scheduled in await chat.lms.scheduled() if scheduled.awaited_id}
+    solutions = {scheduled.id for scheduled in await chat.lms.get_all(Scheduled) if scheduled.awaited_id}
     rows = [Row(item.title) for item in items if item.id not in solutions]
     held = [
         _("“{title}” will be put on hold, because it may be the solution of open work.", title=item.title)
@@ -215,16 +215,16 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
     if when is None:  # a page adds the form
         return card(group.name, group.note)
     if isinstance(when, datetime):
-        receipt = await chat.lms.schedule_week(chat.request_id, number, when)
+        receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), at=when))
         note = _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(when))
         return saved_card(receipt, _("Scheduled {item}", item=phrases.quoted(group.name)), note)
     if when == NOT_YET:
-        receipt = await chat.lms.schedule_week(chat.request_id, number, None)
+        receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number)))
         return saved_card(receipt, _("“{week}” waits until you publish it", week=group.name))
-    receipt = await chat.lms.publish_week(chat.request_id, number)
+    receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), now=True))
     held = [
         _("“{title}” is on hold, because it may be the solution of open work.", title=each.material.title)
-        for each in await chat.lms.scheduled()
+        for each in await chat.lms.get_all(Scheduled)
         if each.material and each.awaited_id and each.placement.week == number
     ]
     return saved_card(

@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Material
+from bot.client import Material, NewMaterialVersion, NewMaterialWithdrawal
 from bot.commands.materials import router
 from bot.commands.routing import menu_button
 from bot.content.reading.display import published_materials
@@ -36,7 +36,7 @@ class WithdrawMaterialArgs(TypedDict):
 
 
 async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
-    material = await chat.lms.material(values["material"])
+    material = await chat.lms.get(Material, values["material"])
     label = phrases.item_label(material.id, material.title)
     if material.withdrawn:
         raise BadValue(_("{material} was already withdrawn.", material=label))
@@ -71,7 +71,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
 async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     if values["captions"]:
         return await _withdraw_captions(chat, values["material"])
-    receipt = await chat.lms.withdraw_material(chat.request_id, values["material"])
+    receipt = await chat.lms.post(chat.request_id, NewMaterialWithdrawal(material_id=values["material"]))
     material = receipt.item
     return saved_card(
         receipt,
@@ -82,8 +82,8 @@ async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
 
 
 async def _withdraw_captions(chat: Chat, material_id: str) -> Reply:
-    new = replace(content_of(await chat.lms.material(material_id)), captions=None, silent=True)
-    receipt = await chat.lms.replace_material(chat.request_id, material_id, new)
+    new = replace(content_of(await chat.lms.get(Material, material_id)), captions=None, silent=True)
+    receipt = await chat.lms.post(chat.request_id, NewMaterialVersion(material_id=material_id, material=new))
     return saved_card(
         receipt,
         _("Withdrew the captions of {material}", material=phrases.item_label(material_id, new.title)),

@@ -8,7 +8,7 @@ from datetime import timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Event, ListSlice
+from bot.client import Assignment, Event, Forum, ListSlice, Progress, User
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
@@ -48,11 +48,11 @@ class StaffOverview:
 
 
 async def _teaching(chat: Chat) -> Screen:
-    assignments = await chat.lms.assignments()
+    assignments = await chat.lms.get_all(Assignment)
     sections = await chosen_sections(chat, None)
-    forum = await chat.lms.forum()
+    forum = await chat.lms.get_only(Forum)
     tasks = await staff_tasks(chat, assignments, sections, forum)
-    students = (await chat.lms.progress_part(ListSlice(0, 1))).total
+    students = (await chat.lms.get_part(Progress, ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
         outstanding = [await _outstanding(chat, each) for each in _nearest(chat, incomplete)]
@@ -94,7 +94,9 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    missing = await chat.lms.students_without_work_part(assignment.id, ListSlice(0, NAMES_SHOWN))
+    missing = await chat.lms.get_part(
+        User, ListSlice(0, NAMES_SHOWN), enabled_role="student", without_work=assignment.id, with_zeros=True
+    )
     if not missing.total:
         return None
     names = name_list(student.name for student in missing.items)
@@ -139,7 +141,7 @@ def _first_steps() -> Listing:
 
 async def _administering(chat: Chat) -> Screen:
     students, instructors = [
-        (await chat.lms.enabled_users(role.value, ListSlice(0, 1))).total
+        (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
         for role in (Role.STUDENT, Role.INSTRUCTOR)
     ]
     tasks = await join_tasks(chat)

@@ -156,7 +156,7 @@ class StudentOverview:
             self._announcements.get(lambda: _read_announcements(chat)),
             self._materials.get(lambda: _read_materials(chat)),
             self._answered.get(lambda: _read_answered(chat)),
-            self._forum.get(chat.lms.forum),
+            self._forum.get(lambda: chat.lms.get_only(Forum)),
         )
         owed = await self._ratings.get(lambda: owed_ratings(chat, assignments))
         owed = [ratings for ratings in owed if now < ratings.late_from]
@@ -217,22 +217,22 @@ class StudentOverview:
 
 
 async def _read_assignments(chat: Chat) -> list[Assignment]:
-    return _current(await chat.lms.assignments(counts=False))
+    return _current(await chat.lms.get_all(Assignment, without_counts=True))
 
 
 async def _read_grades(chat: Chat) -> list[Grade]:
     """The grades that count. The list is sorted by attempt."""
-    counting = (each for each in await chat.lms.grades() if not (each.outdone or each.withdrawn))
+    counting = (each for each in await chat.lms.get_all(Grade) if not (each.outdone or each.withdrawn))
     return list({each.assignment_id: each for each in counting}.values())
 
 
 async def _read_announcements(chat: Chat) -> list[Announcement]:
-    return _newest((await chat.lms.announcements_part(ListSlice(0, NEWS_SHOWN, newest_first=True))).items)
+    return _newest((await chat.lms.get_part(Announcement, ListSlice(0, NEWS_SHOWN, newest_first=True))).items)
 
 
 async def _read_materials(chat: Chat) -> list[Material]:
     """Keeps those that are or will be of the current week."""
-    found, now = await chat.lms.materials(), chat.calendar.now()
+    found, now = await chat.lms.get_all(Material), chat.calendar.now()
     shown = {each.id for each in _this_week(found, now)[1]}
     return [each for each in found if each.id in shown or (each.placement.week_start or now) > now]
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from bot import arguments
 from bot.chat import Chat
+from bot.client import Assignment, PeerReview
 from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import editable_review, who_reads
 from bot.commands.peer_review.scores import criteria_of
@@ -73,8 +74,8 @@ async def review_desk(chat: Chat, request: ReviewKey) -> ReviewDesk:
 @router.action("send_review", STUDENTS)
 async def send_review(chat: Chat, request: TypedReview) -> ReviewKey:
     scores = [(field.criterion, arguments.points(field.points)) for field in request.fields]
-    review = await chat.lms.peer_review(_review_id(request.id))
-    assignment = await chat.lms.assignment(review.assignment_id)
+    review = await chat.lms.get(PeerReview, _review_id(request.id))
+    assignment = await chat.lms.get(Assignment, review.assignment_id)
     current = [(each.criterion, each.maximum // 100) for each in criteria_of(assignment)]
     if current != [(field.criterion, field.maximum) for field in request.fields]:
         raise BadValue(_("The rubric or the maximum has changed. Reload the page, and check your points."))

@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
-from bot.client import Assignment, PeerReview, ReviewedWork, Submission
+from bot.client import Assignment, PeerReview, ReviewedWork, ReviewReport, Submission
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.peer_review import router
@@ -46,19 +46,19 @@ def listings(rows: Sequence[HeadedRow]) -> list[Listing]:
 async def review_list(chat: Chat, item_id: str) -> ReviewList:
     """`item_id` is that of an assignment or a submission, or empty."""
     if arguments.is_item_id(item_id, "S"):
-        work = await chat.lms.submission(item_id)
+        work = await chat.lms.get(Submission, item_id)
         if chat.role is not Role.STUDENT:
             return await _of_work(chat, work)
         item_id = work.assignment_id
     if not item_id:
         found = [
             each
-            for each in await chat.lms.assignments(counts=False)
+            for each in await chat.lms.get_all(Assignment, without_counts=True)
             if each.rules.reviews and not each.withdrawn
         ]
         meant = found
         if len(found) > 1 and chat.role is Role.STUDENT:
-            reviewed = {review.assignment_id for review in await chat.lms.peer_reviews("")}
+            reviewed = {review.assignment_id for review in await chat.lms.get_all(PeerReview)}
             meant = [each for each in found if each.id in reviewed or each.reviews_left]
         if len(meant) != 1:
             return _of_course(chat, found)
@@ -107,7 +107,7 @@ def _row(title: str, review: PeerReview) -> Row:
 
 
 async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
-    reviews = await chat.lms.peer_reviews(assignment.id)
+    reviews = await chat.lms.get_all(PeerReview, assignment_id=assignment.id)
     received = [each for each in reviews if not each.own]
     rows = [
         (_("Reviews of your work"), _row(each.reviewer_name or _("Reviewer {number}", number=number), each))
@@ -144,7 +144,7 @@ def _state(chat: Chat, assignment: Assignment) -> str:
 
 
 async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
-    report = await chat.lms.review_report(assignment.id)
+    report = await chat.lms.get(ReviewReport, assignment.id)
     written, expected = (
         sum(each.written for each in report.reviewers),
         sum(each.expected for each in report.reviewers),
@@ -197,7 +197,7 @@ async def _of_work(chat: Chat, work: Submission) -> ReviewList:
     reviews = {
         each.id: each
         for author in authors
-        for each in await chat.lms.peer_reviews(work.assignment_id, author)
+        for each in await chat.lms.get_all(PeerReview, assignment_id=work.assignment_id, student=author)
     }
     received, written = [], []
     for review in reviews.values():

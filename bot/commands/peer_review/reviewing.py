@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, PeerReview
+from bot.client import Assignment, NewReviewClaim, PeerReview
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.peer_review import router
 from bot.commands.peer_review.scores import criteria_of, name_of, out_of, read_score
@@ -36,16 +36,18 @@ def who_reads(assignment: Assignment) -> str:
 
 async def editable_review(chat: Chat, review_id: str) -> tuple[PeerReview, Assignment]:
     """Raises BadValue."""
-    review = await chat.lms.peer_review(review_id)
+    review = await chat.lms.get(PeerReview, review_id)
     if not review.editable:
         raise BadValue(_("You cannot open this work now. /reviews shows what you can do."))
-    return review, await chat.lms.assignment(review.assignment_id)
+    return review, await chat.lms.get(Assignment, review.assignment_id)
 
 
 async def reviewed_assignments(chat: Chat, values: object) -> list[Choice]:
     """Those with reviews to write, or else all with peer review."""
     found = [
-        each for each in await chat.lms.assignments(counts=False) if each.rules.reviews and not each.withdrawn
+        each
+        for each in await chat.lms.get_all(Assignment, without_counts=True)
+        if each.rules.reviews and not each.withdrawn
     ]
     waiting = [each for each in found if each.reviews_left]
     return arguments.item_choices(waiting or found, _("No assignment has peer review."))
@@ -83,7 +85,7 @@ async def get_work(chat: Chat, values: ReviewArgs) -> Reply:
     """Buttons name a review instead of the assignment, to show its work again."""
     if arguments.is_item_id(values["assignment"], "B"):
         return await _work_card(chat, values["assignment"], values["file"])
-    receipt = await chat.lms.claim_review(chat.request_id, values["assignment"])
+    receipt = await chat.lms.post(chat.request_id, NewReviewClaim(assignment_id=values["assignment"]))
     return as_saved(await _work_card(chat, receipt.item, None), receipt)
 
 
@@ -140,7 +142,7 @@ def _scores(typed: str, assignment: Assignment) -> list[tuple[str, int]]:
 
 
 async def _assignment_of(chat: Chat, review_id: str) -> Assignment:
-    return await chat.lms.assignment((await chat.lms.peer_review(review_id)).assignment_id)
+    return await chat.lms.get(Assignment, (await chat.lms.get(PeerReview, review_id)).assignment_id)
 
 
 async def _next_criterion(chat: Chat, values: ReviewSoFar) -> PartQuestion | None:
@@ -165,7 +167,7 @@ async def _without_points(chat: Chat, values: ReviewSoFar) -> str | None:
 
 
 async def _unfinished(chat: Chat, values: object) -> list[Choice]:
-    found = [each for each in await chat.lms.peer_reviews("") if each.editable and not each.sent]
+    found = [each for each in await chat.lms.get_all(PeerReview) if each.editable and not each.sent]
     if not found:
         raise BadValue(_("You have no unfinished review. /review gives you work to review."))
     return [Choice(each.id, phrases.item_label(each.assignment_id)) for each in found]
@@ -215,7 +217,7 @@ async def write_review(chat: Chat, values: WriteReviewArgs) -> Reply:
     assignment = await _assignment_of(chat, values["review"])
     scores = _scores(values["points"], assignment)
     receipt = await chat.lms.write_review(chat.request_id, values["review"], scores, values["feedback"])
-    assignment = await chat.lms.assignment(assignment.id)
+    assignment = await chat.lms.get(Assignment, assignment.id)
     return saved_card(
         receipt,
         _("Sent your review"),

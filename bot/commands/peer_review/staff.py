@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import ReviewedWork
+from bot.client import Assignment, NewReviewGrades, NewReviewHiding, PeerReview, ReviewedWork, ReviewReport
 from bot.commands.assignments.assignments import ASSIGNMENT, find_changeable
 from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import reviewed_assignments
@@ -23,7 +23,6 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card, total_group
 from bot.replies.review_lines import reviews_button
-from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
 
 MEDIAN, REVIEWING = "median", "reviewing"
@@ -55,8 +54,8 @@ class HideReviewArgs(TypedDict):
     label=N_("Hide a review"),
 )
 async def hide_review(chat: Chat, values: HideReviewArgs) -> Reply:
-    review, hidden = await chat.lms.peer_review(values["review"]), values["hidden"] is not False
-    receipt = await chat.lms.hide_review(chat.request_id, review.id, hidden=hidden)
+    review, hidden = await chat.lms.get(PeerReview, values["review"]), values["hidden"] is not False
+    receipt = await chat.lms.post(chat.request_id, NewReviewHiding(id=review.id, hidden=hidden))
     if hidden:
         headline = _("The review by {name} is hidden, and no longer counts.", name=review.reviewer_name)
     else:
@@ -81,25 +80,25 @@ async def _kinds(chat: Chat, values: object) -> list[Choice]:
 async def _known_points(chat: Chat, values: GradesSoFar) -> str | None:
     if values["kind"] == MEDIAN:
         return "0"
-    column_id = (await chat.lms.review_report(values["assignment"])).column_id
-    return str((await chat.lms.assignment(column_id)).points) if column_id else None
+    column_id = (await chat.lms.get(ReviewReport, values["assignment"])).column_id
+    return str((await chat.lms.get(Assignment, column_id)).points) if column_id else None
 
 
-async def _request(chat: Chat, values: ReviewGradesArgs) -> lms.NewReviewGrades:
+async def _request(chat: Chat, values: ReviewGradesArgs) -> NewReviewGrades:
     assignment = await find_changeable(chat, values["assignment"])
     if values["kind"] == MEDIAN:
-        return lms.NewReviewGrades(assignment_id=assignment.id)
+        return NewReviewGrades(assignment_id=assignment.id)
     with arguments.blaming("points"):
         points = arguments.whole_number(1, POINTS_MAX)(str(values["points"]))
     title = _("Peer reviews: {assignment}", assignment=assignment.title)[:TITLE_CHARACTERS_MAX]
-    return lms.NewReviewGrades(assignment_id=assignment.id, points=points, title=title)
+    return NewReviewGrades(assignment_id=assignment.id, points=points, title=title)
 
 
 async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply:
     new = await _request(chat, values)
     assignment, report = (
-        await chat.lms.assignment(new.assignment_id),
-        await chat.lms.review_report(new.assignment_id),
+        await chat.lms.get(Assignment, new.assignment_id),
+        await chat.lms.get(ReviewReport, new.assignment_id),
     )
     if not any(each.written for each in report.reviewers):
         raise BadValue(_("Nobody has written a review for {assignment} yet.", assignment=assignment.label))
@@ -161,8 +160,8 @@ def _medians(works: Sequence[ReviewedWork], maximum: int) -> list[Content]:
     label=N_("Grades from peer reviews"),
 )
 async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
-    receipt = await chat.lms.grade_reviews(chat.request_id, await _request(chat, values))
-    column_id, count = receipt.item
+    receipt = await chat.lms.post(chat.request_id, await _request(chat, values))
+    column_id, count = receipt.item, receipt.changed
     notes = [_("Students see them when you release them.")] if count else []
     ungrouped, to_group = await total_group.offer(chat, column_id)
     return saved_card(

@@ -97,15 +97,15 @@ async def show_audit(chat: Chat, values: AuditArgs) -> Reply:
 
 async def _newest(chat: Chat, of: str, since: datetime | None, count: int) -> list[Audit]:
     """At most `count` entries about a user, an item or a node."""
-    read_audit = partial(chat.lms.audit, since=since, limit=count)
+    read_audit = partial(chat.lms.get_all, Audit, since=since, limit=count)
     if not of:
         return await read_audit()
     found = await read_audit(person=of.lower())
     # "n1" can be a node or the announcement N1.
     for object_ in dict.fromkeys((of, of.upper(), of.lower())):
-        found += await read_audit(object_=object_)
+        found += await read_audit(object=object_)
     if of.lower() == _OPERATOR:
-        found += await read_audit(by_operator=True)
+        found += await read_audit(operator=True)
     records = {record.index: record for record in found}  # an action on oneself is found twice
     return [records[index] for index in sorted(records, reverse=True)][:count]
 

@@ -8,6 +8,7 @@ from typing import Literal
 
 from bot.arguments.people import user_label
 from bot.chat import Chat
+from bot.client import User
 from bot.commands.people import router
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.messages import Role
@@ -32,7 +33,7 @@ class OfferedPeople:
 
 @router.query("people_to_choose", STAFF | ADMINISTRATORS)
 async def people_to_choose(chat: Chat, request: PeopleWanted) -> OfferedPeople:
-    users = sorted(await chat.lms.users(), key=lambda user: by_family_name(user.name, user.username))
+    users = sorted(await chat.lms.get_all(User), key=lambda user: by_family_name(user.name, user.username))
     if request.among == "students":
         users = [user for user in users if user.role == Role.STUDENT.value and not user.disabled]
     names = Counter(user.name for user in users)

@@ -7,6 +7,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.people import USER, require_user, user_label
 from bot.chat import Chat
+from bot.client import NewName
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -75,7 +76,10 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
 )
 async def rename(chat: Chat, values: RenameArgs) -> Reply:
     username, name = values["name"]
-    receipt = await chat.lms.rename(chat.request_id, values["username"], username or values["username"], name)
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewName(username=values["username"], new_username=username or values["username"], display_name=name),
+    )
     user = receipt.item
     return saved_card(
         receipt,

@@ -90,7 +90,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
     """The prepared input has the old and the new user names of those who are renamed."""
     roster = await _roster(chat, values)
     people = [each for row in roster.rows for each in (row.username, row.sourced_id) if each]
-    users = await chat.lms.users_among(people, all_terms=True)
+    users = await chat.lms.get_for(User, people, with_left=True)
     renames = find_renames(roster, users)
     names = [(each.user.username, each.row.username) for each in renames]
     roster = await _with_stored_names(chat, await _with_roles(chat, roster, names), names)
@@ -103,7 +103,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
         )
         raise BadValue("\n".join([nothing, *_left_as_is(roster, users)]))
     first = roster.rows[0]
-    namesakes = second_accounts(roster, await chat.lms.users(), renames) if counts.added else []
+    namesakes = second_accounts(roster, await chat.lms.get_all(User), renames) if counts.added else []
     details: list[Content] = [
         facts(
             (_("First in the file"), f"{user_label(first)}, {phrases.role_name(first.role)}"),
@@ -190,7 +190,7 @@ async def _with_roles(chat: Chat, roster: Roster, renames: Renames) -> Roster:
     # Existing users keep their role. A retry must send the same request, also if an administrator has
     # become an instructor meanwhile.
     usernames = [*(row.username for row in roster.rows), *(old for old, _new in renames)]
-    users = await chat.lms.users_among(usernames)
+    users = await chat.lms.get_for(User, usernames)
     roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
     roles |= {new: roles[old] for old, new in renames if old in roles}
     rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
@@ -201,8 +201,8 @@ async def _with_stored_names(chat: Chat, roster: Roster, renames: Renames) -> Ro
     """Nobody is renamed only to get a middle name or a comma."""
     if not roster.simple_names:
         return roster
-    users = await chat.lms.users_among(
-        [*roster.simple_names, *(old for old, _new in renames)], all_terms=True
+    users = await chat.lms.get_for(
+        User, [*roster.simple_names, *(old for old, _new in renames)], with_left=True
     )
     stored = {user.username: user.display_name for user in users}
     stored |= {new: stored[old] for old, new in renames if old in stored}
@@ -232,7 +232,7 @@ async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) ->
     usernames = with_other_address_or_number(roster, users)
     if not usernames:
         return []
-    absent = {each.username for each in await chat.lms.students_not_arrived()}
+    absent = {each.username for each in await chat.lms.get_all(User, not_arrived=True)}
     heading = _(
         "Whoever has signed in with the old address or number keeps the account. If that may be somebody "
         "else, type this after the import:"

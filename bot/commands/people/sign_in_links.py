@@ -10,7 +10,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.people import USER, named_users, require_user, unknown_users
 from bot.chat import Chat
-from bot.client import LinkCode, LmsError, Receipt, User
+from bot.client import LinkCode, LmsError, NewLinkCodes, Receipt, User
 from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
@@ -91,13 +91,13 @@ async def make_links(chat: Chat, values: LinkCodeArgs) -> Reply:
         receipt = await _replace_links(chat, values[PREPARED].split())
     elif who == (NEWCOMERS,):
         try:
-            receipt = await chat.lms.make_links_for_newcomers(chat.request_id)
+            receipt = await chat.lms.post(chat.request_id, NewLinkCodes(newcomers=True))
         except LmsError as error:
             if error.reason != "NOBODY_WITHOUT_ACCESS":
                 raise
             return await _unused_links(chat)
     else:
-        receipt = await chat.lms.make_links(chat.request_id, who)
+        receipt = await chat.lms.post(chat.request_id, NewLinkCodes(usernames=who))
     if len(receipt.item) == 1:
         (link,) = receipt.item
         shown = one_link(chat, link)
@@ -122,7 +122,7 @@ def _ended_links(users: Collection[User]) -> list[str]:
 async def _unused_links(chat: Chat) -> Reply:
     """Lists who has not used their link, and offers new links. The bot asks first, because the old ones may
     have been sent already."""
-    users = await chat.lms.users_with_unused_links()
+    users = await chat.lms.get_all(User, unused_link=True)
     if not users:
         raise BadValue(_("Everyone can already sign in."))
     prepared = " ".join(user.username for user in users)
@@ -143,7 +143,7 @@ async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[
     with long_work():
         for first in range(0, len(usernames), LINK_CODES_MAX):
             request_id, part = f"{chat.request_id}-{first}", usernames[first : first + LINK_CODES_MAX]
-            receipt = await chat.lms.make_links(request_id, part)
+            receipt = await chat.lms.post(request_id, NewLinkCodes(usernames=part))
             links += receipt.item
     return replace(receipt, item=tuple(links))
 
@@ -244,7 +244,7 @@ async def reset_password(chat: Chat, values: ResetPasswordArgs) -> Reply:
 async def _users(chat: Chat, who: tuple[str, ...]) -> dict[str, User]:
     """Read before the write: an error afterwards would suggest that the write had failed."""
     if who == (NEWCOMERS,):
-        return {user.username: user for user in await chat.lms.users()}
+        return {user.username: user for user in await chat.lms.get_all(User)}
     return await named_users(chat.lms, who)
 
 

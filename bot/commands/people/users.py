@@ -8,7 +8,7 @@ from bot import arguments
 from bot.arguments.people import USER, find_user, require_user, user_label
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import User
+from bot.client import NewDisabling, NewLinkCodes, NewUser, User
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
@@ -84,8 +84,14 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
     label=N_("Add a user"),
 )
 async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
-    receipt = await chat.lms.add_user(
-        chat.request_id, values["username"], values["display_name"], values["role"], values["password"]
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewUser(
+            username=values["username"],
+            display_name=values["display_name"],
+            role=values["role"],
+            password=values["password"],
+        ),
     )
     user = receipt.item
     way_in = await _sign_in_link(chat, user.username) if not values["password"] else ShownLinks()
@@ -106,7 +112,9 @@ def _link_button(user: User) -> Button:
 
 async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
     """A sign-in link for a new user. An error does not undo the creation of the user."""
-    receipt = await unless_failed(chat.lms.make_links(f"{chat.request_id}-link", [username]))
+    receipt = await unless_failed(
+        chat.lms.post(f"{chat.request_id}-link", NewLinkCodes(usernames=[username]))
+    )
     if receipt is None:
         return ShownLinks((_("The sign-in link could not be created."),))
     return one_link(chat, receipt.item[0])
@@ -139,10 +147,10 @@ class UsersArgs(TypedDict):
 async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     who = values["who"] or ""
     # The field of the list sends a page: whoever searches there for "ben" means every Ben.
-    if who and not values["page"] and (user := await chat.lms.user_once_named(who.lower())):
+    if who and not values["page"] and (user := await chat.lms.get_first(User, person=who.lower())):
         return user_card(chat, user).at("users", user.username)
     shown = await read_page(
-        lambda part: chat.lms.users_part(part, who),
+        lambda part: chat.lms.get_part(User, part, words=who),
         values["page"],
         "users",
         *([who] if who else []),
@@ -215,7 +223,7 @@ async def preview_disabling(chat: Chat, values: DisableArgs) -> Reply:
     title=N_("Disable an account"),
 )
 async def disable(chat: Chat, values: DisableArgs) -> Reply:
-    receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
+    receipt = await chat.lms.post(chat.request_id, NewDisabling(username=values["username"], disabled=True))
     again = button(_("Enable"), "enable", receipt.item.username)
     return saved_card(
         receipt,
@@ -249,7 +257,7 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
     title=N_("Enable an account"),
 )
 async def enable(chat: Chat, values: EnableArgs) -> Reply:
-    receipt = await chat.lms.set_disabled(chat.request_id, values["username"], False)
+    receipt = await chat.lms.post(chat.request_id, NewDisabling(username=values["username"], disabled=False))
     return saved_card(
         receipt,
         _("Enabled {username}", username=receipt.item.username),

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice
+from bot.client import Assignment, ListSlice, Material, SearchHit
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work, urgent_badge
 from bot.commands.assignments.assignments import assignment_card, by_urgency, find_assignment
 from bot.commands.assignments.resits import resit_button
@@ -49,7 +49,7 @@ async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
         if chat.role is Role.STUDENT:
             return await for_student(chat, view, assignment)
         return await for_staff(chat, request, view, assignment) if chat.role is Role.INSTRUCTOR else view
-    found, own = await chat.lms.assignments(), await own_work(chat)
+    found, own = await chat.lms.get_all(Assignment), await own_work(chat)
     rows: dict[str, list[Row]] = {
         _("To do"): [],
         _("Current assignments"): [],
@@ -95,7 +95,7 @@ def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
 @router.query("materials", SIGNED_IN, adapt=name_term)
 async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
-        material = await chat.lms.material(request.item)
+        material = await chat.lms.get(Material, request.item)
         card = await material_facts(chat, material)
         view = await _with_threads(chat, card_view(card, menu_button("materials")), request.item)
         return replace(view, can_be_kept=can_be_kept(material), notes_look=chat.role is Role.STUDENT)
@@ -108,10 +108,10 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     )
     if request.words:
         return await _with_hits(chat, view, request)
-    found = await chat.lms.materials()
+    found = await chat.lms.get_all(Material)
     if not found:
         view = replace(view, details=details(_("There are no materials yet.")))
-    view = replace(view, groups=await material_groups(chat, found, await chat.lms.assignments()))
+    view = replace(view, groups=await material_groups(chat, found, await chat.lms.get_all(Assignment)))
     if PAST_TERM.get() or not chat.roles & MAY_PUBLISH:
         return view
     hint = _("Add files, assignments and quizzes to a week. Students see them only when you publish it.")
@@ -120,10 +120,10 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
 
 async def _with_hits(chat: Chat, view: PlaceView, request: PlaceRequest) -> PlaceView:
     part, heading = ListSlice(request.part * PART_HITS, PART_HITS), ""
-    found = await chat.lms.search(request.words, part)
+    found = await chat.lms.get_part(SearchHit, part, words=request.words)
     if not found.total and (corrected := await spelling.corrected(chat.lms, request.words)).words:
         found, heading = (
-            await chat.lms.search(corrected.text, part),
+            await chat.lms.get_part(SearchHit, part, words=corrected.text),
             lines(*spelling.read_as(corrected)).plain,
         )
     rows = hit_rows(chat, found.items, in_page=True)

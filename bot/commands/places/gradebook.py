@@ -12,12 +12,15 @@ from bot.arguments.all_assignments import release_all_button
 from bot.arguments.sections import chosen_sections, only_sections, with_section_in_buttons
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
     CellState,
     CellVersion,
+    GradeGrid,
     GridCell,
     GridColumn,
     GridRow,
     GridStudent,
+    NewScores,
     ScoreEdit,
     Selection,
 )
@@ -118,7 +121,7 @@ class WhichRows:
 
 @router.query("gradebook_rows", STAFF)
 async def gradebook_rows(chat: Chat, request: WhichRows) -> GridRows:
-    grid = await chat.lms.grid_rows(request.students, request.assignment)
+    grid = await chat.lms.get_only(GradeGrid, assignment_id=request.assignment, people=request.students)
     return GridRows(grid.columns, [*map(_scores, grid.rows)])
 
 
@@ -169,7 +172,9 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
     chosen = await chosen_sections(chat, request.section or None)
     with only_sections(chosen):
         if request.menu == "release":
-            waiting = [each for each in await chat.lms.assignments() if each.drafts and not each.withdrawn]
+            waiting = [
+                each for each in await chat.lms.get_all(Assignment) if each.drafts and not each.withdrawn
+            ]
             note = (
                 _("* marks draft grades, which students do not see yet.")
                 if waiting
@@ -230,7 +235,7 @@ async def enter_scores(chat: Chat, request: GridEdit) -> GridEdit:
         for each in column.cells
     ]
     undo: dict[tuple[str, int], list[CellEdit]] = {}
-    for each in (await chat.lms.enter_scores(chat.request_id, edits, bonus=request.bonus)).item:
+    for each in (await chat.lms.post(chat.request_id, NewScores(edits=edits, bonus=request.bonus))).item:
         cell = CellEdit(
             each.student,
             each.value,

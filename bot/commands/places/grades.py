@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
+from bot.client import Grade, Progress
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading.grades import counting_grades, grade_card, grade_row, require_grade
 from bot.commands.places import router
@@ -26,7 +27,7 @@ from protos.shared.name_search import fit
 
 @router.query("grades", STUDENTS, adapt=name_term)
 async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
-    found = counting_grades(await chat.lms.grades())
+    found = counting_grades(await chat.lms.get_all(Grade))
     if request.item:
         grade = await require_grade(chat, found, request.item)
         view = card_view(await grade_card(chat, grade), button(_("Grades"), "grades"))
@@ -34,7 +35,7 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
         if not grade.recorded and all(other.data != to_work.data for other in view.buttons):
             view = replace(view, buttons=[to_work, *view.buttons])
         return replace(view, notes_look=True)
-    own = next(iter(await chat.lms.progress()), None)
+    own = next(iter(await chat.lms.get_all(Progress)), None)
     missing = missing_work(own) if own else []
     tries_scores = bool(own and own.total and not own.total.final_grade)
     has_meetings = any(lecture.counts for lecture in await chat.lms.lectures())

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from bot.arguments import is_item_id
+from bot.client import Grade, NewReading
 from bot.commands.grading.grades import counting_grades
 from bot.commands.overview.source import ITEM_ARGS
 from bot.commands.places import router
@@ -28,10 +29,12 @@ async def note_look(chat: ChatConversation, request: Look) -> Nothing:
     if place in ITEM_ARGS:
         chat.outcome.calls.append((place, {ITEM_ARGS[place]: item}))
     if place == "grades" and item:
-        grade = counting_grades(await unless_failed(chat.lms.grades(item)) or ()).get(item)
+        grade = counting_grades(await unless_failed(chat.lms.get_all(Grade, assignment_id=item)) or ()).get(
+            item
+        )
         chat.opened_id = grade.id if grade else ""
     elif is_item_id(item, "A", "M"):
         chat.opened_id = item
     if is_item_id(item, "M"):
-        await unless_failed(chat.lms.mark_read(chat.request_id, item))
+        await unless_failed(chat.lms.post(chat.request_id, NewReading(material_id=item)))
     return Nothing()

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.arguments.people import require_instructor
 from bot.chat import Chat
-from bot.client import Progress
+from bot.client import CourseRules, Progress, User
 from bot.commands.gradebook.course_total import progress_of, standing
 from bot.commands.people.users import user_card, user_row
 from bot.commands.places import router
@@ -38,7 +38,7 @@ async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
         return await _student(chat, await progress_of(chat, request.item), request)
     if chat.role is not Role.STUDENT:
         return await in_sections(chat, request, _students)
-    if own := await chat.lms.progress():
+    if own := await chat.lms.get_all(Progress):
         return card_view(await own_progress(chat, own[0]), button(_("Grades"), "grades"))
     return PlaceView(_("Progress"), details(_("You have no grades yet.")))
 
@@ -64,12 +64,12 @@ async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> Pla
 
 async def class_buttons(chat: Chat) -> list[Button]:
     roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
-    late_days = [menu_button("latedays")] if (await chat.lms.course_rules()).late_days.days else []
+    late_days = [menu_button("latedays")] if (await chat.lms.get_only(CourseRules)).late_days.days else []
     return [menu_button("invite"), *roster, menu_button("teams"), *late_days]
 
 
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
-    found = await chat.lms.progress_part(request.rows(), request.words)
+    found = await chat.lms.get_part(Progress, request.rows(), words=request.words)
     return PlaceView(
         _("Progress"),
         details(ngettext("{count} student", "{count} students", found.total)),
@@ -85,7 +85,7 @@ async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def users(chat: Chat, request: PlaceRequest) -> PlaceView:
     if not request.item:
         return await in_sections(chat, request, _users)
-    if user := await chat.lms.user_once_named(request.item):
+    if user := await chat.lms.get_first(User, person=request.item):
         return card_view(user_card(chat, user), menu_button("users"))
     # As for /users, the item can be a role.
     view = await in_sections(chat, replace(request, words=request.words or request.item), _users)
@@ -93,7 +93,7 @@ async def users(chat: Chat, request: PlaceRequest) -> PlaceView:
 
 
 async def _users(chat: Chat, request: PlaceRequest) -> PlaceView:
-    found = await chat.lms.users_part(request.rows(), request.words)
+    found = await chat.lms.get_part(User, request.rows(), words=request.words)
     return PlaceView(
         _("Users"),
         details(ngettext("{count} user", "{count} users", found.total)),

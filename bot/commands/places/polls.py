@@ -35,13 +35,13 @@ OPEN_SECONDS = 2
 @router.query("polls", STAFF, adapt=name_term)
 async def polls(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item and not request.item.startswith(PREPARED_LETTER):
-        return _asked(await chat.lms.poll(request.item))
+        return _asked(await chat.lms.get(LivePoll, request.item))
     sections = await chosen_sections(chat, request.section or None)
     # Several sections are an assistant's own, and /poll asks which one is meant.
     has_audience = len(sections) == 1 or (request.section and not sections)
     options = [f"section={section_option(sections)}"] if has_audience else []
     if request.item:
-        view = _prepared(chat, await chat.lms.prepared_poll(request.item), options)
+        view = _prepared(chat, await chat.lms.get(PreparedPoll, request.item), options)
     else:
         view = await _list(chat, request.part * PART_ROWS, sections, options)
     return replace(view, sections=await section_choices(chat, sections))
@@ -50,9 +50,9 @@ async def polls(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def _list(chat: Chat, skip: int, sections: Sequence[str], options: Sequence[str]) -> PlaceView:
     """The past polls follow the prepared ones in one long list."""
     audiences = ("", *sections) if sections else ()
-    prepared = await chat.lms.prepared_polls_part(ListSlice(skip, PART_ROWS), sections)
+    prepared = await chat.lms.get_part(PreparedPoll, ListSlice(skip, PART_ROWS), sections=sections)
     part = ListSlice(max(0, skip - prepared.total), PART_ROWS, newest_first=True)
-    asked = await chat.lms.polls_part(part, audiences)
+    asked = await chat.lms.get_part(LivePoll, part, sections=audiences)
     running = [poll for poll in asked.items if poll.open]
     past = [poll for poll in asked.items[: PART_ROWS - len(prepared.items)] if not poll.open]
     total = prepared.total + asked.total

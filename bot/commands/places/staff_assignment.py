@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice
+from bot.client import Assignment, ListSlice, Team
 from bot.commands.assignments.next_step import next_step
 from bot.commands.assignments.staff_tasks import regrade_tasks, task_list
 from bot.commands.gradebook.assignment_report import key_figures, report
@@ -24,7 +24,10 @@ async def for_staff(chat: Chat, request: PlaceRequest, view: PlaceView, assignme
 
 async def _with_report(chat: Chat, view: PlaceView, assignment: Assignment) -> PlaceView:
     stats = await chat.lms.statistics(assignment.id)
-    has_teams = assignment.team_max > 1 or (await chat.lms.teams_part(assignment.id, ListSlice(0, 1))).total
+    has_teams = (
+        assignment.team_max > 1
+        or (await chat.lms.get_part(Team, ListSlice(0, 1), assignment_id=assignment.id)).total
+    )
     teams = [menu_button("teams", assignment.id)] if has_teams else []
     buttons = [other.quiet for other in (*view.buttons, *teams, *graders_button(stats))]
     first: list[Content] = []

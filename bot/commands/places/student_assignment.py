@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Assignment
+from bot.client import Assignment, Submission, Team
 from bot.commands.places.views import PlaceView, details
 from bot.commands.questions.personal import comment_button
 from bot.commands.questions.personal_threads import thread_button
@@ -21,7 +21,9 @@ async def for_student(chat: Chat, view: PlaceView, assignment: Assignment) -> Pl
         buttons.append(menu_button("submissions", assignment.id))
     if assignment.withdrawn or assignment.past_term:
         return replace(view, buttons=buttons)
-    attempts = await chat.lms.submissions(assignment.id) if assignment.submissions else []
+    attempts = (
+        await chat.lms.get_all(Submission, assignment_id=assignment.id) if assignment.submissions else []
+    )
     if handed_in := [work for work in attempts if not work.recorded]:
         buttons.append(comment_button(handed_in[-1]))
     buttons.append(menu_button("moretime", assignment.id))
@@ -32,7 +34,9 @@ async def for_student(chat: Chat, view: PlaceView, assignment: Assignment) -> Pl
 
 async def _teams(chat: Chat, assignment: Assignment) -> Listing:
     """The teams with an open invitation, or that the student can leave. The card names their own."""
-    teams = [team for team in await chat.lms.teams(assignment.id) if len(team.members) > 1]
+    teams = [
+        team for team in await chat.lms.get_all(Team, assignment_id=assignment.id) if len(team.members) > 1
+    ]
     rows = (team_row(chat, team, of_assignment=True) for team in teams)
     return Listing([row for row in rows if row.actions or any(row.details)], _("Teams"))
 

@@ -68,7 +68,7 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
     applied = await applied_filter(chat, request)
     with only_sections(applied.sections):
         found, sections, buttons = await asyncio.gather(
-            chat.lms.select_students(applied.selection),
+            chat.lms.get_only(StudentList, selection=applied.selection),
             section_choices(chat, applied.sections),
             class_buttons(chat),
         )

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from bot.arguments.people import student_name
 from bot.chat import Chat
+from bot.client import GradedWork, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
@@ -39,7 +40,7 @@ from bot.replies import button
 async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
     """The item is a submission, an assignment or a student. User names have no capitals."""
     if request.item.startswith("S"):
-        work = await chat.lms.submission(request.item)
+        work = await chat.lms.get(Submission, request.item)
         card = await submission_card(chat, work, with_content=False)
         files = [PlaceFile(work.id, each.sha256, each.name, each.size) for each in work.files]
         view = replace(card_view(card, menu_button("submissions", work.assignment_id)), files=files)
@@ -70,7 +71,7 @@ async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
     name = await student_name(chat, request.item)
     part = replace(request.rows(), newest_first=True, by_family_name=False)
-    found = await chat.lms.submissions_part(part, student=request.item)
+    found = await chat.lms.get_part(Submission, part, student=request.item)
     return PlaceView(
         _("Submissions"),
         details(_counted(found.total)),
@@ -83,9 +84,13 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def _of_class(chat: Chat, request: PlaceRequest) -> PlaceView:
     view, of_assignment = await _heading(chat, request.item), bool(request.item)
     part = replace(request.rows(), newest_first=True, one_per_team=True, by_family_name=of_assignment)
-    found = await chat.lms.submissions_part(part, request.item, words=request.words)
+    found = await chat.lms.get_part(Submission, part, assignment_id=request.item, words=request.words)
     waiting, buttons = await sent_earlier.waiting(chat, request.item)
-    if of_assignment and not request.part and await chat.lms.graded_work(request.item, limit=1):
+    if (
+        of_assignment
+        and not request.part
+        and await chat.lms.get_all(GradedWork, assignment_id=request.item, limit=1)
+    ):
         buttons = [button(_("Check graded work"), "gradenext", request.item, "check=yes"), *buttons]
     return replace(
         view,
@@ -116,7 +121,9 @@ async def pending(chat: Chat, request: PlaceRequest) -> PlaceView:
 async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
     part = replace(request.rows(), one_per_team=True, by_family_name=False)
     view = await _heading(chat, request.item)
-    found = await chat.lms.submissions_part(part, request.item, pending=True, words=request.words)
+    found = await chat.lms.get_part(
+        Submission, part, assignment_id=request.item, pending=True, words=request.words
+    )
     for work in found.items[:AHEAD_MAX]:
         convert_ahead(chat, work)
     view = replace(

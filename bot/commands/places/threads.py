@@ -8,7 +8,21 @@ from datetime import datetime
 from typing import Annotated
 
 from bot.chat import Chat
-from bot.client import File, ForumMode, Thread, ThreadAudience, ThreadPost
+from bot.client import (
+    Assignment,
+    File,
+    Forum,
+    ForumMode,
+    Material,
+    NewForumMode,
+    NewPostEdit,
+    NewReply,
+    NewThread,
+    NewThreadMark,
+    Thread,
+    ThreadAudience,
+    ThreadPost,
+)
 from bot.commands.chat import distress
 from bot.commands.places import router
 from bot.commands.places.views import PlaceFile, details
@@ -90,7 +104,7 @@ def _listed(chat: Chat, found: Sequence[Thread]) -> list[ListedThread]:
 @router.query("threads", MEMBERS)
 async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadList:
     """A search covers all threads, or else those of its view: with the tutor, sent, or about an item."""
-    forum, is_staff = await chat.lms.forum(), chat.role is Role.INSTRUCTOR
+    forum, is_staff = await chat.lms.get_only(Forum), chat.role is Role.INSTRUCTOR
     counts = {"unread": forum.unread, "unanswered": forum.unanswered, "review": forum.needs_review}
     waiting = (each for each in ("review", "unanswered") if is_staff and counts[each])
     view = thread_lists.parse_view(request.view or next(waiting, "all"))
@@ -172,7 +186,7 @@ class ThreadView:
 @router.query("thread", MEMBERS)
 async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     try:
-        thread = await chat.lms.thread(request.thread)
+        thread = await chat.lms.get(Thread, request.thread)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
@@ -255,7 +269,7 @@ class MergeTargets:
 
 @router.query("merge_targets", STAFF)
 async def list_merge_targets(chat: Chat, request: WhichThread) -> MergeTargets:
-    thread = await chat.lms.thread(request.thread)
+    thread = await chat.lms.get(Thread, request.thread)
     return MergeTargets(_listed(chat, await merge_targets(chat, thread, request.words)))
 
 
@@ -267,7 +281,7 @@ class AnswerStart:
 
 @router.query("start_of_answer", STAFF)
 async def start_of_answer(chat: Chat, request: WhichThread) -> AnswerStart:
-    thread = await chat.lms.thread(request.thread)
+    thread = await chat.lms.get(Thread, request.thread)
     is_personal = thread.audience is ThreadAudience.INSTRUCTORS
     passage = None if is_personal else await suggestions.tutor_passage(chat, thread.posts[0].text)
     cited = [each for each in passage.citations if each.material_id != thread.id] if passage else []
@@ -284,10 +298,14 @@ class ThreadForm:
 
 @router.query("thread_form", MEMBERS)
 async def thread_form(chat: Chat, request: Nothing) -> ThreadForm:
-    assignments = (each for each in await chat.lms.assignments(counts=False) if each.has_opened)
+    assignments = (
+        each for each in await chat.lms.get_all(Assignment, without_counts=True) if each.has_opened
+    )
     subjects = [Choice(each.id, each.title) for each in assignments if not each.withdrawn]
-    subjects += [Choice(each.id, each.title) for each in await chat.lms.materials() if not each.withdrawn]
-    return ThreadForm(subjects, (await chat.lms.forum()).mode, chat.role is Role.INSTRUCTOR)
+    subjects += [
+        Choice(each.id, each.title) for each in await chat.lms.get_all(Material) if not each.withdrawn
+    ]
+    return ThreadForm(subjects, (await chat.lms.get_only(Forum)).mode, chat.role is Role.INSTRUCTOR)
 
 
 @dataclass(frozen=True, slots=True)
@@ -357,14 +375,16 @@ async def _uploaded(
 
 @router.action("start_thread", MEMBERS)
 async def start_thread(chat: Chat, request: StartThread) -> ChangedThread:
-    receipt = await chat.lms.start_thread(
+    receipt = await chat.lms.post(
         chat.request_id,
-        request.text,
-        request.audience,
-        named=request.named,
-        subject_id=request.subject,
-        files=await _uploaded(
-            chat, request.uploads, named=request.named or request.audience is ThreadAudience.INSTRUCTORS
+        NewThread(
+            text=request.text,
+            audience=request.audience,
+            named=request.named,
+            subject_id=request.subject,
+            files=await _uploaded(
+                chat, request.uploads, named=request.named or request.audience is ThreadAudience.INSTRUCTORS
+            ),
         ),
     )
     return ChangedThread(receipt.item)
@@ -382,13 +402,15 @@ class ReplyInThread:
 @router.action("reply_in_thread", MEMBERS)
 async def reply_in_thread(chat: ChatConversation, request: ReplyInThread) -> ChangedThread:
     files = await _uploaded(chat, request.uploads, request.thread, named=request.named)
-    await chat.lms.reply_in_thread(
+    await chat.lms.post(
         chat.request_id,
-        request.thread,
-        request.text,
-        named=request.named,
-        private=request.is_private,
-        files=files,
+        NewReply(
+            thread_id=request.thread,
+            text=request.text,
+            named=request.named,
+            private=request.is_private,
+            files=files,
+        ),
     )
     chat.on_reply[INVITED_REPLY] = ""
     return ChangedThread(request.thread, _("Your reply is posted."))
@@ -404,8 +426,11 @@ class EditPost:
 
 @router.action("edit_post", MEMBERS)
 async def edit_post(chat: Chat, request: EditPost) -> ChangedThread:
-    await chat.lms.edit_post(
-        chat.request_id, request.thread, request.post, request.text, remove_files=request.removes_files
+    await chat.lms.post(
+        chat.request_id,
+        NewPostEdit(
+            thread_id=request.thread, post=request.post, text=request.text, remove_files=request.removes_files
+        ),
     )
     return ChangedThread(request.thread, outcome_of(ThreadStep.EDIT, request.post))
 
@@ -434,7 +459,11 @@ class ReadThreads:
 @router.action("mark_threads_read", MEMBERS)
 async def mark_threads_read(chat: ChatConversation, request: ReadThreads) -> Nothing:
     """Errors are ignored, because the user's messages wait behind this action."""
-    await unless_failed(chat.lms.mark_thread_read(chat.request_id, request.thread, request.until))
+    await unless_failed(
+        chat.lms.post(
+            chat.request_id, NewThreadMark(thread_id=request.thread, read=True, read_until=request.until)
+        )
+    )
     chat.outcome.calls.append(("questions", {"question": request.thread}))
     return Nothing()
 
@@ -446,5 +475,5 @@ class SetForumMode:
 
 @router.action("set_forum_mode", INSTRUCTORS)
 async def set_forum_mode(chat: Chat, request: SetForumMode) -> Nothing:
-    await chat.lms.set_forum_mode(chat.request_id, request.mode)
+    await chat.lms.post(chat.request_id, NewForumMode(mode=request.mode))
     return Nothing()

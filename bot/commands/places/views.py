@@ -14,7 +14,7 @@ from bot.arguments.sections import (
     with_section_in_buttons,
 )
 from bot.chat import Chat
-from bot.client import ListSlice
+from bot.client import ListSlice, Section
 from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
 from bot.core.conversation import ChatConversation, with_term
@@ -147,7 +147,7 @@ async def in_sections(
 
 
 async def section_choices(chat: Chat, chosen: tuple[str, ...]) -> list[SectionChoice]:
-    if not (found := await chat.lms.sections()):
+    if not (found := await chat.lms.get_all(Section)):
         return []
     offered = dict.fromkeys([(), await chosen_sections(chat, None), *((each.id,) for each in found), chosen])
     return [

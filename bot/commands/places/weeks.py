@@ -7,7 +7,16 @@ from typing import Annotated
 
 from bot import arguments
 from bot.chat import Chat
+from bot.client import (
+    Assignment,
+    Material,
+    NewMaterialVersion,
+    NewScheduledMaterial,
+    NewWeekChange,
+    Scheduled,
+)
 from bot.client.coursework import assignment_change
+from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline, set_week_title, store_guessed_weeks
 from bot.commands.places import router
 from bot.core.bad_values import BadValue
@@ -76,7 +85,7 @@ async def order_weeks(chat: Chat, request: WeekOrder) -> Nothing:
 
 @router.action("put_in_week", MAY_PUBLISH)
 async def put_in_week(chat: Chat, request: WeekItems) -> Nothing:
-    await chat.lms.change_week(chat.request_id, request.week, item_ids=request.items)
+    await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(request.week), item_ids=request.items))
     return Nothing()
 
 
@@ -94,28 +103,35 @@ async def rename_item(chat: Chat, request: ItemTitle) -> Nothing:
 
 
 async def _rename_material(chat: Chat, item_id: str, title: str) -> None:
-    old = await chat.lms.material(item_id)
+    old = await chat.lms.get(Material, item_id)
     if old.file and old.title != title:
         await chat.lms.upload_again(item_id, old.file)
         new = replace(content_of(old), title=title, silent=True)
-        await chat.lms.replace_material(chat.request_id, item_id, new)
+        await chat.lms.post(chat.request_id, NewMaterialVersion(material_id=item_id, material=new))
 
 
 async def _rename_scheduled(chat: Chat, item_id: str, title: str) -> None:
-    old = await chat.lms.scheduled_item(item_id)
+    old = await chat.lms.get(Scheduled, item_id)
     if old.stopped:  # Its time has passed, so saving it could publish it.
         raise BadValue(_("It is on hold. Open it and give it a new date before you rename it."))
     if old.material and old.at and old.material.title != title:
         await chat.lms.upload_again(item_id, old.material.file)
         new = replace(old.material, title=title)
         if old.awaits_week:
-            await chat.lms.add_to_week(chat.request_id, old.placement.week or 0, new, scheduled_id=item_id)
+            await chat.lms.post(
+                chat.request_id,
+                NewScheduledMaterial(
+                    awaited_week_id=week_id(old.placement.week or 0), material=new, scheduled_id=item_id
+                ),
+            )
         else:
-            await chat.lms.schedule_material(chat.request_id, old.at, new, scheduled_id=item_id)
+            await chat.lms.post(
+                chat.request_id, NewScheduledMaterial(at=old.at, material=new, scheduled_id=item_id)
+            )
 
 
 async def _rename_assignment(chat: Chat, item_id: str, title: str) -> None:
-    old = await chat.lms.assignment(item_id)
+    old = await chat.lms.get(Assignment, item_id)
     if old.title != title:
         await chat.lms.change_assignment(
             chat.request_id, assignment_change(old.id, old.version, replace(old.content, title=title))

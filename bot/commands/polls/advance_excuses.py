@@ -9,14 +9,12 @@ from bot.arguments import people
 from bot.arguments.days import day_of
 from bot.arguments.registers import register_name
 from bot.chat import Chat
-from bot.client import Presence, Register
-from bot.client.polls import presence_value
+from bot.client import AttendanceStatus, NewAttendanceList, Presence, Register
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card, saved_card
-from protos import lms_pb2 as lms
 from protos.shared.name_order import name_list
 
 BUTTONS_MAX = 3
@@ -30,11 +28,9 @@ async def save_excuses(
     chat: Chat, register: Register, day: datetime, statuses: Mapping[str, Presence | None]
 ) -> Reply:
     """The status None removes an excuse."""
-    new = lms.NewAttendanceList(register_id=register.id, in_advance=True)
-    new.day.FromDatetime(day)
-    for student, presence in statuses.items():
-        new.statuses.add(student=student, presence=presence_value(presence))
-    receipt = await chat.lms.excuse_in_advance(chat.request_id, new)
+    excuses = [AttendanceStatus(student=student, presence=presence) for student, presence in statuses.items()]
+    new = NewAttendanceList(register_id=register.id, day=day, statuses=excuses, in_advance=True)
+    receipt = await chat.lms.post(chat.request_id, new)
     names = await people.student_names(chat.lms, list(statuses))
     when, lines, buttons = f"{register_name(register)}, {chat.calendar.weekday_and_day(day)}", [], []
     if excused := [student for student, presence in statuses.items() if presence]:
@@ -54,14 +50,14 @@ async def save_excuses(
     if expected := [names[student] for student, presence in statuses.items() if not presence]:
         listed = name_list(phrases.first_lines(expected, 30))
         lines.append(_("Expected at {meeting}: {students}", meeting=when, students=listed))
-    if not receipt.item:
+    if not receipt.changed:
         return card(*lines, _("That was already so. Nothing has changed."), buttons=buttons)
     return saved_card(receipt, *lines, buttons=buttons)
 
 
 async def coming_excuses(chat: Chat, student: str = "") -> list[Listing]:
     """Lists those of one student, or all that the user may see."""
-    registers, rows = await chat.lms.registers(), []
+    registers, rows = await chat.lms.get_all(Register), []
     excuses = [(each, register) for register in registers for each in register.advance_excuses]
     for excuse, register in sorted(excuses, key=lambda pair: pair[0].day):
         if student not in ("", excuse.student):

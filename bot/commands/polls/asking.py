@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments.registers import REGISTER, find_register
 from bot.arguments.sections import SECTION, chosen_sections, listed, section_option
 from bot.chat import Chat
-from bot.client import ListSlice, LivePoll, Receipt
+from bot.client import ListSlice, LivePoll, NewPoll, NewPollChange, PreparedPoll, Quiz, Receipt
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.polls import router
 from bot.commands.polls.cards import Step, page_address, poll_card, poll_row, prepared_card, prepared_row
@@ -26,7 +26,6 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import PAGE, PAGE_ITEMS, as_saved, button, card, pager_buttons, paginate
-from protos import lms_pb2 as lms
 from protos.limits import QUIZ_POOL_MAX
 
 SEARCHED_POLLS = 50
@@ -69,28 +68,27 @@ async def open_poll(chat: Chat, values: PollArgs) -> Reply:
     sections = await chosen_sections(chat, values["section"])
     if len(sections) > 1:
         raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
-    new = lms.NewPoll(sections=sections, has_code=values["code"])
-    if values["register"]:
-        new.register_id = (await find_register(chat, values["register"])).id
+    register_id = (await find_register(chat, values["register"])).id if values["register"] else ""
+    new = NewPoll(sections=sections, has_code=values["code"], register_id=register_id)
     if values["prepared"]:
-        new.prepared_poll_id = values["prepared"]
+        new = replace(new, prepared_poll_id=values["prepared"])
     elif not values["quiz"]:
         choices = values["choices"] or ()
-        new.text, new.choices[:] = without_choices(values["question"] or "", choices), choices
+        new = replace(new, text=without_choices(values["question"] or "", choices), choices=choices)
     elif values["number"]:
-        new.assignment_id, new.question_number = values["quiz"], values["number"]
+        new = replace(new, assignment_id=values["quiz"], question_number=values["number"])
     else:
         options = [f"section={section_option(sections)}"] if values["section"] else []
         options += [] if values["code"] is None else [f"code={'yes' if values['code'] else 'no'}"]
         options += [f"register={new.register_id}"] if new.register_id else []
         return await _prepared_questions(chat, values["quiz"], values["page"], options)
-    receipt = await chat.lms.post_poll(chat.request_id, new)
+    receipt = await chat.lms.post(chat.request_id, new)
     return as_saved(poll_card(chat, receipt.item, is_new=True), receipt)
 
 
 async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, options: list[str]) -> Reply:
     quiz, call = await find_quiz(chat, quiz_id), ("poll", f"quiz={quiz_id}", *options)
-    content = await chat.lms.quiz(quiz.id)
+    content = await chat.lms.get(Quiz, quiz.id)
     if not (content.practice or content.answers_shown):
         raise BadValue(
             _(
@@ -114,22 +112,22 @@ async def _prepared_questions(chat: Chat, quiz_id: str, page: int | None, option
 
 async def take_step(chat: Chat, poll_id: str, step: str) -> Receipt[LivePoll]:
     if step == "again":
-        return await chat.lms.post_poll(chat.request_id, lms.NewPoll(poll_id=poll_id))
+        return await chat.lms.post(chat.request_id, NewPoll(poll_id=poll_id))
     if step == "next":
-        poll = await chat.lms.poll(poll_id)
+        poll = await chat.lms.get(LivePoll, poll_id)
         if not poll.next_question:
             raise BadValue(_("No prepared question follows this poll. Open a new one with /poll."))
-        new = lms.NewPoll(
+        new = NewPoll(
             assignment_id=poll.assignment_id,
             question_number=poll.next_question,
-            sections=filter(None, [poll.section]),
+            sections=[poll.section] if poll.section else [],
         )
-        return await chat.lms.post_poll(chat.request_id, new)
+        return await chat.lms.post(chat.request_id, new)
     has_code = {"code": True, "nocode": False}.get(step)
-    change = lms.NewPollChange(
+    change = NewPollChange(
         poll_id=poll_id, close=step == "close", show_answer=step == "answer", has_code=has_code
     )
-    return await chat.lms.post_poll(chat.request_id, change)
+    return await chat.lms.post(chat.request_id, change)
 
 
 class PollsArgs(TypedDict):
@@ -143,7 +141,7 @@ async def _preview_step(chat: Chat, values: PollsArgs) -> Reply | None:
     poll_id, step = values["poll"] or "", values["step"]
     if not step or step == "projector" or poll_id.startswith(PREPARED_LETTER):
         return None
-    meant = [await chat.lms.poll(poll_id)] if poll_id else await _meant_polls(chat, step)
+    meant = [await chat.lms.get(LivePoll, poll_id)] if poll_id else await _meant_polls(chat, step)
     questions = {
         "close": _("Close the poll?"),
         "again": _("Ask the poll again?"),
@@ -177,10 +175,10 @@ async def _preview_step(chat: Chat, values: PollsArgs) -> Reply | None:
 async def polls(chat: Chat, values: PollsArgs) -> Reply:
     poll_id, step = values["poll"], values["step"]
     if poll_id and poll_id.startswith(PREPARED_LETTER):
-        return prepared_card(_("Prepared poll"), await chat.lms.prepared_poll(poll_id))
+        return prepared_card(_("Prepared poll"), await chat.lms.get(PreparedPoll, poll_id))
     if not step:
         return (
-            poll_card(chat, await chat.lms.poll(poll_id))
+            poll_card(chat, await chat.lms.get(LivePoll, poll_id))
             if poll_id
             else await _list(chat, values["page"] or 1)
         )
@@ -219,8 +217,8 @@ async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
 
 async def _list(chat: Chat, page: int) -> Reply:
     part = ListSlice((page - 1) * PAGE_ITEMS, PAGE_ITEMS)
-    asked = await chat.lms.polls_part(replace(part, newest_first=True))
-    prepared = await chat.lms.prepared_polls_part(part, await chosen_sections(chat, None))
+    asked = await chat.lms.get_part(LivePoll, replace(part, newest_first=True))
+    prepared = await chat.lms.get_part(PreparedPoll, part, sections=await chosen_sections(chat, None))
     longest = max(asked.total, prepared.total)
     return card(
         _("Polls") if longest else _("There are no polls yet."),

@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments import people
 from bot.arguments.registers import register_name, translated_name
 from bot.chat import Chat
-from bot.client import Attendee, Lecture, Presence, Register
+from bot.client import Attendee, Lecture, NewAttendance, Presence, Register
 from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import coming_excuses
 from bot.commands.routing import menu_button
@@ -119,7 +119,7 @@ def _register_row(chat: Chat, register: Register, has_meetings: bool) -> Row:
 
 
 async def of_term(chat: Chat) -> AttendanceList:
-    lectures, registers = (await chat.lms.lectures())[::-1], await chat.lms.registers()
+    lectures, registers = (await chat.lms.lectures())[::-1], await chat.lms.get_all(Register)
     rows = [
         Row(
             meeting_name(chat, lecture),
@@ -153,7 +153,7 @@ def _counts_as(seat: Attendee, presence: Presence) -> bool:
 async def of_lecture(
     chat: Chat, lecture_id: str, words: str = "", only: Presence | None = None
 ) -> AttendanceList:
-    lecture = await chat.lms.lecture(lecture_id)
+    lecture = await chat.lms.get(Lecture, lecture_id)
     attendees = in_name_order(lecture.attendees, lambda each: (each.student_name, each.student), words)
     attendees = [seat for seat in attendees if only is None or _counts_as(seat, only)]
     conditions = [_("Conditions: {conditions}", conditions=PRESENCE_WORDS[only])] if only else []
@@ -165,7 +165,7 @@ async def of_lecture(
         buttons = [button(_("Do not count this meeting"), "attendance", day, "counts=no").quiet]
     if not chat.incoming.draws_blocks:
         buttons.append(menu_button("takeattendance", f"list={lecture.id}"))
-    for register in await chat.lms.registers():
+    for register in await chat.lms.get_all(Register):
         if register.id != lecture.register_id and (lecture.section or not register.by_section):
             move = _("Move to {register}", register=register_name(register))
             buttons.append(button(move, "attendance", day, f"move={register.id}").quiet)
@@ -255,14 +255,18 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
     if student and values["state"]:
         return await _correct(chat, lecture, student, values["state"])
     if lecture and values["counts"] is not None:
-        receipt = await chat.lms.count_lecture(chat.request_id, lecture, counts=values["counts"])
-        changed = await chat.lms.lecture(lecture)
+        receipt = await chat.lms.post(
+            chat.request_id, NewAttendance(lecture_id=lecture, counts=values["counts"])
+        )
+        changed = await chat.lms.get(Lecture, lecture)
         return saved_card(
             receipt, f"{meeting_name(chat, changed)}: {turnout(changed)}", buttons=_update(changed)
         )
     if lecture and values["move"]:
-        receipt = await chat.lms.move_lecture(chat.request_id, lecture, values["move"])
-        moved = await chat.lms.lecture(lecture)
+        receipt = await chat.lms.post(
+            chat.request_id, NewAttendance(lecture_id=lecture, register_id=values["move"])
+        )
+        moved = await chat.lms.get(Lecture, lecture)
         return saved_card(receipt, f"{meeting_name(chat, moved)}: {turnout(moved)}", buttons=_update(moved))
     only = values["only"] if lecture and not student else None
     if student or chat.role is Role.STUDENT:
@@ -287,13 +291,15 @@ async def _correct(chat: Chat, lecture_id: str, student: str, presence: Presence
     """Without a lecture, it is for the student's latest one that counts, but never for a visit."""
     name = await people.student_name(chat, student)
     if lecture_id:
-        lectures = [await chat.lms.lecture(lecture_id)]
+        lectures = [await chat.lms.get(Lecture, lecture_id)]
     else:
         lectures = [lecture for lecture in await chat.lms.lectures(student) if not lecture.attendees[0].guest]
     if not lectures:
         raise BadValue(_("{student} has had no meeting yet. Begin one with /takeattendance.", student=name))
     lecture = ([each for each in lectures if each.counts] or lectures)[-1]
-    receipt = await chat.lms.set_presence(chat.request_id, lecture.id, student, presence)
+    receipt = await chat.lms.post(
+        chat.request_id, NewAttendance(lecture_id=lecture.id, student=student, presence=presence)
+    )
     return saved_card(
         receipt,
         f"{name}, {meeting_name(chat, lecture)}: {PRESENCE_WORDS[presence]}",

@@ -16,7 +16,7 @@ from bot.arguments.registers import (
     register_name,
 )
 from bot.chat import Chat
-from bot.client import AttendanceColumn, Register
+from bot.client import AttendanceColumn, NewAttendanceGrades, Register
 from bot.commands.polls import router
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
@@ -26,7 +26,6 @@ from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
 from bot.core.phrases import item_label
 from bot.replies import button, card, saved_card, total_group
-from protos import lms_pb2 as lms
 from protos.limits import FREE_ABSENCES_MAX, POINTS_MAX
 
 
@@ -53,13 +52,13 @@ async def _column(chat: Chat, values: InRegister) -> AttendanceColumn | None:
 
 
 async def _only_graded_register(chat: Chat, values: object) -> str | None:
-    if len(await chat.lms.registers()) > 1:
+    if len(await chat.lms.get_all(Register)) > 1:
         return None
     return (await _register(chat, {"register": FIRST_ID})).id
 
 
 async def _title(chat: Chat, register: Register) -> str:
-    if len(await chat.lms.registers()) == 1:
+    if len(await chat.lms.get_all(Register)) == 1:
         return _("Attendance")
     return f"{_('Attendance')}: {register_name(register)}"
 
@@ -154,14 +153,14 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
 )
 async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     register = await find_register(chat, values["register"] or FIRST_ID)
-    new = lms.NewAttendanceGrades(
+    new = NewAttendanceGrades(
         title=await _title(chat, register),
         points=values["points"],
         free_absences=values["free"],
         polls_percent=values["answered"],
         register_id="" if register.id == FIRST_ID else register.id,
     )
-    receipt = await chat.lms.grade_attendance(chat.request_id, new)
+    receipt = await chat.lms.post(chat.request_id, new)
     column = (await find_register(chat, register.id)).column
     notes, to_group = await total_group.offer(chat, column.assignment_id if column else "")
     return saved_card(

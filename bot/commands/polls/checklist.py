@@ -9,15 +9,13 @@ from typing import Annotated
 from bot import arguments
 from bot.arguments.people import students_except
 from bot.chat import Chat
-from bot.client import Attendee, Lecture, Presence, Receipt
-from bot.client.polls import presence_value
+from bot.client import AttendanceStatus, Attendee, Lecture, NewAttendanceList, Presence, Receipt
 from bot.commands.polls import router
 from bot.core import phrases
 from bot.core.declarations.actions import ActionRefused
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from bot.replies.people_lists import in_name_order
-from protos import lms_pb2 as lms
 
 LECTURE_ID = arguments.item_id("D")
 NAMES_SHOWN = 10
@@ -38,14 +36,9 @@ def status_of(attendee: Attendee) -> Presence | None:
 
 async def save_ticks(chat: Chat, lecture_id: str, ticks: Sequence[Tick]) -> Receipt[str]:
     statuses = [
-        lms.AttendanceStatus(
-            student=tick.student, presence=presence_value(tick.status), seen=presence_value(tick.seen)
-        )
-        for tick in ticks
+        AttendanceStatus(student=tick.student, presence=tick.status, seen=tick.seen) for tick in ticks
     ]
-    return await chat.lms.take_attendance(
-        chat.request_id, lms.NewAttendanceList(lecture_id=lecture_id, statuses=statuses)
-    )
+    return await chat.lms.post(chat.request_id, NewAttendanceList(lecture_id=lecture_id, statuses=statuses))
 
 
 def conflict_note(lecture: Lecture, ticks: Sequence[Tick]) -> str:
@@ -103,7 +96,7 @@ class ChecklistRequest:
 
 @router.query("checklist", STAFF)
 async def checklist(chat: Chat, request: ChecklistRequest) -> Checklist:
-    lecture = await chat.lms.lecture(request.lecture)
+    lecture = await chat.lms.get(Lecture, request.lecture)
     rows = in_name_order(map(_row, lecture.attendees), lambda row: (row.name, row.student))
     expected = {row.student for row in rows if not row.is_guest}
     users = await students_except(chat, expected) if request.with_others else []
@@ -124,7 +117,7 @@ class Ticks:
 async def tick_attendance(chat: Chat, request: Ticks) -> Checklist:
     """Returns only the rows of the ticked students."""
     await save_ticks(chat, request.lecture, request.ticks)
-    lecture, ticked = await chat.lms.lecture(request.lecture), {tick.student for tick in request.ticks}
+    lecture, ticked = await chat.lms.get(Lecture, request.lecture), {tick.student for tick in request.ticks}
     result = Checklist([_row(seat) for seat in lecture.attendees if seat.student in ticked])
     if note := conflict_note(lecture, request.ticks):
         raise ActionRefused(note, result)

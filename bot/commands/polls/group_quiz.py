@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, QuizQuestion
+from bot.client import Assignment, NewPoll, Quiz, QuizQuestion
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.course.groups import instructor_in_group
 from bot.commands.polls import router
@@ -28,7 +28,6 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Text, bold, join, lines, spoiler
 from bot.replies import button, card
-from protos import lms_pb2 as lms
 from protos.limits import QUIZ_POOL_MAX
 
 AT_ONCE = 10
@@ -63,7 +62,7 @@ async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
     title = phrases.item_label(quiz.id, quiz.title)
     if quiz.opens_later:
         raise BadValue(_("{quiz} has not opened yet.", quiz=title))
-    content = await chat.client.as_user(instructor.token).quiz(quiz.id)
+    content = await chat.client.as_user(instructor.token).get(Quiz, quiz.id)
     if not content.practice:
         raise BadValue(_("{quiz} is graded. In a group you can only ask practice quizzes.", quiz=title))
     is_secret = not content.answers_shown
@@ -87,8 +86,8 @@ async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
     for place, (number, question) in enumerate(shown, start=first + 1):
         poll = None
         if question.choices and not question.items:
-            new = lms.NewPoll(assignment_id=quiz.id, question_number=number, in_group=True)
-            poll = (await staff.post_poll(f"{chat.request_id}-{number}", new)).item
+            new = NewPoll(assignment_id=quiz.id, question_number=number, in_group=True)
+            poll = (await staff.post(f"{chat.request_id}-{number}", new)).item
         text = _ask(quiz, poll.question if poll else question, place, len(questions))
         files = await picture_files(staff, quiz.id, question)
         await chat.send_once(Reply(text, vote_buttons(poll) if poll else (), files))

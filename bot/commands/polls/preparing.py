@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import ListSlice
+from bot.client import ListSlice, NewPreparedPoll, PreparedPoll
 from bot.commands.polls import router
 from bot.commands.polls.cards import prepared_card
 from bot.commands.polls.choices import split_sentence, typed_choices, without_choices
@@ -22,7 +22,6 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import as_saved, card, saved_card
-from protos import lms_pb2 as lms
 
 OFFERED_POLLS = 100
 
@@ -44,13 +43,13 @@ class PrepareArgs(TypedDict):
 )
 async def prepare_poll(chat: Chat, values: PrepareArgs) -> Reply:
     choices = values["choices"]
-    new = lms.NewPreparedPoll(text=without_choices(values["question"], choices), choices=choices)
-    receipt = await chat.lms.prepare_poll(chat.request_id, new)
+    new = NewPreparedPoll(text=without_choices(values["question"], choices), choices=choices)
+    receipt = await chat.lms.post(chat.request_id, new)
     return as_saved(prepared_card(_("Prepared the poll"), receipt.item), receipt)
 
 
 async def _changeable_polls(chat: Chat, values: object) -> list[Choice]:
-    found = await chat.lms.prepared_polls_part(ListSlice(0, OFFERED_POLLS), ())
+    found = await chat.lms.get_part(PreparedPoll, ListSlice(0, OFFERED_POLLS))
     choices = [Choice(poll.id, question_title(poll.question)) for poll in found.items if poll.changeable]
     if not choices:
         raise BadValue(_("You have no prepared poll. Write one with /preparepoll."))
@@ -70,7 +69,7 @@ class ChangeArgs(WhichPoll):
 
 
 async def _present(chat: Chat, values: WhichPoll) -> Present:
-    question = (await chat.lms.prepared_poll(values["poll"])).question
+    question = (await chat.lms.get(PreparedPoll, values["poll"])).question
     return Present({"question": question.text, "choices": typed_choices(question.choices)}, opens=True)
 
 
@@ -90,19 +89,19 @@ async def _present(chat: Chat, values: WhichPoll) -> Present:
 async def change_poll(chat: Chat, values: ChangeArgs) -> Reply:
     text, choices = values["question"] or "", values["choices"] or ()
     if not (text or choices or (chat.incoming.form and chat.incoming.form.present)):
-        stored = await chat.lms.prepared_poll(values["poll"])
+        stored = await chat.lms.get(PreparedPoll, values["poll"])
         if chat.incoming.draws_blocks:  # the form opens in the place of this card
             return card(_("Prepared poll"), with_choices(stored.question))
         raise BadArgument("question", _("Send the new question. New choices can follow its question mark."))
     if not (choices or chat.incoming.form):
         text, choices = split_sentence(text)
-    change = lms.NewPreparedPoll(prepared_poll_id=values["poll"], text=text, choices=choices)
-    receipt = await chat.lms.prepare_poll(chat.request_id, change)
+    change = NewPreparedPoll(prepared_poll_id=values["poll"], text=text, choices=choices)
+    receipt = await chat.lms.post(chat.request_id, change)
     return as_saved(prepared_card(_("Saved the poll"), receipt.item), receipt)
 
 
 async def _preview_removal(chat: Chat, values: WhichPoll) -> Reply:
-    poll = await chat.lms.prepared_poll(values["poll"])
+    poll = await chat.lms.get(PreparedPoll, values["poll"])
     return card(_("Remove this poll?"), with_choices(poll.question))
 
 
@@ -119,6 +118,6 @@ async def _preview_removal(chat: Chat, values: WhichPoll) -> Reply:
     label=N_("Remove the poll"),
 )
 async def remove_poll(chat: Chat, values: WhichPoll) -> Reply:
-    removal = lms.NewPreparedPoll(prepared_poll_id=values["poll"], removed=True)
-    receipt = await chat.lms.prepare_poll(chat.request_id, removal)
+    removal = NewPreparedPoll(prepared_poll_id=values["poll"], removed=True)
+    receipt = await chat.lms.post(chat.request_id, removal)
     return saved_card(receipt, _("Removed the poll"), buttons=[menu_button("polls")]).at("polls")

@@ -11,7 +11,7 @@ import segno
 
 from bot.arguments.sections import chosen_sections
 from bot.chat import Chat
-from bot.client import ListSlice, LivePoll
+from bot.client import ListSlice, LivePoll, NewPoll, PreparedPoll
 from bot.commands.polls import router
 from bot.commands.polls.asking import take_step
 from bot.commands.polls.cards import Step, page_address, steps_of
@@ -20,7 +20,6 @@ from bot.commands.polls.fields import PREPARED_ID
 from bot.commands.polls.voting import POLL_ID
 from bot.content.polls import PollView, poll_view, shown_until
 from bot.core.declarations.roles import STAFF
-from protos import lms_pb2 as lms
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +63,7 @@ def _projection(chat: Chat, poll: LivePoll | None, next_prepared: str = "") -> P
 async def _section(chat: Chat, room: Room) -> str:
     if room.section:
         return min(await chosen_sections(chat, room.section), default="")
-    return (await chat.lms.poll(POLL_ID(room.poll))).section if room.poll else ""
+    return (await chat.lms.get(LivePoll, POLL_ID(room.poll))).section if room.poll else ""
 
 
 @router.query("projection", STAFF)
@@ -73,7 +72,7 @@ async def projection(chat: Chat, request: Room) -> Projection:
     poll = await chat.lms.latest_poll(sections)
     if poll and poll.open:
         return _projection(chat, poll)
-    prepared = await chat.lms.prepared_polls_part(ListSlice(0, 1), sections)
+    prepared = await chat.lms.get_part(PreparedPoll, ListSlice(0, 1), sections=sections)
     return _projection(chat, poll, prepared.items[0].id if prepared.items else "")
 
 
@@ -100,10 +99,11 @@ class OpenPoll:
 
 @router.action("open_poll", STAFF)
 async def open_poll(chat: Chat, request: OpenPoll) -> Projection:
-    new = lms.NewPoll(sections=filter(None, [await _section(chat, request.room)]))
+    section = await _section(chat, request.room)
+    sections = [section] if section else []
     if request.prepared:
-        new.prepared_poll_id = PREPARED_ID(request.prepared)
+        new = NewPoll(prepared_poll_id=PREPARED_ID(request.prepared), sections=sections)
     else:
         question, choices = split_sentence(request.question)
-        new.text, new.choices[:] = question, choices or parse_choices(request.choices)
-    return _projection(chat, (await chat.lms.post_poll(chat.request_id, new)).item)
+        new = NewPoll(text=question, choices=choices or parse_choices(request.choices), sections=sections)
+    return _projection(chat, (await chat.lms.post(chat.request_id, new)).item)

@@ -15,7 +15,7 @@ from bot.arguments.registers import (
     register_name,
 )
 from bot.chat import Chat
-from bot.client import Register
+from bot.client import NewRegister, Register, Section
 from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, facts
@@ -27,7 +27,6 @@ from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
-from protos import lms_pb2 as lms
 from protos.limits import REGISTER_CHARACTERS_MAX
 
 _BY_SECTION_LABEL = N_("Each section meets on its own")
@@ -60,9 +59,9 @@ def _settings(register: Register) -> Facts:
     )
 
 
-async def _save(chat: Chat, new: lms.NewRegister) -> Reply:
+async def _save(chat: Chat, new: NewRegister) -> Reply:
     try:
-        receipt = await chat.lms.set_register(chat.request_id, new)
+        receipt = await chat.lms.post(chat.request_id, new)
     except LmsError as error:
         if error.reason == "REGISTER_EXISTS":
             raise BadArgument("name", str(error.message)) from error
@@ -79,11 +78,11 @@ async def _save(chat: Chat, new: lms.NewRegister) -> Reply:
 
 async def _section_answers(chat: Chat, values: object) -> list[Choice]:
     no = Choice("no", _("No"))
-    return [Choice("yes", _("Yes")), no] if await chat.lms.sections() else [no]
+    return [Choice("yes", _("Yes")), no] if await chat.lms.get_all(Section) else [no]
 
 
 async def _no_without_sections(chat: Chat, values: object) -> str | None:
-    return None if await chat.lms.sections() else "no"
+    return None if await chat.lms.get_all(Section) else "no"
 
 
 class NewArgs(TypedDict):
@@ -110,7 +109,7 @@ class NewArgs(TypedDict):
     submit_label=N_("Add"),
 )
 async def new_register(chat: Chat, values: NewArgs) -> Reply:
-    new = lms.NewRegister(name=values["name"], by_section=values["sections"], right_percent=values["right"])
+    new = NewRegister(name=values["name"], by_section=values["sections"], right_percent=values["right"])
     return await _save(chat, new)
 
 
@@ -165,11 +164,9 @@ async def change_register(chat: Chat, values: ChangeArgs) -> Reply:
             buttons=[] if register.id == FIRST_ID else [removal],
         )
     if values["remove"]:
-        receipt = await chat.lms.set_register(
-            chat.request_id, lms.NewRegister(register_id=register.id, removed=True)
-        )
+        receipt = await chat.lms.post(chat.request_id, NewRegister(register_id=register.id, removed=True))
         return saved_card(receipt, _("Removed the register {name}", name=register_name(register)))
-    change = lms.NewRegister(
+    change = NewRegister(
         register_id=register.id,
         name=values["name"],
         by_section=values["sections"],

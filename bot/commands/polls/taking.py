@@ -14,8 +14,7 @@ from bot.arguments.days import TODAY, day_of
 from bot.arguments.registers import ASKED_REGISTER, FIRST_ID, find_register, register_name
 from bot.arguments.sections import ALL, SECTION, chosen_sections, handle, listed
 from bot.chat import Chat
-from bot.client import Attendee, Lecture, Presence, Register
-from bot.client.polls import presence_value
+from bot.client import AttendanceStatus, Attendee, Lecture, NewAttendanceList, Presence, Register, Section
 from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import save_excuses
 from bot.commands.polls.attendance import PRESENCE_WORDS, meeting_name, turnout
@@ -34,7 +33,6 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content
 from bot.replies import PAGE, as_saved, button, card, in_rows, paginate
 from bot.replies.people_lists import in_name_order
-from protos import lms_pb2 as lms
 
 PAGE_STUDENTS = 30
 _COMMAND = "takeattendance"
@@ -119,13 +117,13 @@ def _day(calendar: Calendar) -> Arg:
 async def _chosen_register(chat: Chat, values: Meeting) -> Register | None:
     if values["register"]:
         return await find_register(chat, values["register"])
-    first, *others = await chat.lms.registers()
+    first, *others = await chat.lms.get_all(Register)
     return None if others else first
 
 
 async def _audiences(chat: Chat, values: Meeting) -> list[Choice]:
     register, own = await _chosen_register(chat, values), await chosen_sections(chat, None)
-    sections = own or [section.id for section in await chat.lms.sections()]
+    sections = own or [section.id for section in await chat.lms.get_all(Section)]
     choices = [Choice(handle(name), name) for name in sections]
     if choices and register and register.by_section:
         return choices
@@ -140,7 +138,7 @@ async def _usual_audience(chat: Chat, values: Meeting) -> str | None:
         return choices[0].value
     if values["ask"] or (register := await _chosen_register(chat, values)) is None or register.by_section:
         return None
-    if any(other.by_section for other in await chat.lms.registers()):
+    if any(other.by_section for other in await chat.lms.get_all(Register)):
         return ALL
     if own := await chosen_sections(chat, None):
         return handle(own[0]) if len(own) == 1 else None
@@ -218,12 +216,11 @@ async def take_attendance(chat: Chat, values: TakeArgs) -> Reply:
     if values["day"] and _is_ahead(chat, values) and not values["list"]:
         return await _excuse_ahead(chat, values, values["day"], statuses)
     if values["list"] and not (statuses or values["rest"]):
-        return _list_card(chat, await chat.lms.lecture(values["list"]), values["page"])
-    new = await _request(chat, values)
-    for student, presence in statuses.items():
-        new.statuses.add(student=student, presence=presence_value(presence))
-    receipt = await chat.lms.take_attendance(chat.request_id, new)
-    lecture = await chat.lms.lecture(receipt.item)
+        return _list_card(chat, await chat.lms.get(Lecture, values["list"]), values["page"])
+    taken = [AttendanceStatus(student=student, presence=presence) for student, presence in statuses.items()]
+    new = replace(await _request(chat, values), statuses=taken)
+    receipt = await chat.lms.post(chat.request_id, new)
+    lecture = await chat.lms.get(Lecture, receipt.item)
     reply = _marked_card(chat, lecture, statuses) if statuses else _list_card(chat, lecture, values["page"])
     return as_saved(reply, receipt)
 
@@ -257,8 +254,8 @@ def _named_statuses(values: TakeArgs) -> dict[str, Presence]:
     return statuses
 
 
-async def _request(chat: Chat, values: TakeArgs) -> lms.NewAttendanceList:
-    new = lms.NewAttendanceList(lecture_id=values["list"] or "", rest_present=bool(values["rest"]))
+async def _request(chat: Chat, values: TakeArgs) -> NewAttendanceList:
+    new = NewAttendanceList(lecture_id=values["list"] or "", rest_present=bool(values["rest"]))
     if values["list"] or not values["day"]:
         return new
     register = await find_register(chat, values["register"] or FIRST_ID)
@@ -266,19 +263,17 @@ async def _request(chat: Chat, values: TakeArgs) -> lms.NewAttendanceList:
         sections = await chosen_sections(chat, values["section"])
     if len(sections) > 1:
         raise BadArgument("section", _("Which section? {sections}", sections=listed(sections)))
-    if register.by_section and not sections and await chat.lms.sections():
+    if register.by_section and not sections and await chat.lms.get_all(Section):
         raise BadArgument(
             "section",
             _("In {register}, each section meets on its own. Choose one.", register=register_name(register)),
         )
-    new.register_id, new.sections[:] = register.id, sections
-    new.day.FromDatetime(values["day"])
-    return new
+    return replace(new, register_id=register.id, sections=sections, day=values["day"])
 
 
 async def _tick(chat: Chat, lecture_id: str, tick: Tick) -> Reply:
     await save_ticks(chat, lecture_id, [tick])
-    lecture = await chat.lms.lecture(lecture_id)
+    lecture = await chat.lms.get(Lecture, lecture_id)
     students = [seat.student for seat in _in_order(lecture)]
     place = students.index(tick.student) if tick.student in students else 0
     return _list_card(

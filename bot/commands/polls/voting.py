@@ -9,7 +9,7 @@ from typing import Annotated, TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Event, LivePoll, LmsError, OwnVote
+from bot.client import Event, LivePoll, LmsError, NewVote, OwnVote
 from bot.commands.polls import router
 from bot.commands.quizzes.saving import parse_answer
 from bot.commands.routing import Notice
@@ -123,13 +123,13 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
         words, code = "", _room_code(words)
     if chat.role is Role.GROUP:
         return await _vote_in_group(chat, values["poll"], words)
-    poll = await (chat.lms.poll(values["poll"]) if values["poll"] else _meant_poll(chat))
+    poll = await (chat.lms.get(LivePoll, values["poll"]) if values["poll"] else _meant_poll(chat))
     if poll is None:
         raise BadValue(_("No poll is open."))
     if not (words or code):
         return await _show(chat, poll)
     try:
-        receipt = await chat.lms.post_poll(chat.request_id, _new_vote(chat, poll, words, code))
+        receipt = await chat.lms.post(chat.request_id, _new_vote(chat, poll, words, code))
     except LmsError as error:
         if error.reason != "POLL_CLOSED":
             raise
@@ -144,9 +144,9 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
     return as_saved(Reply(lines(*said), notice=True, next_message="" if code else None), receipt)
 
 
-def _new_vote(chat: Chat, poll: LivePoll, words: str, code: str = "") -> lms.NewVote:
+def _new_vote(chat: Chat, poll: LivePoll, words: str, code: str = "") -> NewVote:
     choices, number, text = parse_answer(poll.question, words) if words else ((), "", "")
-    return lms.NewVote(
+    return NewVote(
         poll_id=poll.id,
         choices=choices,
         number=number,
@@ -181,7 +181,7 @@ async def _vote_in_group(chat: Chat, poll_id: str | None, words: str) -> Reply:
     student = chat.client.as_user(chat.sender.token)
     try:
         poll = (
-            await student.post_poll(chat.request_id, _new_vote(chat, await student.poll(poll_id), words))
+            await student.post(chat.request_id, _new_vote(chat, await student.get(LivePoll, poll_id), words))
         ).item
     except LmsError as error:
         # The end of the student's session must not unlink the group.
@@ -226,8 +226,8 @@ async def cast_vote(chat: Chat, request: CastVote) -> Ballot:
         request.code and _room_code(request.code),
         [] if request.choice is None else [request.choice],
     )
-    new = lms.NewVote(poll_id=request.poll, choices=choices, toggle=True, code=code)
+    new = NewVote(poll_id=request.poll, choices=choices, toggle=True, code=code)
     if request.words:
-        new = _new_vote(chat, await chat.lms.poll(request.poll), request.words, code)
-    poll = (await chat.lms.post_poll(chat.request_id, new)).item
+        new = _new_vote(chat, await chat.lms.get(LivePoll, request.poll), request.words, code)
+    poll = (await chat.lms.post(chat.request_id, new)).item
     return Ballot(poll_view(poll), poll.own)

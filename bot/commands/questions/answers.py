@@ -11,7 +11,18 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Query, Study
+from bot.client import (
+    Answer,
+    Citation,
+    FaqEntry,
+    LmsClient,
+    LmsError,
+    Material,
+    Outdated,
+    Query,
+    Study,
+    Thread,
+)
 from bot.commands.announcements.announcements import show_announcement
 from bot.commands.assignments.assignments import assignment_card, find_assignment
 from bot.commands.questions import router
@@ -114,7 +125,7 @@ async def open_source(chat: Chat, values: SourceArgs) -> Reply:
         return replace(reply, document=reply.document and replace(reply.document, quotes=quotes))
     if arguments.is_item_id(cited_id, "N"):
         return await show_announcement(chat, cited_id)
-    material = await chat.lms.material(cited_id)
+    material = await chat.lms.get(Material, cited_id)
     heading = ", ".join(
         part for part in (cited[0].heading, place_words(cited[0].place)) if part not in {"", material.title}
     )
@@ -165,9 +176,9 @@ async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
     with ignoring("NOT_FOUND"):
         if chat.role is Role.GROUP:
             return (await chat.lms.tutor_turn(query_id)).answers
-        if chat.role is not Role.ADMINISTRATOR and (query := (await chat.lms.thread(query_id)).query):
+        if chat.role is not Role.ADMINISTRATOR and (query := (await chat.lms.get(Thread, query_id)).query):
             return query.answers
-    return ((await chat.lms.faq_entry(query_id)).answer,)
+    return ((await chat.lms.get(FaqEntry, query_id)).answer,)
 
 
 def source(citation: Citation) -> str:
@@ -201,7 +212,7 @@ async def withdrawn_sources(lms: LmsClient, answers: Sequence[Answer]) -> set[st
     withdrawn = set()
     for id_ in dict.fromkeys(cited[0].material_id for cited in cited_places(outdated)):
         try:
-            if arguments.is_item_id(id_, "M") and (await lms.material(id_)).withdrawn:
+            if arguments.is_item_id(id_, "M") and (await lms.get(Material, id_)).withdrawn:
                 withdrawn.add(id_)
         except LmsError as error:
             if error.code != "NOT_FOUND":

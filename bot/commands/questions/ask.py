@@ -17,13 +17,16 @@ from bot.client import (
     ListSlice,
     LmsClient,
     LmsError,
+    NewThread,
     Query,
     Rating,
     Receipt,
     Recipient,
     Spelling,
     Study,
+    Thread,
     ThreadAudience,
+    Tutoring,
     TutorPolicy,
 )
 from bot.commands.grading.own_marks import DEDUCTION, own_mark
@@ -250,7 +253,7 @@ def _name_of_recipient(words: Mapping[str, str], item: str) -> str:
 
 async def _require_on(chat: Chat, recipient: Recipient) -> None:
     if recipient is Recipient.TUTOR and await _is_off(chat):
-        raise BadValue(why_off(await chat.lms.tutoring()))
+        raise BadValue(why_off(await chat.lms.get_only(Tutoring)))
 
 
 async def _without_tutor(chat: Chat) -> str:
@@ -260,7 +263,7 @@ async def _without_tutor(chat: Chat) -> str:
 async def _is_off(chat: Chat) -> bool:
     """False if the policy cannot be read now: the question then returns the error."""
     try:
-        return (await chat.lms.tutoring()).policy is TutorPolicy.OFF
+        return (await chat.lms.get_only(Tutoring)).policy is TutorPolicy.OFF
     except LmsError as error:
         if error.code == "UNAUTHENTICATED":
             raise
@@ -402,14 +405,11 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_anonymously(chat, values["files"], to_staff=True)
-        receipt = await asking(chat).start_thread(
+        receipt = await asking(chat).post(
             chat.request_id,
-            typed,
-            ThreadAudience.STAFF,
-            files=files,
-            publishable=not private,
+            NewThread(text=typed, audience=ThreadAudience.STAFF, files=files, publishable=not private),
         )
-        stored = await unless_failed(chat.lms.thread(receipt.item)) if files else None
+        stored = await unless_failed(chat.lms.get(Thread, receipt.item)) if files else None
         asked = saved_card(
             receipt,
             _("Asked the instructors"),

@@ -30,7 +30,7 @@ async def upload_post_files(
 ) -> tuple[File, ...]:
     """If `named` is None, the student's earlier posts in the thread decide. Raises FileUnavailable."""
     if files and named is None:
-        named = any(each.own and not each.anonymous for each in (await chat.lms.thread(thread_id)).posts)
+        named = any(each.own and not each.anonymous for each in (await chat.lms.get(Thread, thread_id)).posts)
     return await (upload_for_post if named or chat.role is not Role.STUDENT else upload_anonymously)(
         chat, files
     )

@@ -8,7 +8,17 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import ForumMode, PostState, Receipt, Thread, ThreadAudience, ThreadPost
+from bot.client import (
+    Forum,
+    ForumMode,
+    NewReply,
+    NewThread,
+    PostState,
+    Receipt,
+    Thread,
+    ThreadAudience,
+    ThreadPost,
+)
 from bot.commands.questions import router
 from bot.commands.questions.ask import asking
 from bot.commands.questions.attachments import (
@@ -32,13 +42,7 @@ from bot.commands.questions.thread_steps import (
     take_step,
     text_digest,
 )
-from bot.commands.questions.threads import (
-    faq_entry,
-    readers_of,
-    reply_call,
-    signed_post,
-    typed_text,
-)
+from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously
 from bot.content.files.unfiltered_files import hidden_in_attachments
@@ -108,7 +112,7 @@ def _open_button(thread_id: str) -> Button:
 
 
 async def _receipt(chat: Chat, receipt: Receipt[str], text: str, *, endorses: bool = False) -> Reply:
-    thread = await unless_failed(chat.lms.thread(receipt.item))
+    thread = await unless_failed(chat.lms.get(Thread, receipt.item))
     own = [each for each in thread.posts if each.own] if thread else []
     is_held = own and own[-1].state is PostState.HELD
     sent = saved_card(
@@ -160,12 +164,15 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     recipient=lambda words, item: _("Post to the class"),
 )
 async def post(chat: Chat, values: PostArgs) -> Reply:
-    receipt = await asking(chat).start_thread(
+    receipt = await asking(chat).post(
         chat.request_id,
-        values["text"],
-        named=values.get(PREPARED) == _NAMED,
-        subject_id=values["about"] or "",
-        files=await upload_post_files(chat, values["files"], named=values.get(PREPARED) == _NAMED),
+        NewThread(
+            text=values["text"],
+            audience=ThreadAudience.CLASS,
+            named=values.get(PREPARED) == _NAMED,
+            subject_id=values["about"] or "",
+            files=await upload_post_files(chat, values["files"], named=values.get(PREPARED) == _NAMED),
+        ),
     )
     return await _receipt(chat, receipt, values["text"])
 
@@ -188,14 +195,16 @@ async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: b
         files = await upload_anonymously(chat, values["files"], to_staff=True)
     else:
         files = await upload_files(chat, values["files"])
-    receipt = await asking(chat).reply_in_thread(
+    receipt = await asking(chat).post(
         chat.request_id,
-        thread_id,
-        values["text"],
-        named=named,
-        private=chosen == _PRIVATE,
-        endorse=endorses,
-        files=files,
+        NewReply(
+            thread_id=thread_id,
+            text=values["text"],
+            named=named,
+            private=chosen == _PRIVATE,
+            endorse=endorses,
+            files=files,
+        ),
     )
     return await _receipt(chat, receipt, values["text"], endorses=endorses)
 
@@ -221,7 +230,7 @@ class ThreadArgs(TypedDict):
 async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> PartQuestion | None:
     if values["step"] is not ThreadStep.EDIT or values["text"] is not None:
         return None
-    old = _post_of(await chat.lms.thread(values["question"]), values["post"]).text
+    old = _post_of(await chat.lms.get(Thread, values["question"]), values["post"]).text
     return PartQuestion(_("The text is:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
 
 
@@ -259,7 +268,7 @@ async def _latest(chat: Chat, values: object) -> list[Choice]:
     title=N_("Thread"),
 )
 async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
-    thread, step, text = await chat.lms.thread(values["question"]), values["step"], values["text"] or ""
+    thread, step, text = await chat.lms.get(Thread, values["question"]), values["step"], values["text"] or ""
     chosen = _post_of(thread, values["post"])
     if step is None:
         return _steps_card(chat, label_of(thread), thread, chosen)
@@ -287,7 +296,7 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
 
 async def saved_step(chat: Chat, thread_id: str, step: ThreadStep, number: int = 0, text: str = "") -> Reply:
     receipt = await take_step(chat, thread_id, step, number, text)
-    thread = await unless_failed(chat.lms.thread(thread_id)) if step is ThreadStep.ENDORSE else None
+    thread = await unless_failed(chat.lms.get(Thread, thread_id)) if step is ThreadStep.ENDORSE else None
     entry, changes = await faq_entry(chat, thread) if thread else ([], [])
     onward = view_button("all") if step is ThreadStep.DELETE else _open_button(thread_id)
     buttons = [*(changes if entry else ()), onward]
@@ -331,7 +340,7 @@ class ForumArgs(TypedDict):
     title=N_("Forum"),
 )
 async def set_forum(chat: Chat, values: ForumArgs) -> Reply:
-    forum = await chat.lms.forum()
+    forum = await chat.lms.get_only(Forum)
     mode = FORUM.table.with_words(forum, values, chat.calendar).mode
     buttons = [button(label, "forum", each.value) for each, label in _MODE_LABELS.items() if each is not mode]
     buttons += [view_button("review")] if forum.needs_review else []

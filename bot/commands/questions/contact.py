@@ -6,6 +6,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
+from bot.client import NewSupportContact
 from bot.commands.questions import router
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
@@ -48,7 +49,7 @@ async def contact(chat: Chat, values: ContactArgs) -> Reply:
         return _current(chat, await chat.client.read_support_contact())
     # Reading the old contact would end the rehearsal of this write.
     new = CONTACT.table.with_words(SupportContact(), values, chat.calendar)
-    receipt = await chat.lms.set_support_contact(chat.request_id, new.text)
+    receipt = await chat.lms.post(chat.request_id, NewSupportContact(text=new.text))
     if not new.text:
         return saved_card(receipt, _("Removed the contact"), _WITHOUT)
     return saved_card(receipt, _("Students in distress get this contact"), quote(values["text"]), _PUBLIC)

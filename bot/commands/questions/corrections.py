@@ -11,7 +11,18 @@ from bot import arguments
 from bot.arguments.people import student_names
 from bot.arguments.sections import listed
 from bot.chat import Chat
-from bot.client import ListSlice, Query, Receipt, Thread, ThreadPost
+from bot.client import (
+    Announcement,
+    FaqEntry,
+    ListSlice,
+    NewAnnouncementEdit,
+    NewPostEdit,
+    NewWording,
+    Query,
+    Receipt,
+    Thread,
+    ThreadPost,
+)
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
@@ -63,7 +74,7 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     text, label = corrected(now.text, values["text"]), phrases.item_label(item_id)
     if text == now.text:
         raise BadValue(_("{item} already has this text.", item=label))
-    thread = await chat.lms.thread(item_id) if item_id.startswith("Q") else None
+    thread = await chat.lms.get(Thread, item_id) if item_id.startswith("Q") else None
     if values["notify"] is False or (thread and thread.started_for_class):
         notice = _("Nobody is notified.")
     elif now.recipients:
@@ -102,7 +113,7 @@ def _asking_for_correction(text: str) -> PartQuestion:
 
 
 async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
-    newest = await chat.lms.announcements_part(ListSlice(0, CHOICES_MAX, newest_first=True))
+    newest = await chat.lms.get_part(Announcement, ListSlice(0, CHOICES_MAX, newest_first=True))
     return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
 
@@ -138,7 +149,10 @@ async def edit(chat: Chat, values: EditArgs) -> Reply:
     place, edits, text = json.loads(values[PREPARED])
     is_announcement = item_id.startswith("N")
     receipt = (
-        await chat.lms.edit_announcement(chat.request_id, item_id, text, edits, silent=silent)
+        await chat.lms.post(
+            chat.request_id,
+            NewAnnouncementEdit(announcement_id=item_id, text=text, edits=edits, silent=silent),
+        )
         if is_announcement
         else await _edit_answer(chat, item_id, place, text, edits, silent=silent)
     )
@@ -151,11 +165,12 @@ async def edit(chat: Chat, values: EditArgs) -> Reply:
 async def _edit_answer(
     chat: Chat, thread_id: str, place: int, text: str, edits: int, *, silent: bool
 ) -> Receipt[str]:
-    answers = (await chat.lms.thread(thread_id)).answers
+    answers = (await chat.lms.get(Thread, thread_id)).answers
     if place >= len(answers):
         raise BadValue(_("This thread has no reply with that number."))
-    return await chat.lms.edit_post(
-        chat.request_id, thread_id, answers[place].number, text, edits=edits, silent=silent
+    return await chat.lms.post(
+        chat.request_id,
+        NewPostEdit(thread_id=thread_id, post=answers[place].number, text=text, edits=edits, silent=silent),
     )
 
 
@@ -171,7 +186,7 @@ async def _text_in_entry(chat: Chat, thread_id: str, part: str | None) -> str | 
         return None
     if not thread.endorsed:
         raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
-    entry = await chat.lms.faq_entry(thread_id)
+    entry = await chat.lms.get(FaqEntry, thread_id)
     return entry.answer.text if part else entry.question
 
 
@@ -240,8 +255,9 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion |
 )
 async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
     text, publishes = json.loads(values[PREPARED])
-    receipt = await chat.lms.reword(
-        chat.request_id, values["question"], text, publish=publishes, of_answer=bool(values["part"])
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewWording(query_id=values["question"], text=text, publish=publishes, of_answer=bool(values["part"])),
     )
     query = receipt.item
     if await unless_failed(class_thread(chat, query.id)):
@@ -261,14 +277,14 @@ async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
 async def _published(chat: Chat, item_id: str, number: int | None) -> _Published:
     """`number` is that of the answer, from 1. Raises BadValue if it is missing and there are several."""
     if item_id.startswith("N"):
-        announcement = await chat.lms.announcement(item_id)
+        announcement = await chat.lms.get(Announcement, item_id)
         return _Published(
             announcement.text,
             len(announcement.edits),
             sections=announcement.sections,
             recipients=announcement.recipients,
         )
-    thread = await chat.lms.thread(item_id)
+    thread = await chat.lms.get(Thread, item_id)
     label = phrases.item_label(thread.id, thread.title)
     answers = [(place, answer) for place, answer in enumerate(thread.answers) if not answer.by_tutor]
     if not answers:
@@ -286,7 +302,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
 
 
 async def _public_question(chat: Chat, query_id: str) -> Query:
-    if (query := (await chat.lms.thread(query_id)).query) is None:
+    if (query := (await chat.lms.get(Thread, query_id)).query) is None:
         raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
     if query.private and not query.wording:
         raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
@@ -329,7 +345,7 @@ def rephrase_button(query: Query) -> Button:
 
 async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
     """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    if (query := (await chat.lms.thread(query_id)).query) is None:
+    if (query := (await chat.lms.get(Thread, query_id)).query) is None:
         return None
     question, answer = "" if query.published else query.public_text, typed or _explanation(query)
     if query.private or not (names := await names_warning(chat, question, answer)):

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Event, ExplanationState, LmsError, ModelServer, Query
+from bot.client import Event, ExplanationState, LmsError, ModelServer, NewExplanation, Query, Tutoring
 from bot.commands.questions import router
 from bot.commands.questions.answers import handover_button, source_buttons, written_text
 from bot.commands.routing import Notice
@@ -43,9 +43,11 @@ def explain_buttons(query: Query) -> list[Button]:
 async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | StreamedReply:
     chat_id, key = chat.incoming.chat, explanation_key(query_id)
     try:
-        await chat.lms.request_explanation(chat.request_id, query_id, server_id)
+        await chat.lms.post(chat.request_id, NewExplanation(query_id=query_id, server_id=server_id))
     except LmsError as error:
-        if error.reason == "MODEL_NOTICE_NEEDED" and (server := (await chat.lms.tutoring()).model_server):
+        if error.reason == "MODEL_NOTICE_NEEDED" and (
+            server := (await chat.lms.get_only(Tutoring)).model_server
+        ):
             return _first_use_card(query_id, server)
         raise
     chat.shown_answers.begin(chat_id, key, REPLY_SECONDS + READ_SECONDS_MAX)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import partial
 
 from bot import arguments
 from bot.arguments import spelling
@@ -48,7 +49,7 @@ async def show_faq(chat: Chat, values: FaqArgs) -> Reply:
         return await entry_card(chat, question_id)
     next_step = menu_button({Role.STUDENT: "ask", Role.INSTRUCTOR: "inbox"}.get(chat.role, "materials"))
     if not which:
-        page = await read_page(chat.lms.faq_part, values["page"], "faq")
+        page = await read_page(partial(chat.lms.get_part, FaqEntry), values["page"], "faq")
         return _faq_page(page) if page.total else card(_("The FAQ is empty."), buttons=[next_step])
     found = await spelling.search(chat, values, which, chat.lms.faq)
     if not found.items:

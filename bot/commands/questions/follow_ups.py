@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import File, LmsError, Query, Receipt, Thread
+from bot.client import File, Handover, LmsError, NewReply, Query, Receipt, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -61,7 +61,7 @@ async def _own_choices(chat: Chat, values: object) -> list[Choice]:
 
 
 async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
-    thread = await chat.lms.thread(words["question"])
+    thread = await chat.lms.get(Thread, words["question"])
     if thread.started_for_class and thread.closed and not thread.may_reply:
         return _("{question} is closed. Ask a new question.", question=label_of(thread))
     return ""
@@ -104,7 +104,7 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
 async def _thread_of_reply(chat: Chat, values: FollowUpArgs) -> Thread | None:
     """Returns None for a question that only the tutor has. Its write says why a thread takes no reply."""
     with ignoring("NOT_FOUND"):
-        thread = await chat.lms.thread(values["question"])
+        thread = await chat.lms.get(Thread, values["question"])
         if thread.query and not (thread.may_reply or thread.query.is_about_feedback):
             raise BadValue(_("{item} belongs to a past term and cannot be changed.", item=label_of(thread)))
         is_reply = thread.query and thread.query.with_instructors and values["text"] and thread.may_reply
@@ -179,8 +179,14 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
     files = await upload_anonymously(chat, [*earlier_files, *values["files"]], to_staff=True)
     async with explaining_not_own(chat, values["question"]):
-        receipt = await chat.lms.hand_over(
-            chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier
+        receipt = await chat.lms.post(
+            chat.request_id,
+            NewReply(
+                thread_id=values["question"],
+                text=values["text"],
+                files=files,
+                handover=Handover(with_earlier=has_seen_earlier),
+            ),
         )
     sent = await _handed_over_card(chat, receipt, values["text"], files)
     return replace(sent, on_reply=f"followup:{receipt.item}")

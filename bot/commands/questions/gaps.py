@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Gap, ListSlice
+from bot.client import Gap, ListSlice, NewResolution
 from bot.commands.questions import router
 from bot.commands.questions.corrections import names_warning
 from bot.commands.questions.questions import QUESTION_ID
@@ -192,7 +192,7 @@ async def preview_dismissal(chat: Chat, values: DismissGapArgs) -> Card:
 )
 async def dismiss_gap(chat: Chat, values: DismissGapArgs) -> Reply:
     query_ids = json.loads(values[PREPARED])
-    receipt = await chat.lms.dismiss_gap(chat.request_id, query_ids)
+    receipt = await chat.lms.post(chat.request_id, NewResolution(dismissed_ids=query_ids))
     dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))
     return saved_card(receipt, dismissed, buttons=[gaps_button()])
 

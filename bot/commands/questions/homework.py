@@ -8,7 +8,7 @@ from datetime import timedelta
 
 from bot.arguments.assignment_rules import corrections_to_offer
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice, Query, Sheet
+from bot.client import Assignment, ListSlice, Material, Query, Sheet
 from bot.commands.routing import menu_button
 from bot.content.study.items import has_tasks, is_about_course
 from bot.content.study.tasks import own_words
@@ -41,14 +41,17 @@ def soonest(assignments: Sequence[Assignment]) -> list[Assignment]:
 
 async def search_sheets(chat: Chat, ids: Sequence[str], message: str, task: str = "") -> list[Sheet]:
     """Searches the first few, and leaves out those that cannot be read now."""
-    searches = (chat.lms.search_sheet(each, _words(message), task) for each in ids[:SHEETS_MAX])
+    searches = (
+        chat.lms.get_first(Sheet, subject_id=each, words=_words(message), task=task)
+        for each in ids[:SHEETS_MAX]
+    )
     return [each for each in await asyncio.gather(*map(unless_failed, searches)) if each]
 
 
 async def search_sheet(chat: Chat, assignment_id: str, message: str, task: str) -> Sheet:
     """Raises LmsError, also if there is no such assignment."""
-    found = await chat.lms.search_sheet(assignment_id, _words(message), task)
-    return found or Sheet(id=assignment_id, title=(await chat.lms.assignment(assignment_id)).title)
+    found = await chat.lms.get_first(Sheet, subject_id=assignment_id, words=_words(message), task=task)
+    return found or Sheet(id=assignment_id, title=(await chat.lms.get(Assignment, assignment_id)).title)
 
 
 def _words(message: str) -> str:
@@ -94,7 +97,7 @@ async def rule_lines(chat: Chat, ids: Sequence[str], message: str) -> list[Text]
 
 async def policy_ids(chat: Chat) -> list[str]:
     """Returns the materials on how the course is run."""
-    listed = await unless_failed(chat.lms.materials()) or ()
+    listed = await unless_failed(chat.lms.get_all(Material)) or ()
     return [each.id for each in listed if is_about_course(each) and not (each.unquotable or each.withdrawn)]
 
 

@@ -9,7 +9,18 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, ListSlice, PostState, Query, Rating, Thread
+from bot.client import (
+    PAGE_SIZE,
+    FaqEntry,
+    ListSlice,
+    NewModeration,
+    NewReply,
+    NewReveal,
+    PostState,
+    Query,
+    Rating,
+    Thread,
+)
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
@@ -134,7 +145,7 @@ async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Repl
         return await preview_reply(chat, thread, values)
     if values["text"] != DRAFT:
         return await _answer_card(chat, values, for_faq=bool(values["faq"]))
-    thread = await chat.lms.thread(values["question"])
+    thread = await chat.lms.get(Thread, values["question"])
     draft = _draft(thread)
     return card(
         _("Send the tutor's answer as yours?"),
@@ -154,7 +165,7 @@ class AnswerContent(TypedDict):
 
 async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = True) -> Reply | None:
     """While the card for files is open, more can be added."""
-    thread = await chat.lms.thread(values["question"])
+    thread = await chat.lms.get(Thread, values["question"])
     if not (values["files"] or (thread.student_disabled and not chat.incoming.may_be_program)):
         return await names_card(chat, values["question"], values["text"]) if for_faq else None
     if (query := thread.query) is None:
@@ -198,7 +209,7 @@ class AnswerSoFar(TypedDict):
 
 
 async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
-    query = (await chat.lms.thread(values["question"])).query
+    query = (await chat.lms.get(Thread, values["question"])).query
     drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if query and tutor_draft(query) else []
     return [*drafts, *await without_text(chat, values)]
 
@@ -228,15 +239,15 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
-    thread = await chat.lms.thread(query_id)
+    thread = await chat.lms.get(Thread, query_id)
     if (query := thread.query) is None:
         return await send_reply(chat, thread, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
         words = _draft(thread)
     files = await upload_files(chat, values["files"])
-    receipt = await chat.lms.reply_in_thread(
-        chat.request_id, query_id, words, endorse=bool(values["faq"]), files=files
+    receipt = await chat.lms.post(
+        chat.request_id, NewReply(thread_id=query_id, text=words, endorse=bool(values["faq"]), files=files)
     )
     if query.is_personal:
         decisions = personal_threads.decision_buttons(query)
@@ -268,7 +279,7 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Card | Reply |
     """Returns None if the question cannot be published, or is being removed."""
     if values["faq"] is False:
         return None
-    thread = await chat.lms.thread(values["question"])
+    thread = await chat.lms.get(Thread, values["question"])
     if (query := thread.query) is None:
         return await _preview_class_answer(chat, thread)
     if query.private or not thread.staff_reply or query.answers[-1].outdated:
@@ -305,8 +316,8 @@ async def publish(chat: Chat, values: PublishArgs) -> Reply:
         return await _withdraw(chat, values["question"])
     if proposed := values.get(PREPARED):
         return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
-    thread = await chat.lms.thread(values["question"])
-    receipt = await chat.lms.moderate(chat.request_id, thread.id, "publish")
+    thread = await chat.lms.get(Thread, values["question"])
+    receipt = await chat.lms.post(chat.request_id, NewModeration(thread_id=thread.id, action="publish"))
     return saved_card(
         receipt,
         _("The question is in the FAQ"),
@@ -319,8 +330,8 @@ async def publish(chat: Chat, values: PublishArgs) -> Reply:
 
 
 async def _withdraw(chat: Chat, query_id: str) -> Reply:
-    thread = await chat.lms.thread(query_id)
-    receipt = await chat.lms.moderate(chat.request_id, thread.id, "unpublish")
+    thread = await chat.lms.get(Thread, query_id)
+    receipt = await chat.lms.post(chat.request_id, NewModeration(thread_id=thread.id, action="unpublish"))
     return saved_card(
         receipt,
         _("{query} is no longer in the FAQ", query=label_of(thread)),
@@ -353,12 +364,14 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply 
 async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
     if proposed := values.get(PREPARED):
         return await saved_step(chat, values["question"], ThreadStep.ENDORSE, *json.loads(proposed))
-    thread = await chat.lms.thread(values["question"])
+    thread = await chat.lms.get(Thread, values["question"])
     if (answer := next((post for post in thread.posts if post.by_tutor), None)) is None:
         raise BadValue(
             _("The tutor gave no answer to {question}; answer it yourself.", question=label_of(thread))
         )
-    receipt = await chat.lms.moderate(chat.request_id, thread.id, "endorse", answer.number)
+    receipt = await chat.lms.post(
+        chat.request_id, NewModeration(thread_id=thread.id, action="endorse", post=answer.number)
+    )
     return saved_card(
         receipt,
         _("Endorsed the tutor's answer to {query}", query=label_of(thread)),
@@ -392,8 +405,10 @@ class CorrectArgs(TypedDict):
 )
 async def correct(chat: Chat, values: CorrectArgs) -> Reply:
     files = await upload_files(chat, values["files"])
-    thread = await chat.lms.thread(values["question"])
-    receipt = await chat.lms.correct_tutor(chat.request_id, thread.id, values["text"], files)
+    thread = await chat.lms.get(Thread, values["question"])
+    receipt = await chat.lms.post(
+        chat.request_id, NewReply(thread_id=thread.id, text=values["text"], files=files, corrects_tutor=True)
+    )
     return saved_card(
         receipt,
         _("Corrected the tutor's answer to {query}", query=label_of(thread)),
@@ -412,7 +427,7 @@ async def _visibility(chat: Chat, thread: Thread) -> list[AnyText]:
     that cannot be read now."""
     if thread.is_private:
         return [_STAYS_PRIVATE]
-    known = await unless_failed(chat.lms.faq_entry(thread.id))
+    known = await unless_failed(chat.lms.get(FaqEntry, thread.id))
     if known is None:
         return []
     return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
@@ -504,8 +519,9 @@ async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
     title=N_("Author of a question"),
 )
 async def reveal(chat: Chat, values: RevealArgs) -> Reply:
-    receipt = await chat.lms.reveal(
-        chat.request_id, values["question"], values["reason"], values["post"] or 0
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewReveal(query_id=values["question"], reason=values["reason"], post=values["post"] or 0),
     )
     asker = receipt.item
     headline = _(

@@ -11,6 +11,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
+from bot.client import Assignment, NewThread, NewTimeRequest, Thread, ThreadAudience
 from bot.commands.assignments.assignments import find_assignment, require_not_withdrawn
 from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT
@@ -39,7 +40,7 @@ LATER_MAX = timedelta(days=366)
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments whose due dates are nearest to now."""
-    found = [each for each in await chat.lms.assignments(counts=False) if not each.withdrawn]
+    found = [each for each in await chat.lms.get_all(Assignment, without_counts=True) if not each.withdrawn]
     now = chat.calendar.now()
     found.sort(key=lambda each: abs(elapsed(each.due, now)))
     nearest = sorted(found[:CHOICES_MAX], key=lambda each: each.due)
@@ -174,8 +175,15 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
 )
 async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""
-    receipt = await chat.lms.request_time(chat.request_id, values["assignment"], values["due"], text)
-    thread = await unless_failed(chat.lms.thread(receipt.item))
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewThread(
+            text=text,
+            audience=ThreadAudience.INSTRUCTORS,
+            time_request=NewTimeRequest(assignment_id=values["assignment"], due=values["due"]),
+        ),
+    )
+    thread = await unless_failed(chat.lms.get(Thread, receipt.item))
     query = thread.query if thread else None
     sent = saved_card(
         receipt,

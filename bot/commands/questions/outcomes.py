@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, ListSlice, Rating
+from bot.client import PAGE_SIZE, ListSlice, NewRating, NewResolution, Rating, Thread
 from bot.commands.grading.grades import (
     ResolveArgs,
     ask_before_reply,
@@ -101,11 +101,13 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
 )
 async def rate(chat: Chat, values: RateArgs) -> Reply:
     async with explaining_not_own(chat, values["question"]):
-        receipt = await chat.lms.rate(
+        receipt = await chat.lms.post(
             chat.request_id,
-            values["question"],
-            values["rating"],
-            with_earlier=values.get(PREPARED) == WITH_CONVERSATION,
+            NewRating(
+                query_id=values["question"],
+                rating=values["rating"],
+                with_earlier=values.get(PREPARED) == WITH_CONVERSATION,
+            ),
         )
     wrong = values["rating"] is Rating.WRONG
     return saved_card(
@@ -152,8 +154,8 @@ async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     if values["text"] or values["close"] is not None:
         raise BadValue(_only_closes(values["item"], for_staff=instructor))
     async with explaining_not_own(chat, values["item"]):
-        receipt = await chat.lms.close_thread(chat.request_id, values["item"])
-    thread = await unless_failed(chat.lms.thread(receipt.item))
+        receipt = await chat.lms.post(chat.request_id, NewResolution(query_id=values["item"]))
+    thread = await unless_failed(chat.lms.get(Thread, receipt.item))
     query, buttons = thread.query if thread else None, [menu_button("inbox" if instructor else "questions")]
     if thread and query and query.is_personal:
         request = query.time_request

@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Recipient, Submission, ThreadAudience
+from bot.client import Assignment, NewThread, Recipient, Submission, ThreadAudience
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
@@ -49,8 +49,8 @@ async def _text_and_subject(chat: Chat, values: PersonalArgs) -> tuple[str, str]
     """A comment names the work in its text, which every list and notification shows."""
     if not values["submission"]:
         return values["text"], ""
-    work = await chat.lms.submission(values["submission"])
-    assignment = await chat.lms.assignment(work.assignment_id)
+    work = await chat.lms.get(Submission, values["submission"])
+    assignment = await chat.lms.get(Assignment, work.assignment_id)
     title = _("{work} (attempt {attempt})", work=assignment.title, attempt=work.attempt)
     return f"{title}: {values['text']}", assignment.id
 
@@ -91,8 +91,9 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
 async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
     text, subject_id = await _text_and_subject(chat, values)
     files = await upload_files(chat, values["files"])
-    receipt = await chat.lms.start_thread(
-        chat.request_id, text, ThreadAudience.INSTRUCTORS, subject_id=subject_id, files=files
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewThread(text=text, audience=ThreadAudience.INSTRUCTORS, subject_id=subject_id, files=files),
     )
     sent = saved_card(
         receipt,

@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, LmsError, Thread, ThreadAudience
+from bot.client import PAGE_SIZE, FaqEntry, LmsError, NewThreadMark, Thread, ThreadAudience
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.thread_lists import (
     WITH_TUTOR,
@@ -84,7 +84,7 @@ class QuestionsArgs(TypedDict):
 )
 async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
     if values["question"] and values["asker"]:
-        thread = await chat.lms.thread(values["question"])
+        thread = await chat.lms.get(Thread, values["question"])
         return card(
             _("Only an administrator can find out who asked, and the audit log records it."),
             _("They type {command} with the reason.", command=f"/reveal {thread.id}"),
@@ -104,7 +104,7 @@ async def open_thread(
     chat: Chat, thread_id: str, file: int | None = None, page: int | None = None, post: int | None = None
 ) -> Reply:
     try:
-        thread = await chat.lms.thread(thread_id)
+        thread = await chat.lms.get(Thread, thread_id)
     except LmsError as error:
         if error.reason != "NO_SUCH_ITEM" or not chat.incoming.press:
             raise
@@ -117,7 +117,11 @@ async def open_thread(
     shown = await thread_card(chat, thread, page, post)
     files, buttons = await files_or_buttons(chat, "questions", thread.id, thread.id, attached)
     if thread.unread and not chat.incoming.draws_blocks:
-        await unless_failed(chat.lms.mark_thread_read(chat.request_id, thread.id, thread.active_at))
+        await unless_failed(
+            chat.lms.post(
+                chat.request_id, NewThreadMark(thread_id=thread.id, read=True, read_until=thread.active_at)
+            )
+        )
     rows = (*((each,) for each in buttons), *shown.buttons)
     address = thread.id if post is None else f"{thread.id}/{post}"
     return replace(shown, files=tuple(files), buttons=rows).at("questions", address)
@@ -169,7 +173,7 @@ async def explaining_not_own(chat: Chat, query_id: str) -> AsyncIterator[None]:
         yield
     except LmsError as error:
         may_be_foreign = error.code == "NOT_FOUND" and chat.role is Role.STUDENT
-        if not may_be_foreign or await unless_failed(chat.lms.faq_entry(query_id)) is None:
+        if not may_be_foreign or await unless_failed(chat.lms.get(FaqEntry, query_id)) is None:
             raise
         why = _("That is another student's question. You can only follow up on, rate and close your own.")
         raise LmsError(error.code, error.reason, why) from error

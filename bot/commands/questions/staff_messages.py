@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments.sections import chosen_sections, only_sections
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import LmsError, NewStaffMessage, User
 from bot.commands.questions import router
 from bot.commands.questions.personal_threads import message_readers
 from bot.commands.questions.thread_lists import SENT, view_button
@@ -36,7 +36,9 @@ async def _outstanding_students(chat: Chat, values: FromOverview) -> str | None:
     if not values["outstanding"]:
         return None
     with only_sections(await chosen_sections(chat, None)):
-        students = await chat.lms.students_without_work(values["outstanding"], with_zeros=True)
+        students = await chat.lms.get_all(
+            User, enabled_role="student", without_work=values["outstanding"], with_zeros=True
+        )
     return ",".join(student.username for student in students) or None
 
 
@@ -51,7 +53,7 @@ async def _check_recipients(chat: Chat, students: list[str]) -> None:
     if chat.roles & MAY_ANNOUNCE:
         return
     try:
-        await chat.lms.previewing.message_students(token_hex(16), students, "…")
+        await chat.lms.previewing.post(token_hex(16), NewStaffMessage(usernames=students, text="…"))
     except LmsError as error:
         if error.reason != "NOT_OWN_SECTIONS":
             raise
@@ -64,7 +66,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
         _("Send this to {students}?", students=name_or_count(names)),
         typed_text(values["text"]),
         *name_lines(names),
-        *map(bold, message_not_read(await chat.lms.users_among(names))),
+        *map(bold, message_not_read(await chat.lms.get_for(User, names))),
         *([_("Each gets a thread of their own, and does not see the others.")] if len(names) > 1 else []),
         message_readers(
             _("that student") if len(names) > 1 else name_or_count(names),
@@ -92,7 +94,9 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
 )
 async def send_message(chat: Chat, values: MessageArgs) -> Reply:
     names = await names_of(chat, values["students"])
-    receipt = await chat.lms.message_students(chat.request_id, values["students"], values["text"])
+    receipt = await chat.lms.post(
+        chat.request_id, NewStaffMessage(usernames=values["students"], text=values["text"])
+    )
     opens = (
         button(_("Open the conversation"), "questions", receipt.item) if receipt.item else view_button(SENT)
     )

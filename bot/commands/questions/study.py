@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import ListSlice, Material, Query, Study
+from bot.client import Assignment, ListSlice, Material, Query, SearchHit, Study
 from bot.commands.questions.homework import (
     policy_ids,
     recent_turns,
@@ -63,7 +63,7 @@ async def pressed_step(chat: Chat, step: str) -> StudyQuestion | Reply:
     """Raises BadValue and LmsError."""
     item_id, _slash, which = step.partition("/")
     if item_id.startswith("M"):
-        return _outline([await chat.lms.material(item_id)])
+        return _outline([await chat.lms.get(Material, item_id)])
     if item_id.startswith("A"):
         return help_with(chat, await search_sheet(chat, item_id, "", which))
     answer = (await chat.lms.tutor_turn(item_id)).tutor_answer
@@ -101,12 +101,14 @@ async def _to_outline(chat: Chat, message: str, reading: StudyReading) -> Sequen
     words = title_words(reading.subject if is_sure else reading.outlined)
     if not (is_sure or words):
         return ()
-    every, now = await chat.lms.materials(), chat.calendar.now()
+    every, now = await chat.lms.get_all(Material), chat.calendar.now()
     named = materials_to_outline(message if is_sure else "", " ".join(words), every, now, chat.opened_id)
     if named or not (is_sure and set(subject_words(message)) & READINGS and "".join(words).isalpha()):
         return named or ()
     return headed_with(
-        words, (await chat.lms.search(" ".join(words), ListSlice(0, CHOICES_MAX))).items, every
+        words,
+        (await chat.lms.get_part(SearchHit, ListSlice(0, CHOICES_MAX), words=" ".join(words))).items,
+        every,
     )
 
 
@@ -115,7 +117,7 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
     request = Request(Study.HANDING_IN, message)
     if chat.role is not Role.STUDENT:
         return StudyQuestion(request)
-    every = await unless_failed(chat.lms.assignments(counts=False)) or ()
+    every = await unless_failed(chat.lms.get_all(Assignment, without_counts=True)) or ()
     if (meant := assignments_named(message, every)) is None:
         current = current_id(chat, await recent_turns(chat))
         meant = [each for each in every if each.id == current] or soonest(every)

@@ -58,7 +58,7 @@ async def _similar_ids(chat: Chat, question: str) -> list[str]:
 
 async def _rows(chat: Chat, thread_ids: Sequence[str]) -> list[Row]:
     """The body of a row is the beginning of the thread's best answer, if it has one."""
-    reads = (unless_failed(chat.lms.thread(each)) for each in thread_ids)
+    reads = (unless_failed(chat.lms.get(Thread, each)) for each in thread_ids)
     return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
 
 

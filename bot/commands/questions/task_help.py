@@ -85,7 +85,7 @@ async def about_task(chat: Chat, message: str, reading: StudyReading) -> StudyQu
 
 
 async def _assignments(chat: Chat) -> Sequence[Assignment]:
-    return await unless_failed(chat.lms.assignments(counts=False)) or ()
+    return await unless_failed(chat.lms.get_all(Assignment, without_counts=True)) or ()
 
 
 def _is_question(message: str) -> bool:

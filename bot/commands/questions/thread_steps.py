@@ -7,7 +7,19 @@ from enum import Enum
 from hashlib import sha256
 
 from bot.chat import Chat
-from bot.client import PostState, Receipt, Thread, ThreadAudience, ThreadPost
+from bot.client import (
+    NewModeration,
+    NewPostDeletion,
+    NewPostEdit,
+    NewPostReport,
+    NewResolution,
+    NewThreadMark,
+    PostState,
+    Receipt,
+    Thread,
+    ThreadAudience,
+    ThreadPost,
+)
 from bot.core.i18n import _
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -104,17 +116,22 @@ async def take_step(chat: Chat, thread_id: str, step: ThreadStep, post: int, tex
     lms, request_id = chat.lms, chat.request_id
     match step:
         case ThreadStep.FOLLOW | ThreadStep.UNFOLLOW:
-            return await lms.follow_thread(request_id, thread_id, follow=step is ThreadStep.FOLLOW)
+            return await lms.post(
+                request_id, NewThreadMark(thread_id=thread_id, follow=step is ThreadStep.FOLLOW)
+            )
         case ThreadStep.EDIT:
-            return await lms.edit_post(request_id, thread_id, post, text)
+            return await lms.post(request_id, NewPostEdit(thread_id=thread_id, post=post, text=text))
         case ThreadStep.DELETE:
-            return await lms.delete_posts(request_id, thread_id)
+            return await lms.post(request_id, NewPostDeletion(thread_id=thread_id))
         case ThreadStep.REPORT:
-            return await lms.report_post(request_id, thread_id, post, text)
+            return await lms.post(request_id, NewPostReport(thread_id=thread_id, post=post, reason=text))
         case ThreadStep.CLOSE:
-            return await lms.close_thread(request_id, thread_id)
+            return await lms.post(request_id, NewResolution(query_id=thread_id))
     seen, into = text if step in VOUCHING else "", text if step is ThreadStep.MERGE else ""
-    return await lms.moderate(request_id, thread_id, step.value, post, seen=seen, into=into)
+    return await lms.post(
+        request_id,
+        NewModeration(thread_id=thread_id, action=step.value, post=post, text=seen, merge_into=into),
+    )
 
 
 def outcome_of(step: ThreadStep, post: int) -> str:

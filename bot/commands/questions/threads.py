@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import (
+    FaqEntry,
     PostState,
     Query,
     Rating,
@@ -61,7 +62,7 @@ DRAFT = "draft"
 async def class_thread(chat: Chat, thread_id: str) -> Thread | None:
     """Returns None unless the user can read a thread with this id that was started for the class."""
     with ignoring("NOT_FOUND"):
-        thread = await chat.lms.thread(thread_id)
+        thread = await chat.lms.get(Thread, thread_id)
         return thread if thread.started_for_class and not thread.excerpt else None
     return None
 
@@ -162,7 +163,7 @@ async def faq_entry(chat: Chat, thread: Thread) -> tuple[list[Text], list[Button
     """For staff: what later classes get of a class thread if that differs from its posts, and the buttons
     that change it."""
     has_entry = chat.role is Role.INSTRUCTOR and thread.started_for_class and thread.endorsed
-    if not (has_entry and (entry := await unless_failed(chat.lms.faq_entry(thread.id)))):
+    if not (has_entry and (entry := await unless_failed(chat.lms.get(FaqEntry, thread.id)))):
         return [], []
     texts = [entry.question, entry.answer.text]
     is_same = texts == [each.text for each in thread.posts if each.endorsed or not each.number]
@@ -186,7 +187,7 @@ def links(thread: Thread) -> list[Button]:
 
 async def entry_card(chat: Chat, thread_id: str) -> Reply:
     """What somebody gets who reads only the thread's entry in the FAQ."""
-    known = await chat.lms.faq_entry(thread_id)
+    known = await chat.lms.get(FaqEntry, thread_id)
     return card(
         _("From the FAQ"),
         quote(known.question),

@@ -8,7 +8,7 @@ from functools import partial
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import Query, TimeRequest
+from bot.client import Assignment, Query, Team, Thread, TimeRequest
 from bot.commands.assignments.extensions import extension_effects, extension_warnings, preview_extension
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
@@ -45,7 +45,7 @@ def _decision(calendar: Calendar, words: str) -> datetime | str:
 
 async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
     """Raises BadValue unless the question has a request that waits."""
-    query = (await chat.lms.thread(query_id)).query
+    query = (await chat.lms.get(Thread, query_id)).query
     if query is None or query.time_request is None:
         raise BadValue(_("This is not a request for more time."))
     if not query.time_request.waits:
@@ -91,10 +91,10 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
         )
     extends = decision != DECLINE and due > request.current_due
     warnings = extends and await extension_warnings(
-        chat, await chat.lms.assignment(request.assignment_id), query.student, due
+        chat, await chat.lms.get(Assignment, request.assignment_id), query.student, due
     )
     teams = (
-        await chat.lms.teams_of(request.assignment_id, [query.student])
+        await chat.lms.get_for(Team, [query.student], assignment_id=request.assignment_id)
         if extends and chat.incoming.press
         else []
     )

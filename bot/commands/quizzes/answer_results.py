@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
+from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes import undecided_texts
 from bot.commands.routing import menu_button
@@ -61,7 +61,7 @@ async def result_card(
         headline = f"{headline}, {grade_points(grade)}"
         remarks = [*remarks, *essay_points(grade), *([OUTDONE] if grade.outdone else [])]
     if quiz.finished and (grade is None or assignment.past_due):
-        submission = await chat.lms.submission(quiz.submission_id)
+        submission = await chat.lms.get(Submission, quiz.submission_id)
         remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
         remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
     shown = quiz.finished or quiz.right_answers

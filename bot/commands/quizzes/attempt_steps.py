@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz
+from bot.client import Assignment, LmsError, NewQuizAnswer, NewQuizHandIn, NewQuizStart, Quiz
 from bot.commands.quizzes import (
     changed_questions,
     review,
@@ -26,7 +26,7 @@ _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
 async def start_attempt(chat: Chat, assignment: Assignment, asked: Sequence[int]) -> Reply:
     """After a change of the quiz, the button's message may name a time that no longer holds."""
     if changed_questions.has_changed(assignment, asked):
-        quiz = await chat.lms.quiz(assignment.id)
+        quiz = await chat.lms.get(Quiz, assignment.id)
         changed = (
             [_("The quiz has changed. Your time has not started yet.")]
             if quiz.needs_start and not quiz.finished
@@ -34,12 +34,14 @@ async def start_attempt(chat: Chat, assignment: Assignment, asked: Sequence[int]
         )
         return await next_reply(chat, assignment, quiz, changed, again=asked[1] == quiz.attempt)
     try:
-        receipt = await chat.lms.start_quiz(chat.request_id, assignment.id, asked[1])
+        receipt = await chat.lms.post(
+            chat.request_id, NewQuizStart(assignment_id=assignment.id, attempt=asked[1])
+        )
     except LmsError as error:
         if error.reason not in ANSWERED | CLOSED:
             raise
-        return await next_reply(chat, assignment, await chat.lms.quiz(assignment.id))
-    return as_saved(await next_reply(chat, assignment, await chat.lms.quiz(assignment.id)), receipt)
+        return await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id))
+    return as_saved(await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id)), receipt)
 
 
 async def take_step(
@@ -67,17 +69,19 @@ async def take_step(
             seen = quiz.revisions if tag == review.revisions_tag(quiz.revisions) else revisions
             return await hand_in(chat, assignment, attempt, seen)
         if step == review.CLEAR:
-            receipt = await chat.lms.answer_quiz(
+            receipt = await chat.lms.post(
                 chat.request_id,
-                assignment.id,
-                attempt,
-                place,
-                version=shown[0] if shown else None,
-                replaces=replaces,
-                clear=True,
+                NewQuizAnswer(
+                    assignment_id=assignment.id,
+                    attempt=attempt,
+                    question=place,
+                    version=shown[0] if shown else None,
+                    replaces=replaces,
+                    clear=True,
+                ),
             )
             cleared = [_("Your answer is cleared.")]
-            quiz = await chat.lms.quiz(assignment.id)
+            quiz = await chat.lms.get(Quiz, assignment.id)
             return as_saved(
                 await next_reply(chat, assignment, quiz, cleared, again=True, chosen=place), receipt
             )
@@ -85,7 +89,7 @@ async def take_step(
         if error.reason not in ANSWERED | CLOSED | _NOT_HANDED_IN:
             raise
         why = [] if is_closed else [error.message]
-        quiz = await chat.lms.quiz(assignment.id)
+        quiz = await chat.lms.get(Quiz, assignment.id)
         reply = await next_reply(
             chat, assignment, quiz, why, again=attempt == quiz.attempt, after=len(quiz.questions)
         )
@@ -95,6 +99,8 @@ async def take_step(
 
 
 async def hand_in(chat: Chat, assignment: Assignment, attempt: int, revisions: Sequence[int]) -> Reply:
-    receipt = await chat.lms.hand_in_quiz(chat.request_id, assignment.id, attempt, revisions)
-    assignment, quiz = await chat.lms.assignment(assignment.id), await chat.lms.quiz(assignment.id)
+    receipt = await chat.lms.post(
+        chat.request_id, NewQuizHandIn(assignment_id=assignment.id, attempt=attempt, revisions=revisions)
+    )
+    assignment, quiz = await chat.lms.get(Assignment, assignment.id), await chat.lms.get(Quiz, assignment.id)
     return as_saved(await result_card(chat, assignment, quiz, [], [receipt_line(receipt.item)]), receipt)

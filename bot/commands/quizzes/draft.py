@@ -14,7 +14,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import QuizQuestion
+from bot.client import Material, QuizQuestion
 from bot.commands.quizzes import router
 from bot.commands.routing import menu_button
 from bot.content.practice.statements import GAP, REFERS_BACK, SENTENCE_END
@@ -45,7 +45,7 @@ _GERMAN_NOUN = re.compile(
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:
-    return arguments.item_choices(await chat.lms.materials(), _("There are no materials yet."))
+    return arguments.item_choices(await chat.lms.get_all(Material), _("There are no materials yet."))
 
 
 class DraftQuizArgs(TypedDict):
@@ -67,7 +67,7 @@ class DraftQuizArgs(TypedDict):
     title=N_("Quiz from a material"),
 )
 async def draft(chat: Chat, values: DraftQuizArgs) -> Reply:
-    material = await chat.lms.material(values["material"])
+    material = await chat.lms.get(Material, values["material"])
     label = phrases.item_label(material.id, material.title)
     questions = draft_questions(material.title, material.text)
     if not questions:

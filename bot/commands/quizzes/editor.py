@@ -12,6 +12,7 @@ from bot import arguments
 from bot.arguments.weeks import parse_week_id
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
     ChangedAssignment,
     File,
     LmsError,
@@ -178,7 +179,7 @@ async def quiz_to_edit(chat: Chat, request: WhichQuiz) -> QuizToEdit:
         # The version is read first. A change between the two reads then makes the save fail.
         assignment = await find_quiz(chat, request.assignment)
         require_not_withdrawn(assignment, assignment.label)
-        quiz, version = await chat.lms.quiz(assignment.id), assignment.version
+        quiz, version = await chat.lms.get(Quiz, assignment.id), assignment.version
         authors = [each.author for each in assignment.changes if {"quiz", "title"} & set(each.fields)]
         author = authors[-1] if authors else ""
     settings = EditedSettings(
@@ -255,7 +256,7 @@ async def save_edits(chat: Chat, request: QuizEdits) -> WhichQuiz:
 
 
 async def _change(chat: Chat, request: QuizEdits, after: Quiz) -> str:
-    assignment = await chat.lms.assignment(request.assignment or "")
+    assignment = await chat.lms.get(Assignment, request.assignment or "")
     assignment = replace(assignment, title=after.title, version=request.version)
     change = change_request(assignment, after, sets_settings=request.sets_settings)
     return with_rescoring(change, request.rescoring)
@@ -298,7 +299,9 @@ class _Reader:
 
     @classmethod
     async def of(cls, chat: Chat, request: QuizEdits) -> _Reader:
-        return cls(chat, request, await chat.lms.quiz(request.assignment) if request.assignment else NO_QUIZ)
+        return cls(
+            chat, request, await chat.lms.get(Quiz, request.assignment) if request.assignment else NO_QUIZ
+        )
 
     @contextmanager
     def _at(self, field: str) -> Iterator[None]:

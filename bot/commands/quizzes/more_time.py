@@ -10,6 +10,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments import people
 from bot.chat import Chat
+from bot.client import Assignment, ExtraTime, NewExtraTime, TimedAttempt
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_clock import exact_duration
@@ -40,8 +41,8 @@ _STUDENT = Arg(
 
 
 async def _running_quizzes(chat: Chat, values: object) -> list[Choice]:
-    running = {each.assignment_id for each in await chat.lms.timed_attempts()}
-    quizzes = [await chat.lms.assignment(each) for each in sorted(running)]
+    running = {each.assignment_id for each in await chat.lms.get_all(TimedAttempt)}
+    quizzes = [await chat.lms.get(Assignment, each) for each in sorted(running)]
     return arguments.item_choices(quizzes, _("Nobody is writing."))
 
 
@@ -139,7 +140,7 @@ class ExtraTimeArgs(TypedDict):
 async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
     student, percent = values["student"], values["factor"]
     if not student:
-        rows = [Row(each.student_name, [_factor(each.percent)]) for each in await chat.lms.extra_times()]
+        rows = [Row(each.student_name, [_factor(each.percent)]) for each in await chat.lms.get_all(ExtraTime)]
         return card(
             _("Extra time") if rows else _("Nobody has extra time"),
             Listing(rows),
@@ -148,11 +149,13 @@ async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
         )
     name = await people.student_name(chat, student)
     if percent is None:
-        present = {each.id: each.percent for each in await chat.lms.extra_times()}.get(student, NO_EXTRA_TIME)
+        present = {each.id: each.percent for each in await chat.lms.get_all(ExtraTime)}.get(
+            student, NO_EXTRA_TIME
+        )
         others = (each for each in (125, 150, 200, NO_EXTRA_TIME) if each != present)
         buttons = [button(_factor(each), "extratime", student, phrases.plain_points(each)) for each in others]
         return card(f"{name}: {_factor(present)}", buttons=buttons)
-    receipt = await chat.lms.set_extra_time(chat.request_id, student, percent)
+    receipt = await chat.lms.post(chat.request_id, NewExtraTime(student=student, percent=percent))
     details = _(
         "It applies to every timed quiz, which also closes later for this student. Only they and staff "
         "who may grant extensions see it."

@@ -267,7 +267,7 @@ class ChangeQuizArgs(Prepared, QuestionSource, WithRescoring):
 
 async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
-    before = await chat.lms.quiz(assignment.id)
+    before = await chat.lms.get(Quiz, assignment.id)
     if _has_settings(values) and not (values["questions"] or values["files"]):
         after, remarks = before, list[str]()
     else:
@@ -321,7 +321,7 @@ async def _require_quiz(chat: Chat, assignment_id: str) -> None:
 
 
 async def _present(chat: Chat, values: ChangeQuizArgs) -> Present:
-    quiz = await chat.lms.quiz(values["assignment"])
+    quiz = await chat.lms.get(Quiz, values["assignment"])
     settings = ATTEMPT_SETTINGS.words(quiz, chat.calendar)
     return Present({"questions": source(quiz.questions, quiz.groups), "files": "", **settings})
 
@@ -330,7 +330,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> PartQuestion
     """Asks for the new questions, and shows the current ones to copy."""
     if values["questions"] or values["files"] or _has_settings(values):
         return None
-    quiz = await chat.lms.quiz(values["assignment"])
+    quiz = await chat.lms.get(Quiz, values["assignment"])
     prompt = _("Copy the questions, correct them, and send all of them again, as text or as a file:")
     return PartQuestion(f"{prompt}\n\n{source(quiz.questions, quiz.groups)}", _checked_text, whole=True)
 

@@ -13,7 +13,7 @@ from random import Random
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import Citation, ListSlice, Material, Query, Study
+from bot.client import Citation, ListSlice, Material, PracticeSet, Query, Study, Thread
 from bot.content.practice.exercises import Exercise, exercises_in, source_of, stems
 from bot.content.practice.generated import exercises_of
 from bot.content.practice.rounds import Scope, on_topic
@@ -51,7 +51,8 @@ class Sources:
     @classmethod
     async def of(cls, chat: Chat) -> Sources:
         return cls(
-            chat, [each for each in await chat.lms.materials() if not (each.unquotable or each.withdrawn)]
+            chat,
+            [each for each in await chat.lms.get_all(Material) if not (each.unquotable or each.withdrawn)],
         )
 
     async def scope(self, topic: str) -> Scope:
@@ -65,7 +66,7 @@ class Sources:
         shuffled.sort(key=lambda each: (each.id not in missed, is_about_course(each), asked.count(each.id)))
         query, words = None, _NO_TOPIC.sub("", topic)
         if arguments.is_item_id(item_id, "Q"):
-            query = (await chat.lms.thread(item_id)).query
+            query = (await chat.lms.get(Thread, item_id)).query
         elif (named := materials_named(topic, self.listed, now)) is not None:
             named = [each for each in named if not is_about_course(each)] or named
             return Scope([each for each in shuffled if each in named])
@@ -84,7 +85,7 @@ class Sources:
     async def exercises_on(self, scope: Scope) -> list[Exercise]:
         """Returns the best first."""
         exercises = [
-            each for written in await self.chat.lms.practice_sets() for each in exercises_in(written)
+            each for written in await self.chat.lms.get_all(PracticeSet) for each in exercises_in(written)
         ]
         read, fruitful = [], 0
         for listed in scope.materials[:MATERIALS_READ_MAX]:
@@ -114,7 +115,7 @@ class Sources:
 
     async def _exercises_from(self, source_id: str) -> list[Exercise]:
         if not arguments.is_item_id(source_id, "M"):
-            return exercises_in(await self.chat.lms.practice_set(source_id))
+            return exercises_in(await self.chat.lms.get(PracticeSet, source_id))
         lessons = taught(self.listed, self.chat.calendar.now())
         others = [each.id for each in lessons if each.id != source_id and not is_about_course(each)]
         others.sort(
@@ -133,7 +134,7 @@ class Sources:
     async def _search(self, words: str) -> list[Material]:
         """Returns them with their texts. Those that use all of the words most often come first."""
         allowed, wanted = {each.id for each in self.listed}, stems(words)
-        found = [each for each in await self.chat.lms.materials(words) if each.id in allowed]
+        found = [each for each in await self.chat.lms.get_all(Material, words=words) if each.id in allowed]
         found.sort(key=lambda each: -len(wanted & stems(each.title)))
 
         def weight(material: Material) -> float:
@@ -145,7 +146,7 @@ class Sources:
 
     async def _read(self, material_id: str) -> Material:
         if material_id not in self._with_text:
-            self._with_text[material_id] = await self.chat.lms.material(material_id)
+            self._with_text[material_id] = await self.chat.lms.get(Material, material_id)
         return self._with_text[material_id]
 
 

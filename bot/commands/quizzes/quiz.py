@@ -109,7 +109,7 @@ async def _open_question(chat: Chat, reading: Reading) -> str:
 async def _why_ended(chat: Chat, words: Mapping[str, str]) -> str:
     if "question" not in words:
         return ""
-    quiz = await chat.lms.quiz(words["assignment"])
+    quiz = await chat.lms.get(Quiz, words["assignment"])
     purpose = await purpose_of(
         chat,
         quiz,
@@ -129,7 +129,7 @@ async def _why_ended(chat: Chat, words: Mapping[str, str]) -> str:
 
 async def _leave(chat: Chat, words: Mapping[str, str]) -> None:
     if "question" in words:
-        await undecided_texts.leave(chat, await chat.lms.quiz(words["assignment"]))
+        await undecided_texts.leave(chat, await chat.lms.get(Quiz, words["assignment"]))
 
 
 async def _note_held(chat: Chat, text: str) -> None:
@@ -193,13 +193,13 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
         return await _for_student(chat, assignment, values)
     if values["step"] == review.WRITERS:
         return await writers.writers_card(chat, assignment, values["answer"] or "")
-    return await results_card(chat, assignment, await chat.lms.quiz(assignment.id))
+    return await results_card(chat, assignment, await chat.lms.get(Quiz, assignment.id))
 
 
 async def _for_student(chat: Chat, assignment: Assignment, values: QuizArgs) -> Reply:
     if values["step"] == review.START and values["question"]:
         return await start_attempt(chat, assignment, values["question"])
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     if quiz.needs_start and values["question"] and values["question"][1] == quiz.attempt:
         return replace(await next_reply(chat, assignment, quiz, again=True), refused=bool(values["answer"]))
     if values["question"] is not None:
@@ -307,7 +307,7 @@ async def _practise(chat: Chat, round_: Round | None, words: str, *, repeats: bo
         if (
             assignment.can_hand_in
             and len(graded) < OFFERED_QUIZZES_MAX
-            and not (await chat.lms.quiz(assignment.id)).finished
+            and not (await chat.lms.get(Quiz, assignment.id)).finished
         ):
             label = _("Graded quiz: {quiz}", quiz=assignment.title)
             graded.append(button(phrases.shorten(label), "quiz", assignment.id))
@@ -328,7 +328,7 @@ async def _quizzes(chat: Chat) -> list[Assignment]:
 
 async def find_quizzes(chat: Chat) -> list[Assignment]:
     """Returns the quizzes that are not withdrawn, sorted by due date."""
-    found = await chat.lms.assignments(counts=False)
+    found = await chat.lms.get_all(Assignment, without_counts=True)
     return sorted(
         (each for each in found if each.questions and not each.withdrawn), key=lambda each: each.due
     )

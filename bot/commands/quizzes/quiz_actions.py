@@ -7,7 +7,7 @@ import secrets
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import UTC, datetime
 from fractions import Fraction
 from string import ascii_lowercase
 from typing import Annotated
@@ -15,7 +15,7 @@ from typing import Annotated
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import LmsError, QuizAnswer
+from bot.client import Assignment, LmsError, NewQuizAnswer, Quiz, QuizAnswer
 from bot.commands.quizzes import changed_questions, quiz_clock, review, router
 from bot.commands.quizzes.attempt_steps import hand_in, take_step
 from bot.commands.quizzes.quiz_page import NO_CHOICE, FieldAnswer, Kind, deadlines_ms, field_answers, words_of
@@ -94,7 +94,7 @@ class SavedAnswer:
 
 @router.query("quiz_attempt", STUDENTS)
 async def read_attempt(chat: Chat, request: ShownAttempt) -> StoredAttempt:
-    assignment, quiz = await chat.lms.assignment(request.quiz), await chat.lms.quiz(request.quiz)
+    assignment, quiz = await chat.lms.get(Assignment, request.quiz), await chat.lms.get(Quiz, request.quiz)
     timed = quiz.timed_attempt if request.attempt == quiz.attempt and not assignment.withdrawn else None
     is_closed = assignment.closed_since is not None
     stored = StoredAttempt(
@@ -117,7 +117,7 @@ async def read_attempt(chat: Chat, request: ShownAttempt) -> StoredAttempt:
 async def hand_in_quiz(chat: Chat, request: HandInQuiz) -> Nothing:
     """The receipt is a message, so that it stays in the history."""
     shown, reply = request.shown, None
-    assignment, quiz = await chat.lms.assignment(shown.quiz), await chat.lms.quiz(shown.quiz)
+    assignment, quiz = await chat.lms.get(Assignment, shown.quiz), await chat.lms.get(Quiz, shown.quiz)
     if quiz.finished and shown.attempt == quiz.attempt - 1:
         with suppress(LmsError):  # a repetition gets its receipt again
             reply = await hand_in(chat, assignment, shown.attempt, request.revisions)
@@ -148,24 +148,26 @@ def with_mask_note(saved: SavedAnswer) -> SavedAnswer:
 
 
 async def _save(chat: Chat, request: SaveAnswer) -> SavedAnswer:
-    shown, words = request.shown, request.words
+    shown, words, typed_at = request.shown, request.words, chat.incoming.delay.typed_at
     is_empty = not (words.replace(NO_CHOICE, "") if request.kind is Kind.PAIRS else words).strip()
     given = QuizAnswer() if is_empty else await _parsed(chat, request)
     try:
-        receipt = await chat.lms.answer_quiz(
+        receipt = await chat.lms.post(
             secrets.token_hex(16),  # A repetition has other times. The revision makes it idempotent.
-            shown.quiz,
-            shown.attempt,
-            request.question,
-            given.choices,
-            given.number,
-            shown.version,
-            given.text,
-            replaces=request.replaces,
-            clear=is_empty,
-            open_items=given.open_items,
-            typed_at=chat.incoming.delay.typed_at,
-            was_offline=chat.incoming.delay.was_offline,
+            NewQuizAnswer(
+                assignment_id=shown.quiz,
+                attempt=shown.attempt,
+                question=request.question,
+                choices=given.choices,
+                number=given.number,
+                version=shown.version,
+                text=given.text,
+                replaces=request.replaces,
+                clear=is_empty,
+                open_items=given.open_items,
+                typed_at=datetime.fromtimestamp(typed_at, UTC) if typed_at else None,
+                was_offline=chat.incoming.delay.was_offline,
+            ),
         )
     except LmsError as error:
         return await _after_refusal(chat, request, given, error)
@@ -220,7 +222,7 @@ async def _too_late(
 
 
 async def _is_stored(chat: Chat, request: SaveAnswer, given: QuizAnswer) -> bool:
-    quiz = await chat.lms.quiz(request.shown.quiz)
+    quiz = await chat.lms.get(Quiz, request.shown.quiz)
     stored = present_answers(quiz).get(request.question, QuizAnswer())
     if request.shown.attempt != quiz.attempt - quiz.finished:
         return False
@@ -230,12 +232,12 @@ async def _is_stored(chat: Chat, request: SaveAnswer, given: QuizAnswer) -> bool
 
 
 async def _has_changed(chat: Chat, shown: ShownAttempt) -> bool:
-    return changed_questions.has_changed(await chat.lms.assignment(shown.quiz), shown.asked(0))
+    return changed_questions.has_changed(await chat.lms.get(Assignment, shown.quiz), shown.asked(0))
 
 
 async def _stored_answer(chat: Chat, request: SaveAnswer) -> FieldAnswer | None:
     """Returns None if another question may have the field's place by now."""
-    answers = field_answers(await chat.lms.quiz(request.shown.quiz))
+    answers = field_answers(await chat.lms.get(Quiz, request.shown.quiz))
     is_gone = request.question >= len(answers) or await _has_changed(chat, request.shown)
     return None if is_gone else answers[request.question]
 
@@ -251,7 +253,7 @@ async def _parsed(chat: Chat, request: SaveAnswer) -> QuizAnswer:
         try:
             return QuizAnswer(number=parse_answer_number(words, ""))
         except BadValue:
-            quiz = await chat.lms.quiz(request.shown.quiz)
+            quiz = await chat.lms.get(Quiz, request.shown.quiz)
             if await _has_changed(chat, request.shown):
                 return changed_questions.readings(quiz, words)
             units = [each.unit for each in quiz.questions[request.question : request.question + 1]]

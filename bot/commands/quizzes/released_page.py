@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import LmsError, Quiz
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.quizzes import review, router
 from bot.commands.quizzes.attempt_steps import take_step
@@ -66,7 +66,7 @@ async def from_page(chat: Chat, values: PageArgs) -> Reply:
     if not (asked and values["step"] == review.HAND_IN and chat.role is Role.STUDENT):
         return await take_quiz(chat, values)
     assignment = await find_quiz(chat, values["assignment"])
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     return await take_step(chat, assignment, quiz, asked, review.HAND_IN, revisions=values["revisions"] or ())
 
 

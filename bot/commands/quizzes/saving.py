@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz, QuizQuestion, Receipt, Submission
+from bot.client import Assignment, LmsError, NewQuizAnswer, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes import (
     changed_questions,
@@ -74,17 +74,19 @@ async def _answer_in_place(
         # The words may answer the question that had this place.
         return await _refuse_as_changed(chat, assignment, quiz, place, words)
     try:
-        receipt = await chat.lms.answer_quiz(
+        receipt = await chat.lms.post(
             chat.request_id if replaces is None else f"{chat.request_id}-change",
-            assignment.id,
-            attempt,
-            place,
-            choices,
-            number,
-            version,
-            text,
-            replaces=replaces,
-            keep_open=quiz.kept_open or shows_page(chat, quiz),
+            NewQuizAnswer(
+                assignment_id=assignment.id,
+                attempt=attempt,
+                question=place,
+                choices=choices,
+                number=number,
+                version=version,
+                text=text,
+                replaces=replaces,
+                keep_open=quiz.kept_open or shows_page(chat, quiz),
+            ),
         )
     except LmsError as error:
         if error.reason == "QUESTION_CHANGED" or (error.reason == "INVALID_FIELD" and not is_current):
@@ -129,19 +131,21 @@ async def _answer_as_shown(
     """Sends the answer to a quiz that has changed since the student saw the question."""
     (place, attempt, version), given = asked, changed_questions.readings(quiz, words)
     try:
-        receipt = await chat.lms.answer_quiz(
+        receipt = await chat.lms.post(
             chat.request_id if replaces is None else f"{chat.request_id}-change",
-            assignment.id,
-            attempt,
-            place,
-            given.choices,
-            given.number,
-            version,
-            given.text,
-            draft=draft,
-            salt=undecided_texts.salt_of(chat, given.text),
-            replaces=replaces,
-            keep_open=quiz.kept_open or shows_page(chat, quiz),
+            NewQuizAnswer(
+                assignment_id=assignment.id,
+                attempt=attempt,
+                question=place,
+                choices=given.choices,
+                number=given.number,
+                version=version,
+                text=given.text,
+                draft=draft,
+                salt=undecided_texts.salt_of(chat, given.text),
+                replaces=replaces,
+                keep_open=quiz.kept_open or shows_page(chat, quiz),
+            ),
         )
     except LmsError as error:
         is_misfit = error.reason in {"QUESTION_CHANGED", "INVALID_FIELD"}
@@ -159,7 +163,9 @@ async def _answer_as_shown(
     if replaces is None or receipt.item is not None:
         return await _after_answer(chat, assignment, place, receipt)
     kept = [_("The quiz has changed. Your saved answers are kept.")]
-    return as_saved(await next_reply(chat, assignment, await chat.lms.quiz(assignment.id), kept), receipt)
+    return as_saved(
+        await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id), kept), receipt
+    )
 
 
 async def _refuse_as_changed(chat: Chat, assignment: Assignment, quiz: Quiz, place: int, words: str) -> Reply:
@@ -174,13 +180,13 @@ async def _after_answer(
         return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None and receipt.item.held:
         return as_saved(_held_card(chat, assignment, receipt.item), receipt)
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     answer = next((each for each in quiz.answers if each.question == place), None)
     stored = [] if answer is None else [answer_remark(quiz, answer)]
     if receipt.item is None:
         after = place if quiz.kept_open else None
         return as_saved(await next_reply(chat, assignment, quiz, stored, after=after), receipt)
-    assignment = await chat.lms.assignment(assignment.id)
+    assignment = await chat.lms.get(Assignment, assignment.id)
     proof = [receipt_line(receipt.item)]
     return as_saved(await result_card(chat, assignment, quiz, [], proof), receipt)
 
@@ -222,17 +228,19 @@ async def keep_text(
     version = shown[0] if shown else assignment.version
     words = text_answers.as_stored(quiz, place, words)
     try:
-        receipt = await chat.lms.answer_quiz(
+        receipt = await chat.lms.post(
             f"{chat.request_id}-draft",
-            assignment.id,
-            attempt,
-            place,
-            version=version,
-            text=words,
-            draft=True,
-            salt=undecided_texts.salt_of(chat, words),
-            sent_again=sent_again,
-            replaces=replaces,
+            NewQuizAnswer(
+                assignment_id=assignment.id,
+                attempt=attempt,
+                question=place,
+                version=version,
+                text=words,
+                draft=True,
+                salt=undecided_texts.salt_of(chat, words),
+                sent_again=sent_again,
+                replaces=replaces,
+            ),
         )
     except LmsError as error:
         if error.reason == "QUESTION_CHANGED" and may_be_in_time(chat, assignment):
@@ -259,7 +267,7 @@ async def keep_text(
 
 
 async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, version: int) -> Reply:
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     if not quiz.drafts:
         return await next_reply(chat, assignment, quiz)
     # A message that was undecided keeps its position.
@@ -300,13 +308,16 @@ async def press_below_text(
         return await next_reply(chat, assignment, quiz, changed)
     if action == text_answers.SAVE:
         return await save_answer(chat, assignment, quiz, asked, text)
-    receipt = await chat.lms.answer_quiz(
-        chat.request_id, assignment.id, attempt, place, text=text, remove_draft=True
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewQuizAnswer(
+            assignment_id=assignment.id, attempt=attempt, question=place, text=text, remove_draft=True
+        ),
     )
     removed = _("Removed from your answer: “{text}”", text=excerpt(text))
     if action == text_answers.INSTEAD and (other := (await text_answers.meanings(chat, text)).get(meaning)):
         chat.follow(other)
-    quiz = await chat.lms.quiz(assignment.id)
+    quiz = await chat.lms.get(Quiz, assignment.id)
     return as_saved(await next_reply(chat, assignment, quiz, [removed], again=True), receipt)
 
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from hashlib import sha256
 
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, OpenQuestion, Quiz
+from bot.client import Assignment, LmsError, NewQuizAnswer, OpenQuestion, Quiz
 from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes.late_messages import Purpose, end_before_message, has_long_ended, purpose_of
 from bot.commands.quizzes.text_answers import (
@@ -52,8 +52,16 @@ async def note_shown(
     if quiz.open_question == OpenQuestion(attempt=quiz.attempt, question=place, version=version, left=left):
         return
     request_id = f"{chat.request_id}-shown{place}"
-    await chat.lms.answer_quiz(
-        request_id, quiz.id, quiz.attempt, place, version=version, shown=True, left=left
+    await chat.lms.post(
+        request_id,
+        NewQuizAnswer(
+            assignment_id=quiz.id,
+            attempt=quiz.attempt,
+            question=place,
+            version=version,
+            shown=True,
+            left=left,
+        ),
     )
 
 
@@ -62,14 +70,16 @@ async def leave(chat: Chat, quiz: Quiz) -> None:
     if (shown := quiz.open_question) is None or shown.left:
         return
     with suppress(LmsError):  # the quiz can have closed, and this chat knows it without the nodes
-        await chat.lms.answer_quiz(
+        await chat.lms.post(
             f"{request_id_of(chat.incoming)}-{quiz.id}-left",
-            quiz.id,
-            shown.attempt,
-            shown.question,
-            version=shown.version,
-            shown=True,
-            left=True,
+            NewQuizAnswer(
+                assignment_id=quiz.id,
+                attempt=shown.attempt,
+                question=shown.question,
+                version=shown.version,
+                shown=True,
+                left=True,
+            ),
         )
 
 
@@ -138,7 +148,7 @@ async def _open_questions(
         is_delayed = assignment.closed_after(sent)
         if not (is_delayed or assignment.can_hand_in):
             continue
-        quiz = await chat.lms.quiz(assignment.id)
+        quiz = await chat.lms.get(Quiz, assignment.id)
         shown = quiz.open_question
         if shown is None or not (is_delayed or shown.attempt == quiz.attempt):
             continue
@@ -249,13 +259,15 @@ async def _note(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str, *, remo
         return  # staff would see the note as a late answer, which the student cannot remove
     text = as_stored(quiz, place, text)
     with suppress(LmsError):  # the student must be able to choose, also if the quiz takes no more texts
-        await chat.lms.answer_quiz(
+        await chat.lms.post(
             f"{request_id_of(chat.incoming)}-{quiz.id}-undecided",
-            quiz.id,
-            attempt,
-            place,
-            version=shown[0] if shown else None,
-            draft=True,
-            remove_draft=remove,
-            undecided_sha256=sha256((salt_of(chat, text) + text).encode()).hexdigest(),
+            NewQuizAnswer(
+                assignment_id=quiz.id,
+                attempt=attempt,
+                question=place,
+                version=shown[0] if shown else None,
+                draft=True,
+                remove_draft=remove,
+                undecided_sha256=sha256((salt_of(chat, text) + text).encode()).hexdigest(),
+            ),
         )

@@ -9,7 +9,7 @@ from typing import Annotated
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, Event, LmsClient, TimedAttempt
+from bot.client import Assignment, Event, LmsClient, TimedAttempt, User
 from bot.commands.quizzes import review, router
 from bot.commands.quizzes.quiz_clock import exact_duration, time_left
 from bot.commands.routing import Notice
@@ -51,7 +51,7 @@ class Writers(Block):
 
 @router.query("quiz_writers", MAY_EXTEND)
 async def find_writers(chat: Chat, request: FindWriters) -> Writers:
-    attempts = await chat.lms.timed_attempts(request.quiz)
+    attempts = await chat.lms.get_all(TimedAttempt, assignment_id=request.quiz)
     found = [each for each in attempts if arguments.has_words(request.words, each.student_name, each.student)]
     found.sort(key=lambda each: (not each.lost_seconds, each.student_name.casefold()))
     buttons = _decisions(request.quiz) if any(each.lost_seconds for each in attempts) else ()
@@ -111,8 +111,8 @@ def time_lost(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
 
 async def with_losses(reply: Reply, client: LmsClient, quiz: Assignment, now: datetime) -> Reply | None:
     """Adds the students to the notification of an outage. Returns None if nothing is left to decide."""
-    attempts = await unless_failed(client.attempts_with_lost_time(quiz.id))
-    absent = await unless_failed(client.students_without_work(quiz.id))
+    attempts = await unless_failed(client.get_all(TimedAttempt, assignment_id=quiz.id, lost_time=True))
+    absent = await unless_failed(client.get_all(User, enabled_role="student", without_work=quiz.id))
     if attempts is None or absent is None:
         return reply
     named, buttons = _losses(attempts), () if all(each.has_ended for each in attempts) else reply.buttons

@@ -54,7 +54,7 @@ class GradeRatingsArgs(Prepared):
 
 async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, lms.NewRatingGrades]:
     """Returns the ratings, and the request for them."""
-    ratings = await chat.lms.team_ratings(values["assignment"])
+    ratings = await chat.lms.get_first(TeamRatings, assignment_id=values["assignment"])
     if ratings is None:
         assignment = await find_assignment(chat, values["assignment"])
         raise BadValue(_("Teammates do not rate each other in {assignment}.", assignment=assignment.label))
@@ -185,7 +185,9 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     receipt = await chat.lms.grade_ratings(chat.request_id, request)
     target = ratings.id
     if request.column_points:
-        target = (await unless_failed(chat.lms.team_ratings(ratings.id)) or ratings).column_id
+        target = (
+            await unless_failed(chat.lms.get_first(TeamRatings, assignment_id=ratings.id)) or ratings
+        ).column_id
     notes, to_group = await total_group.offer(chat, target)
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(

@@ -12,7 +12,7 @@ from typing import NamedTuple, TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import RatedMember, TeammateScore, TeamRatings
+from bot.client import NewTeamRating, RatedMember, TeammateScore, TeamRatings
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.ratings import router
 from bot.commands.ratings.score_tables import criterion_names, score_table
@@ -52,7 +52,7 @@ def _parse_question(word: str) -> Question:
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:
-    found = [ratings for ratings in await chat.lms.own_ratings() if ratings.teams]
+    found = [ratings for ratings in await chat.lms.get_all(TeamRatings) if ratings.teams]
     if not found:
         raise BadValue(_("You have no teammates to rate."))
     offered = [ratings for ratings in found if ratings.is_open] or found
@@ -64,7 +64,7 @@ async def _only_one_meant(chat: Chat, values: object) -> str | None:
     owed = (
         []
         if chat.incoming.may_be_program
-        else [each for each in await chat.lms.own_ratings() if each.is_owed]
+        else [each for each in await chat.lms.get_all(TeamRatings) if each.is_owed]
     )
     return owed[0].id if len(owed) == 1 else await arguments.only_choice(_choices)(chat, values)
 
@@ -111,7 +111,7 @@ async def rate_team(chat: Chat, values: RateTeamArgs) -> Reply:
             _("Is that your comment on your team?"), _("Save it as my comment"), f"rateteam:{id_}"
         )
     if text or step == _REMOVE:
-        receipt = await chat.lms.rate_team(chat.request_id, id_, comment=text or "")
+        receipt = await chat.lms.post(chat.request_id, NewTeamRating(assignment_id=id_, comment=text or ""))
         return as_saved(_next_card(chat, await _read(chat, id_)), receipt)
     return _next_card(chat, await _read(chat, id_), question, asks_comment=step == _COMMENT)
 
@@ -124,7 +124,7 @@ def _score(typed: str) -> int:
 
 async def _read(chat: Chat, assignment_id: str) -> TeamRatings:
     """Raises BadValue unless the student has a team to rate."""
-    for ratings in await chat.lms.own_ratings():
+    for ratings in await chat.lms.get_all(TeamRatings):
         if ratings.id == assignment_id and ratings.teams:
             return ratings
     assignment = await find_assignment(chat, assignment_id)
@@ -136,7 +136,7 @@ async def _read(chat: Chat, assignment_id: str) -> TeamRatings:
 async def _save_score(chat: Chat, assignment_id: str, question: Question, score: int) -> Reply:
     was_complete = _own(chat, await _read(chat, assignment_id)).has_rated
     given = TeammateScore(student=question.student, criterion=question.criterion, score=score)
-    receipt = await chat.lms.rate_team(chat.request_id, assignment_id, [given])
+    receipt = await chat.lms.post(chat.request_id, NewTeamRating(assignment_id=assignment_id, scores=[given]))
     ratings = await _read(chat, assignment_id)
     following = Question(question.student, question.criterion + 1)
     reply = _next_card(

@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import RatedMember, RatedTeam, TeamRatings
+from bot.client import Assignment, RatedMember, RatedTeam, TeamRatings
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.rating_links import no_teams_row
 from bot.commands.ratings import router
@@ -35,7 +35,9 @@ COLUMN_POINTS = 10
 async def _choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments with ratings, or else those that could get some."""
     found = [
-        each for each in await chat.lms.assignments(counts=False) if not (each.withdrawn or each.questions)
+        each
+        for each in await chat.lms.get_all(Assignment, without_counts=True)
+        if not (each.withdrawn or each.questions)
     ]
     rated = [each for each in found if each.rules.ratings_due]
     return arguments.item_choices(rated or found, _("There are no assignments yet."))
@@ -43,7 +45,7 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
 
 async def _begun(chat: Chat, values: object) -> list[Choice]:
     """Students are asked for their ratings after the due date."""
-    assignments = await chat.lms.assignments(counts=False)
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
     begun = {each.id for each in assignments if each.rules.ratings_due and each.past_due}
     choices = await _choices(chat, values)
     return [each for each in choices if each.value in begun] or choices
@@ -69,7 +71,9 @@ class RatingsArgs(TypedDict):
     label=N_("Ratings of teammates"),
 )
 async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
-    ratings = await chat.lms.team_ratings(values["assignment"], values["team"] or "")
+    ratings = await chat.lms.get_first(
+        TeamRatings, assignment_id=values["assignment"], student=values["team"] or ""
+    )
     if ratings is None:
         assignment = await find_assignment(chat, values["assignment"])
         start = button(_("Let teammates rate each other"), "changeassignment", assignment.id, "ratings")

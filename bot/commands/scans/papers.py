@@ -10,7 +10,7 @@ from typing import Annotated
 
 from bot.arguments import item_id
 from bot.chat import Chat
-from bot.client import Paper, Stack
+from bot.client import Assignment, Paper, Stack, User
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.uploads import READINGS, StackReading
@@ -48,11 +48,12 @@ class PaperExam:
 
 @router.query("paper_exam", STAFF)
 async def paper_exam(chat: Chat, request: OfExam) -> PaperExam:
-    assignment = await chat.lms.assignment(request.assignment)
+    assignment = await chat.lms.get(Assignment, request.assignment)
     if not assignment.rules.on_paper:
         raise BadValue(_("{assignment} is not on paper, so it takes no scans.", assignment=assignment.label))
     students = [
-        Candidate(each.username, each.display_name, each.sourced_id) for each in await chat.lms.candidates()
+        Candidate(each.username, each.display_name, each.sourced_id)
+        for each in await chat.lms.get_all(User, enabled_role="student")
     ]
     return PaperExam(assignment.title, sorted(students, key=lambda each: by_family_name(each.name)))
 
@@ -69,7 +70,9 @@ async def scans(chat: Chat, request: OfExam) -> Scans:
     """The readings come first: if none is left, the papers are complete."""
     readings = READINGS.of(chat.token, request.assignment)
     return Scans(
-        readings, await chat.lms.papers(request.assignment), await chat.lms.stacks(request.assignment)
+        readings,
+        await chat.lms.papers(request.assignment),
+        await chat.lms.get_all(Stack, assignment_id=request.assignment),
     )
 
 

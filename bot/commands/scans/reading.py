@@ -33,7 +33,10 @@ async def read_stack(
 ) -> None:
     """Raises BadValue, ExtractionError, LmsError and OSError."""
     sha256 = await asyncio.to_thread(digest_of, content)
-    stack = next((each for each in await lms.stacks(assignment_id) if each.sha256 == sha256), None)
+    stack = next(
+        (each for each in await lms.get_all(Stack, assignment_id=assignment_id) if each.sha256 == sha256),
+        None,
+    )
     if stack is None:
         if (count := await in_worker(partial(page_count, content))) > STACK_PAGES_MAX:
             raise ExtractionError("TOO_MANY_PAGES", max=STACK_PAGES_MAX)
@@ -90,7 +93,9 @@ async def _sketches(content: Content, start: int, end: int) -> list[Sketch]:
 
 async def _earlier_papers(lms: LmsClient, assignment_id: str, pages: int) -> list[Sketch]:
     """The pages of a few papers that are in order, by which even a single sheet is recognised."""
-    stacks = {each.id for each in await lms.stacks(assignment_id) if each.exam_pages == pages}
+    stacks = {
+        each.id for each in await lms.get_all(Stack, assignment_id=assignment_id) if each.exam_pages == pages
+    }
     regular = [
         paper
         for paper in await lms.papers(assignment_id)

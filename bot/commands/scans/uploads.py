@@ -13,7 +13,7 @@ from cachetools import TTLCache
 
 from bot.arguments import item_id
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import Assignment, LmsError
 from bot.client.long_work import long_work
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
@@ -135,7 +135,7 @@ async def add_stack(chat: Chat, request: StackUpload) -> Nothing:
             raise BadValue(_unreadable(blank_name, error)) from error
     if not 0 < pages <= EXAM_PAGES_MAX:
         raise BadValue(_("An exam can have 1 to {max} pages, not {count}.", max=EXAM_PAGES_MAX, count=pages))
-    assignment = await chat.lms.assignment(request.assignment)
+    assignment = await chat.lms.get(Assignment, request.assignment)
     read = partial(read_stack, chat.lms, assignment.id, name, content, pages, blank)
     READINGS.start((chat.token, request.upload), StackReading(assignment.id, name), read)
     return Nothing()

@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments.people import require_user, user_label
 from bot.arguments.sections import describe_place, describe_sections
 from bot.chat import Chat
-from bot.client import User
+from bot.client import NewStaffChange, User
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
@@ -93,13 +93,16 @@ async def assistants(chat: Chat, values: AssistantsArgs) -> Reply:
         )
     if username is None:
         raise BadValue(_("Name the assistant first, for example /assistants barbara allow=release."))
-    receipt = await chat.lms.change_staff(chat.request_id, username, allow or (), forbid or (), role or "")
+    receipt = await chat.lms.post(
+        chat.request_id,
+        NewStaffChange(username=username, allow=allow or (), forbid=forbid or (), role=role or ""),
+    )
     return as_saved(_staff_card(chat, receipt.item), receipt)
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
     shown = await read_page(
-        lambda part: chat.lms.enabled_users(Role.ASSISTANT.value, part),
+        lambda part: chat.lms.get_part(User, part, enabled_role=Role.ASSISTANT.value),
         page,
         "assistants",
         by_family_name=True,

@@ -9,6 +9,7 @@ from bot.arguments.people import named_users
 from bot.arguments.sections import find_section, handle, listed, sections_called
 from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
+from bot.client import NewSections, Section
 from bot.commands.sections import router
 from bot.core.declarations.args import Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
@@ -27,12 +28,12 @@ class MoveArgs(Prepared):
 
 
 async def _sections_as_choices(chat: Chat, values: object) -> list[Choice]:
-    return [Choice(section.id, section.id) for section in await chat.lms.sections()]
+    return [Choice(section.id, section.id) for section in await chat.lms.get_all(Section)]
 
 
 async def preview_move(chat: Chat, values: MoveArgs) -> Card:
     names = await names_of(chat, values["students"])
-    existing = [section.id for section in await chat.lms.sections()]
+    existing = [section.id for section in await chat.lms.get_all(Section)]
     section, notes = values["section"], []
     if sections_called(section, existing):
         with arguments.blaming("section"):
@@ -66,7 +67,9 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
 )
 async def move(chat: Chat, values: MoveArgs) -> Reply:
     names, section = await names_of(chat, values["students"]), values[PREPARED]
-    receipt = await chat.lms.set_sections(chat.request_id, values["students"], [section])
+    receipt = await chat.lms.post(
+        chat.request_id, NewSections(usernames=values["students"], sections=[section])
+    )
     return saved_card(
         receipt,
         _("Moved {students} to {section}", students=name_or_count(names), section=section),

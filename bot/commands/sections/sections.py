@@ -18,7 +18,7 @@ from bot.arguments.sections import (
     sections_called,
 )
 from bot.chat import Chat
-from bot.client import User, current_term
+from bot.client import NewSections, Section, User, current_term
 from bot.client.long_work import long_work
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
@@ -117,14 +117,14 @@ async def sections(chat: Chat, values: SectionsArgs) -> Reply:
         return await _sections_of(chat, values["search"], values["page"])
     if values["section"] is None:
         return await _list(chat, values["page"])
-    names = [each.id for each in await chat.lms.sections()]
+    names = [each.id for each in await chat.lms.get_all(Section)]
     return await _members(
         chat, find_section(values["section"], names), values["page"], values["search"] or ""
     )
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    shown = paginate(await chat.lms.sections(), page, "sections")
+    shown = paginate(await chat.lms.get_all(Section), page, "sections")
     if not shown.total:
         return card(
             _("The course has no sections."),
@@ -149,7 +149,7 @@ async def _list(chat: Chat, page: int | None) -> Reply:
 
 
 async def _sections_of(chat: Chat, words: str, page: int | None) -> Reply:
-    fetch = partial(chat.lms.users_part, words=words)
+    fetch = partial(chat.lms.get_part, User, words=words)
     shown = await read_page(fetch, page, "sections", *searched(words), by_family_name=True)
     rows = [
         replace(_member_row(chat, user), details=[listed(user.sections) or _("no section")])
@@ -160,7 +160,7 @@ async def _sections_of(chat: Chat, words: str, page: int | None) -> Reply:
 
 
 async def _members(chat: Chat, name: str, page: int | None, words: str) -> Reply:
-    fetch, section = partial(chat.lms.users_part, words=words), f"section={handle(name)}"
+    fetch, section = partial(chat.lms.get_part, User, words=words), f"section={handle(name)}"
     with only_sections([name]):
         shown = await read_page(
             fetch, page, "sections", section, *searched(words), size=MEMBERS_SHOWN, by_family_name=True
@@ -196,7 +196,7 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
         if chat.incoming.form:
             raise BadArgument("section", _("This is required."))
         raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
-    name = _section_name(values["section"], values, [each.id for each in await chat.lms.sections()])
+    name = _section_name(values["section"], values, [each.id for each in await chat.lms.get_all(Section)])
     changes = {username: change for change in _CHANGES for username in values[change] or ()}
     users = await _users(chat, list(changes))
     wanted = {}
@@ -206,10 +206,14 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     with long_work():
         with several_writes():
             for username, new in wanted.items():
-                await previewed(chat.lms.previewing.set_sections(chat.request_id, [username], new))
+                await previewed(
+                    chat.lms.previewing.post(chat.request_id, NewSections(usernames=[username], sections=new))
+                )
         details = []
         for place, (username, new) in enumerate(wanted.items()):
-            receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", [username], new)
+            receipt = await chat.lms.post(
+                f"{chat.request_id}-{place}", NewSections(usernames=[username], sections=new)
+            )
             details.append((users[username].name, listed(new) or _("no section")))
     is_changed = any(new != sorted(users[username].sections) for username, new in wanted.items())
     headline = _("Changed {section}", section=name) if is_changed else _("Nothing was changed.")

@@ -10,7 +10,7 @@ from bot.arguments import assignment_rules
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.selection import DAYS_MAX
 from bot.chat import Chat
-from bot.client import BehindLimits, Selection
+from bot.client import BehindLimits, Selection, StudentList
 from bot.commands.students import router
 from bot.commands.students.students import in_table
 from bot.core.blocks import Listing
@@ -60,7 +60,7 @@ async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
     limits = BehindLimits(below_percent=values["below"], quiet_days=values["quiet"] or QUIET_DAYS)
     words = values["search"] or ""
     selection = Selection(behind=limits, words=words)
-    found = await chat.lms.select_students(selection)
+    found = await chat.lms.get_only(StudentList, selection=selection)
     notes = student_rows.behind_notes(found)
     if not found.rows and not words:
         return card(_("Nobody is falling behind."), *notes, buttons=[button(_("Gradebook"), "gradebook")])

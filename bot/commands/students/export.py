@@ -8,7 +8,7 @@ from bot.arguments.pass_or_fail import result_word
 from bot.arguments.sections import SECTION, by_section, keep_section_in_buttons
 from bot.arguments.selection import CONDITIONS, Conditions, selection_of
 from bot.chat import Chat
-from bot.client import Selection, StudentList, StudentRow
+from bot.client import CourseRules, Selection, StudentList, StudentRow
 from bot.commands.students import router
 from bot.content.tables import workbooks
 from bot.core import phrases
@@ -46,12 +46,12 @@ async def export_students(chat: Chat, values: ExportArgs) -> Reply:
         found = await _listed(chat, exported_selection(chat, values["rows"]))
     else:
         chosen = await selection_of(chat, values)
-        found = await chat.lms.select_students(chosen.selection)
+        found = await chat.lms.get_only(StudentList, selection=chosen.selection)
         if chosen.words:
             notes.append(_("Conditions: {conditions}", conditions=" · ".join(chosen.words.values())))
     if not found.rows:
         raise BadValue(_("No student meets these conditions."))
-    has_numbers = (await chat.lms.course_rules()).number_grades is not None
+    has_numbers = (await chat.lms.get_only(CourseRules)).number_grades is not None
     has_reasons = any(student.concerns for student in found.rows)
     rows = [
         _cells(student, found, with_reasons=has_reasons, has_numbers=has_numbers) for student in found.rows
@@ -72,8 +72,8 @@ keep_section_in_buttons("exportstudents", unless=("rows=",))
 async def _listed(chat: Chat, listed: Selection) -> StudentList:
     """Returns today's figures of the listed students in their order, also if one is no longer behind."""
     everybody = replace(listed, usernames=())
-    found = await chat.lms.select_students(replace(everybody, behind=None))
-    behind = (await chat.lms.select_students(everybody)).rows if listed.behind else ()
+    found = await chat.lms.get_only(StudentList, selection=replace(everybody, behind=None))
+    behind = (await chat.lms.get_only(StudentList, selection=everybody)).rows if listed.behind else ()
     rows = {student.username: student for student in (*found.rows, *behind)}
     return replace(found, rows=tuple(rows[username] for username in listed.usernames if username in rows))
 

@@ -13,7 +13,7 @@ from bot.arguments.people import (
 )
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import ListSlice, Progress
+from bot.client import Grade, ListSlice, Progress
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     find_assignment,
@@ -87,7 +87,7 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     if asks_about_total:
         return await answer_about_total(chat, "", values)
     words = values["search"] or ""
-    fetch = partial(chat.lms.progress_part, words=words)
+    fetch = partial(chat.lms.get_part, Progress, words=words)
     shown = await read_page(fetch, values["page"], "progress", *searched(words), by_family_name=True)
     if chat.role is Role.STUDENT and shown.total:
         return await own_progress(chat, shown.items[0])
@@ -139,7 +139,11 @@ def _with_record(reply: Reply, record: Record) -> Reply:
 
 async def _grade_line(chat: Chat, student: str, assignment_id: str) -> str:
     title = phrases.item_label(assignment_id, (await find_assignment(chat, assignment_id)).title)
-    grades = [each for each in await chat.lms.grades_of(assignment_id, [student]) if not each.outdone]
+    grades = [
+        each
+        for each in await chat.lms.get_for(Grade, [student], assignment_id=assignment_id)
+        if not each.outdone
+    ]
     if not grades:
         return _("{assignment} has no grade yet.", assignment=title)
     return ", ".join([title, grade_points(grades[-1]), *([] if grades[-1].released else [_("draft")])])

@@ -8,7 +8,18 @@ from dataclasses import dataclass, replace
 
 from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
-from bot.client import BehindLimits, Grade, GridCell, GridColumn, ListSlice, Selection
+from bot.client import (
+    BehindLimits,
+    Extension,
+    Grade,
+    GradeGrid,
+    GridCell,
+    GridColumn,
+    ListSlice,
+    Selection,
+    StudentList,
+    Thread,
+)
 from bot.commands.grading.grades import counting_grades, grade_row
 from bot.commands.polls import attendance
 from bot.commands.questions.thread_lists import thread_row
@@ -32,10 +43,10 @@ class Record:
 async def record_of(chat: Chat, student: str, thread_part: ListSlice) -> Record:
     alone = Selection(usernames=(student,))
     found, behind, registers, threads = await asyncio.gather(
-        chat.lms.select_students(alone),
-        chat.lms.select_students(replace(alone, behind=BehindLimits())),
+        chat.lms.get_only(StudentList, selection=alone),
+        chat.lms.get_only(StudentList, selection=replace(alone, behind=BehindLimits())),
         attendance.student_rows(chat, student),
-        chat.lms.named_threads(student, thread_part),
+        chat.lms.get_part(Thread, thread_part, student=student),
     )
     summary, work = facts(), []
     if found.rows:
@@ -60,7 +71,9 @@ async def record_of(chat: Chat, student: str, thread_part: ListSlice) -> Record:
 async def _work_rows(chat: Chat, student: str, missing_ids: tuple[str, ...]) -> list[Row]:
     """Returns a row for each assignment, by due date. Grades of withdrawn assignments come last."""
     grid, all_grades, extensions = await asyncio.gather(
-        chat.lms.grid_rows([student]), chat.lms.grades(student=student), chat.lms.extensions(student=student)
+        chat.lms.get_only(GradeGrid, people=[student]),
+        chat.lms.get_all(Grade, student=student),
+        chat.lms.get_all(Extension, student=student),
     )
     if not grid.rows:
         return []

@@ -98,7 +98,7 @@ async def _names_the_first(chat: Chat, chosen: Chosen) -> bool:
     if not chosen.words.keys() >= {"names", "sort"}:
         return False
     named = chosen.selection.usernames
-    everybody = await chat.lms.select_students(replace(chosen.selection, usernames=()))
+    everybody = await chat.lms.get_only(StudentList, selection=replace(chosen.selection, usernames=()))
     return tuple(row.username for row in everybody.rows[: len(named)]) == named
 
 

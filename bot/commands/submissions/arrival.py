@@ -9,7 +9,7 @@ from datetime import timedelta
 from bot.arguments import assignment_rules, number_of
 from bot.arguments.days import on_day
 from bot.chat import Chat
-from bot.client import Assignment, Grade, Submission
+from bot.client import Assignment, Grade, Quiz, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
@@ -62,7 +62,7 @@ async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | 
         return _answer(chat, about, work, [])
     assignments = [
         each
-        for each in await chat.lms.assignments()
+        for each in await chat.lms.get_all(Assignment)
         if not (each.withdrawn or each.rules.on_paper or each.opens_later)
         if latest in {None, ANY} or bool(each.questions) == (latest == QUIZ)
     ]
@@ -80,7 +80,7 @@ async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | 
 
 async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: str, name: str) -> Reply:
     """Answers staff about one student's work. They see no drafts."""
-    found = await chat.lms.submissions_of(assignment.id, [student])
+    found = await chat.lms.get_for(Submission, [student], assignment_id=assignment.id)
     arrived = [each for each in found if not (each.recorded or each.held)]
     waiting = (await _held(chat, assignment.id, student))[-1:]
     held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar, for_staff=True)]
@@ -115,12 +115,12 @@ async def _held(chat: Chat, assignment_id: str, student: str = "") -> list[Submi
 
 async def _settling_grades(chat: Chat, assignment_id: str, student: str = "") -> dict[str, Grade]:
     """Those without a submission, by assignment. With 0 points the work is still missing."""
-    grades = await chat.lms.grades(assignment_id, student)
+    grades = await chat.lms.get_all(Grade, assignment_id=assignment_id, student=student)
     return {each.assignment_id: each for each in grades if each.recorded and (each.earned or each.excused)}
 
 
 async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: str = "") -> list[_Work]:
-    attempts = await chat.lms.submissions(assignment_id)
+    attempts = await chat.lms.get_all(Submission, assignment_id=assignment_id)
     # Sorted by time: the newest attempt overwrites the others.
     arrived = {each.assignment_id: each for each in attempts if not (each.recorded or each.held)}
     held = {each.assignment_id: each for each in await _held(chat, assignment_id)}
@@ -130,7 +130,7 @@ async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: s
     quizzes = [each for each in assignments if each.questions]
     open_quizzes = [each for each in quizzes if each.can_hand_in]
     for each in open_quizzes[:QUIZZES_READ]:
-        quiz = await chat.lms.quiz(each.id)
+        quiz = await chat.lms.get(Quiz, each.id)
         answered[each.id] = 0 if quiz.finished else len(quiz.answers)
     return [
         _Work(

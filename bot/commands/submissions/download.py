@@ -9,7 +9,7 @@ from bot import arguments
 from bot.arguments import people
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import Assignment, User
+from bot.client import Assignment, Grade, Submission, User
 from bot.commands.assignments.assignments import (
     CHOSEN_ASSIGNMENT,
     find_assignment,
@@ -71,7 +71,7 @@ async def download(chat: Chat, values: DownloadArgs) -> Reply:
     """Sends several messages if there are several archives."""
     assignment = await find_assignment(chat, values["assignment"])
     mine = bool(values["mine"])
-    work = works_of(await chat.lms.submissions(assignment.id, own_share=mine))
+    work = works_of(await chat.lms.get_all(Submission, assignment_id=assignment.id, own_share=mine))
     headline = assignment.label
     if not work and mine:
         raise BadValue(_("Your share of {assignment} is empty.", assignment=headline))
@@ -139,7 +139,7 @@ async def _send_all_but_last(
 async def _sheets(
     chat: Chat, assignment: Assignment, folders: Sequence[Folder], missing: Sequence[User]
 ) -> list[ArchiveMember]:
-    grades = await chat.lms.grades(assignment.id)
+    grades = await chat.lms.get_all(Grade, assignment_id=assignment.id)
     by_submission = {grade.id: grade for grade in grades}
     rows = sheet_rows(assignment, folders, missing, by_submission, chat.calendar)
     sheets = csv_files.write_in_parts(rows)

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Submission
+from bot.client import Assignment, LmsError, NewSentTimeAcceptance, Submission
 from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
@@ -30,8 +30,12 @@ def _was_on_its_way(work: Submission) -> bool:
 
 
 async def _find(chat: Chat, assignment_id: str) -> list[Submission]:
-    timed = {each.id for each in await chat.lms.assignments(counts=False) if each.limit_minutes}
-    waiting = await chat.lms.submissions(assignment_id, sent_earlier=True) if timed else ()
+    timed = {
+        each.id for each in await chat.lms.get_all(Assignment, without_counts=True) if each.limit_minutes
+    }
+    waiting = (
+        await chat.lms.get_all(Submission, assignment_id=assignment_id, sent_earlier=True) if timed else ()
+    )
     return [each for each in waiting if each.assignment_id in timed and _was_on_its_way(each)]
 
 
@@ -57,7 +61,10 @@ async def accept_all(chat: Chat, assignment_id: str, last_id: str) -> Reply:
     with long_work():
         for at in range(0, len(found), WRITES_AT_ONCE):
             some = found[at : at + WRITES_AT_ONCE]
-            writes = (chat.lms.accept_sent_time(f"{chat.request_id}-{each.id}", each.id) for each in some)
+            writes = (
+                chat.lms.post(f"{chat.request_id}-{each.id}", NewSentTimeAcceptance(submission_id=each.id))
+                for each in some
+            )
             for outcome in await asyncio.gather(*writes, return_exceptions=True):
                 if not isinstance(outcome, BaseException):
                     receipts.append(outcome)

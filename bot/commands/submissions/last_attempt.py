@@ -37,7 +37,9 @@ def is_in(draft: Dialog) -> bool:
 
 async def added_to(chat: Chat, draft: Dialog) -> Dialog:
     """Its parts come first. A file whose name the draft has is left out. Raises BadValue and LmsError."""
-    attempts = await chat.lms.submissions(assignment_of(draft)) if assignment_of(draft) else []
+    attempts = (
+        await chat.lms.get_all(Submission, assignment_id=assignment_of(draft)) if assignment_of(draft) else []
+    )
     if is_in(draft) or not attempts:
         return draft
     work = max(attempts, key=lambda each: each.attempt)

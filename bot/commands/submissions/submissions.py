@@ -15,7 +15,7 @@ from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, Grade, ListSlice, LmsClient, Submission
+from bot.client import PAGE_SIZE, Assignment, Grade, ListSlice, LmsClient, NewSentTimeAcceptance, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
@@ -134,7 +134,9 @@ async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
     chosen = values["submission"]
     names_work = wanted and (student or chat.role is Role.STUDENT)
     if not chosen and names_work and (values["comments"] or values["file"]):
-        newest = await chat.lms.submissions_part(ListSlice(0, 1, newest_first=True), wanted, student)
+        newest = await chat.lms.get_part(
+            Submission, ListSlice(0, 1, newest_first=True), assignment_id=wanted, student=student
+        )
         chosen = next((work.id for work in newest.items), None)
     if values["comments"]:
         return await _with_comments(chat, chosen)
@@ -166,7 +168,7 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
         *([f"student={student}"] if student else []),
     ]
     shown = await read_page(
-        lambda part: chat.lms.submissions_part(part, wanted, student, words=words),
+        lambda part: chat.lms.get_part(Submission, part, assignment_id=wanted, student=student, words=words),
         values["page"],
         "submissions",
         *of,
@@ -202,10 +204,12 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
 
 async def own_with_title(chat: Chat, words: str, assignment_id: str = "") -> list[Submission]:
     """A student's submissions, the newest first. `words` are of an assignment's title, or empty."""
-    found = (await chat.lms.submissions(assignment_id))[::-1]
+    found = (await chat.lms.get_all(Submission, assignment_id=assignment_id))[::-1]
     if not words:
         return found
-    titled = {each.id for each in await chat.lms.assignments(counts=False) if fit(words, each.title)}
+    titled = {
+        each.id for each in await chat.lms.get_all(Assignment, without_counts=True) if fit(words, each.title)
+    }
     return [each for each in found if each.assignment_id in titled]
 
 
@@ -233,7 +237,9 @@ async def submission_list(chat: Chat, submissions: Sequence[Submission], *, of_a
                 each.student,
                 *(member.username for member in team),
             }
-    found = await asyncio.gather(*(chat.lms.grades_of(*each) for each in students.items()))
+    found = await asyncio.gather(
+        *(chat.lms.get_for(Grade, names, assignment_id=id_) for id_, names in students.items())
+    )
     grades = {grade.id: grade for each in found for grade in each}
     return Listing([_row(chat, each, grades, of_assignment=of_assignment) for each in submissions])
 
@@ -283,7 +289,7 @@ def _waiting_row(chat: Chat, submission: Submission) -> Row:
 async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     shown = await read_page(
-        lambda part: chat.lms.submissions_part(part, assignment_id, sent_earlier=True),
+        lambda part: chat.lms.get_part(Submission, part, assignment_id=assignment_id, sent_earlier=True),
         page,
         "submissions",
         "waiting=yes",
@@ -305,7 +311,9 @@ async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
         return await last_answers.accept_all(chat, values["assignment"] or "", values["acceptupto"])
     if accept and decline:
         raise BadValue(too_many_words(f"decline={decline}", f"/submissions accept={accept}"))
-    receipt = await chat.lms.accept_sent_time(chat.request_id, accept or decline or "", decline=bool(decline))
+    receipt = await chat.lms.post(
+        chat.request_id, NewSentTimeAcceptance(submission_id=accept or decline or "", decline=bool(decline))
+    )
     if decline:
         return saved_card(
             receipt,
@@ -330,13 +338,13 @@ async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
 
 
 async def _open(chat: Chat, submission_id: str) -> Reply:
-    reply = await submission_card(chat, await chat.lms.submission(submission_id))
+    reply = await submission_card(chat, await chat.lms.get(Submission, submission_id))
     return reply.at("submissions", submission_id)
 
 
 async def submission_card(chat: Chat, submission: Submission, *, with_content: bool = True) -> Reply:
     """Without content, only its document has the text and the files."""
-    assignment = await chat.lms.assignment(submission.assignment_id)
+    assignment = await chat.lms.get(Assignment, submission.assignment_id)
     grade = await grade_of(chat, submission.id)
     instructor = chat.role is Role.INSTRUCTOR
     read_work = preview_of if instructor else _as_handed_in
@@ -378,7 +386,7 @@ async def submission_card(chat: Chat, submission: Submission, *, with_content: b
 async def _with_comments(chat: Chat, submission_id: str | None) -> Reply:
     if not submission_id:
         raise BadValue(_("Name the submission, as in {example}.", example=f"{EXAMPLE} comments=yes"))
-    submission, for_staff = await chat.lms.submission(submission_id), chat.role is Role.INSTRUCTOR
+    submission, for_staff = await chat.lms.get(Submission, submission_id), chat.role is Role.INSTRUCTOR
     if await grade_of(chat, submission_id) is None:
         raise BadValue(_("This work has no grade yet, so there are no comments."))
     file, notes = await commented_pdf(chat, submission_id)
@@ -395,9 +403,9 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
     if student:
         require_instructor(chat, student, EXAMPLE)
         await student_name(chat, student)
-    tested = {each.id for each in await chat.lms.assignments(counts=False) if each.autograded}
-    newest = await chat.lms.submissions_part(
-        ListSlice(0, PAGE_SIZE, newest_first=True), assignment_id, student
+    tested = {each.id for each in await chat.lms.get_all(Assignment, without_counts=True) if each.autograded}
+    newest = await chat.lms.get_part(
+        Submission, ListSlice(0, PAGE_SIZE, newest_first=True), assignment_id=assignment_id, student=student
     )
     for each in newest.items:
         if each.assignment_id in tested:
@@ -406,8 +414,8 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
 
 
 async def _test_report(chat: Chat, submission_id: str) -> Reply:
-    submission, for_staff = await chat.lms.submission(submission_id), chat.role is Role.INSTRUCTOR
-    assignment = await chat.lms.assignment(submission.assignment_id)
+    submission, for_staff = await chat.lms.get(Submission, submission_id), chat.role is Role.INSTRUCTOR
+    assignment = await chat.lms.get(Assignment, submission.assignment_id)
     buttons = [] if for_staff else _student_buttons(submission, assignment)
     buttons.append(open_work_button(submission, for_staff=for_staff))
     return await runs.run_card(chat, submission, assignment, buttons)
@@ -483,7 +491,7 @@ async def earlier_excuses(chat: Chat, submission: Submission) -> list[str]:
     work = {each.username: each.submission_id for each in submission.team}
     work[submission.student] = submission.id
     excuses: dict[str, Grade | None] = {}
-    for grade in await chat.lms.grades_of(submission.assignment_id, work):
+    for grade in await chat.lms.get_for(Grade, work, assignment_id=submission.assignment_id):
         if arguments.number_of(grade.id) < arguments.number_of(work[grade.student]):
             excuses[grade.student] = grade if grade.excused else None
         elif grade.excused:
@@ -537,7 +545,7 @@ def _student_buttons(submission: Submission, assignment: Assignment) -> list[But
 
 
 async def _one_file(chat: Chat, submission_id: str, number: int) -> Reply:
-    submission = await chat.lms.submission(submission_id)
+    submission = await chat.lms.get(Submission, submission_id)
     back = button(phrases.open_item(submission_id), "submissions", submission_id)
     return await file_card(chat, submission_id, submission.files, number, back)
 
@@ -566,13 +574,15 @@ async def newest_attempts(
 ) -> Mapping[str, Submission]:
     """Maps each user name to the newest attempt."""
     # Sorted by time: the newest attempt overwrites the others.
-    return {each.student: each for each in await lms.submissions_of(assignment_id, students)}
+    return {
+        each.student: each for each in await lms.get_for(Submission, students, assignment_id=assignment_id)
+    }
 
 
 async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
     """The grade, or None if this user has no access to one."""
     with ignoring("NOT_FOUND"):
-        return await chat.lms.grade(submission_id)
+        return await chat.lms.get(Grade, submission_id)
     return None
 
 

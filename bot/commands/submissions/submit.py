@@ -16,7 +16,7 @@ from bot import arguments
 from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.titles import id_or_title_start
 from bot.chat import Chat
-from bot.client import Assignment, Lateness, LmsError, Submission, Team
+from bot.client import Assignment, LateDays, Lateness, LmsError, Submission, Team
 from bot.client.drafts import ending
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
@@ -169,7 +169,7 @@ async def _earlier_work(chat: Chat, assignment: Assignment, files: Sequence[File
     """All submissions of the student, unless none can have one of the files or be replaced."""
     if not files and not assignment.submissions:
         return []
-    return await chat.lms.submissions()
+    return await chat.lms.get_all(Submission)
 
 
 class SubmitArgs(Prepared):
@@ -192,7 +192,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     earlier = await _earlier_work(chat, assignment, files)
     replaced = next((each for each in reversed(earlier) if each.assignment_id == assignment.id), None)
     may_have_team = preview.effect("FOR_TEAM") or assignment.team_max > 1
-    teams = await chat.lms.teams(assignment.id) if may_have_team else []
+    teams = await chat.lms.get_all(Team, assignment_id=assignment.id) if may_have_team else []
     lateness = _lateness(preview)
     team = next((each for each in teams if not each.invited), None)
     if team is not None and (recipients := preview.effect("FOR_TEAM")):
@@ -259,7 +259,7 @@ async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
     """Says why the assignment took no work when the message was sent."""
     if "assignment" not in words:
         return ""
-    assignment = await chat.lms.assignment(ASSIGNMENT.parse(words["assignment"]))
+    assignment = await chat.lms.get(Assignment, ASSIGNMENT.parse(words["assignment"]))
     sent = sent_earlier.sent_time(chat.incoming.first_sent_at, chat.calendar)
     return assignment_rules.refusal(assignment, chat.calendar, sent)
 
@@ -278,7 +278,7 @@ async def _check_not_title(chat: Chat, words: str) -> None:
     """Rejects the title of an assignment as the text of a submission."""
     if len(" ".join(words.split())) > TITLE_CHARACTERS_MAX:
         return
-    for assignment in await chat.lms.assignments():
+    for assignment in await chat.lms.get_all(Assignment):
         if fit(words, assignment.title) is Fit.EXACT:
             raise BadValue(
                 _(
@@ -299,7 +299,7 @@ def _work_question(words: Mapping[str, str]) -> str:
 async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments that accept work from this student, by due date."""
     accepting = [
-        each for each in await chat.lms.assignments() if not (each.questions or _refusal(chat, each))
+        each for each in await chat.lms.get_all(Assignment) if not (each.questions or _refusal(chat, each))
     ]
     accepting.sort(key=lambda each: each.due)
     return arguments.item_choices(accepting, _("You have no open assignments."))
@@ -323,7 +323,7 @@ async def _named_assignment(chat: Chat, caption: str, file_names: Sequence[str])
     """A sure name in the caption decides, unless a file surely names another assignment. Otherwise all names
     have to mean the same open assignment. A negation, as in "this is not lab 2", leaves it to the
     student. A caption that is only a label, such as "A3", always decides."""
-    found = [each for each in await chat.lms.assignments() if not each.withdrawn]
+    found = [each for each in await chat.lms.get_all(Assignment) if not each.withdrawn]
     items = [Item(each.id, each.title, bool(each.questions)) for each in found]
     if arguments.is_item_id(label := arguments.plain_id(caption), "A"):
         return id_or_title_start(label, ids_meant(label, items))
@@ -450,7 +450,7 @@ def _penalty(assignment: Assignment, lateness: Lateness, now: datetime) -> str:
 
 async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
     """The days that the work takes, and those that remain. Earlier attempts may have taken some of them."""
-    own = next(iter(await chat.lms.late_days()), None) if needed else None
+    own = next(iter(await chat.lms.get_all(LateDays)), None) if needed else None
     if own is None:
         return []
     before = sum(each.days for each in own.spent if each.assignment_id == assignment_id)
@@ -479,7 +479,7 @@ async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -
 
 async def _with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> LmsError:
     """The error with dates in the time zone of the chat, if the assignment can be read."""
-    assignment = await unless_failed(chat.lms.assignment(assignment_id))
+    assignment = await unless_failed(chat.lms.get(Assignment, assignment_id))
     reason = assignment and assignment_rules.refusal(assignment, chat.calendar)
     return LmsError(error.code, error.reason, reason) if reason else error
 

@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.people import student_name
 from bot.chat import Chat
-from bot.client import Access
+from bot.client import Access, NewStaffSubmission
 from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changeable
 from bot.commands.assignments.extensions import STUDENT
 from bot.commands.submissions import router
@@ -79,8 +79,15 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     # A text stands for the files, which are not uploaded yet. No effect depends on the content.
     with collecting_previews() as previews:
-        await chat.lms.previewing.submit_for_student(
-            chat.request_id, assignment.id, values["student"], values["received"], "…", ()
+        await chat.lms.previewing.post(
+            chat.request_id,
+            NewStaffSubmission(
+                assignment_id=assignment.id,
+                student=values["student"],
+                received_at=values["received"],
+                text="…",
+                files=(),
+            ),
         )
     report(preview := Preview.sum_of(previews))
     late, team = preview.effect("HANDS_IN_LATE"), preview.effect("FOR_TEAM")
@@ -138,13 +145,15 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
 async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:
     work = await ready_work(chat, values["files"])
     await upload_ready(chat, work.uploads)
-    receipt = await chat.lms.submit_for_student(
+    receipt = await chat.lms.post(
         chat.request_id,
-        values["assignment"],
-        values["student"],
-        values["received"],
-        values["text"] or "",
-        work.files,
+        NewStaffSubmission(
+            assignment_id=values["assignment"],
+            student=values["student"],
+            received_at=values["received"],
+            text=values["text"] or "",
+            files=work.files,
+        ),
     )
     submission = receipt.item
     convert_if_idle(chat, submission)

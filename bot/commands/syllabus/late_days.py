@@ -9,7 +9,7 @@ from bot import arguments
 from bot.arguments.people import STUDENT, require_instructor, student_name, unknown_student
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import CourseRules, LateDays
+from bot.client import Assignment, CourseRules, LateDays, NewExtraLateDays
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import refuse_student, set_rules
@@ -114,7 +114,9 @@ async def late_days(chat: Chat, values: LateDaysArgs) -> Reply:
     if values["student"]:
         await student_name(chat, values["student"])
         extra = int(values["days"] or 0)
-        granted = await chat.lms.grant_late_days(chat.request_id, values["student"], extra)
+        granted = await chat.lms.post(
+            chat.request_id, NewExtraLateDays(student=values["student"], days=extra)
+        )
         return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
     receipt = await set_rules(chat, chat.lms, LATE_WORK, values)
     budget, headline = receipt.item.rules.late_days, _("Saved the rules for late work")
@@ -149,9 +151,9 @@ async def _preview_extra(chat: Chat, student: str, extra: int) -> Reply:
 async def _days_of_student(chat: Chat, student: str) -> LateDays:
     """Raises BadValue."""
     await student_name(chat, student)
-    for days in await chat.lms.late_days(student):
+    for days in await chat.lms.get_all(LateDays, student=student):
         return days
-    if (await chat.lms.course_rules()).late_days.days:
+    if (await chat.lms.get_only(CourseRules)).late_days.days:
         raise unknown_student({}, student)  # disabled
     example = _("Example: {example}", example=EXAMPLE)
     raise BadValue(_("No free late days are set for this course.") + " " + example)
@@ -159,7 +161,7 @@ async def _days_of_student(chat: Chat, student: str) -> LateDays:
 
 @by_section("latedays", unless=["student"])
 async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
-    rules = await chat.lms.course_rules()
+    rules = await chat.lms.get_only(CourseRules)
     budget, others = rules.late_days, _other_facts(chat, rules)
     buttons = [menu_button("assignments")]
     if not budget.days:
@@ -169,7 +171,7 @@ async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
         require_instructor(chat, values["student"], "/latedays")
         days = await _days_of_student(chat, values["student"])
         return card(days.student_name, *_balance(days), buttons=buttons)
-    balances = await chat.lms.late_days()
+    balances = await chat.lms.get_all(LateDays)
     if chat.role is Role.STUDENT:
         return card(*_balance(balances[0]), *budget_lines(budget), buttons=buttons)
     words = values["search"]
@@ -204,7 +206,7 @@ def _balance(days: LateDays) -> tuple[str, Table]:
 
 async def _without_penalty(chat: Chat) -> list[str]:
     """A line that names the assignments on which no days are spent, because they have no late penalty."""
-    assignments = await chat.lms.assignments(counts=False)
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
     titles = [
         phrases.quoted(each.title)
         for each in assignments

@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot.arguments import number_scales
 from bot.arguments.letter_scales import EXAMPLE, scale_in_use, scale_lines, scale_title
 from bot.chat import Chat
-from bot.client import ChangedRules, LmsClient, LmsError, Receipt
+from bot.client import ChangedRules, CourseRules, LmsClient, LmsError, Progress, Receipt
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
@@ -143,7 +143,7 @@ async def _set_numbers(chat: Chat, lms: LmsClient, values: ScaleArgs) -> Receipt
 
 async def _show(chat: Chat, asked: SettingGroup) -> Reply:
     """Both commands show the scale that the course has."""
-    scale = scale_in_use(await chat.lms.course_rules())
+    scale = scale_in_use(await chat.lms.get_only(CourseRules))
     buttons = [_next_step(chat), *change_buttons(chat, NUMBERS if scale.numbers else LETTERS)]
     if NUMBERS.may_change(chat):
         to_numbers = change_button(_("Number grades"), "scale", "numbers")
@@ -154,7 +154,7 @@ async def _show(chat: Chat, asked: SettingGroup) -> Reply:
         if chat.incoming.draws_blocks and LETTERS.may_change(chat):
             buttons = [*_standard_scale(chat, None), *buttons]
         return card(_("There are no letter grades."), buttons=buttons)
-    progress = await chat.lms.progress()
+    progress = await chat.lms.get_all(Progress)
     totals = [total for each in progress if (total := each.draft_total or each.total) and total.letter]
     if chat.role is Role.STUDENT:
         own = facts((_("With your grades so far"), next(map(letter_text, totals), None)))

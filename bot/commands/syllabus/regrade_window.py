@@ -48,7 +48,7 @@ async def regrade_window(chat: Chat, values: RegradeWindowArgs) -> Reply:
     buttons = [menu_button("grades" if chat.role is Role.STUDENT else "regrades")]
     if not REGRADES.table.given(values):
         buttons += change_buttons(chat, REGRADES)
-        return card(*_lines(chat, await chat.lms.course_rules()), buttons=buttons)
+        return card(*_lines(chat, await chat.lms.get_only(CourseRules)), buttons=buttons)
     receipt = await set_rules(chat, chat.lms, REGRADES, values)
     return saved_card(receipt, *_lines(chat, receipt.item.rules), buttons=buttons)
 

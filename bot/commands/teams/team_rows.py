@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot import arguments
 from bot.arguments.people import people_column
 from bot.chat import Chat
+from bot.client import Team, User
 from bot.core.declarations.args import ButtonOption
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.i18n import N_
@@ -45,7 +46,7 @@ ALL_TEAMS = ButtonOption(
 
 
 async def stored_teams(chat: Chat, assignment_id: str) -> list[list[str]]:
-    teams = await chat.lms.teams(assignment_id)
+    teams = await chat.lms.get_all(Team, assignment_id=assignment_id)
     return [sorted(each.username for each in team.joined) for team in teams if len(team.joined) > 1]
 
 
@@ -57,6 +58,6 @@ async def changed_teams(chat: Chat, assignment_id: str, wanted: list[list[str]])
     rests = [set(team) - placed for team in stored]
     # The last member of a team is alone anyway.
     to_part = {each for rest in rests if len(rest) > 1 for each in rest}
-    users = await chat.lms.users_among(to_part) if to_part else []
+    users = await chat.lms.get_for(User, to_part) if to_part else []
     alone = [[each.username] for each in users if each.username in to_part and not each.disabled]
     return [*(team for team in wanted if team not in stored), *alone]

@@ -16,7 +16,19 @@ from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, ListSlice, LmsClient, Receipt, Team, TeamMember, team_change
+from bot.client import (
+    PAGE_SIZE,
+    Assignment,
+    ListSlice,
+    LmsClient,
+    NewTeamMembership,
+    Receipt,
+    Team,
+    TeamMember,
+    TeamRatings,
+    User,
+    team_change,
+)
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -100,7 +112,9 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
     instructor, words = chat.role is Role.INSTRUCTOR, values["search"]
     of = [wanted] if wanted else []
     if words:
-        found = [team for team in await chat.lms.teams(wanted) if _has_member(team, words)]
+        found = [
+            team for team in await chat.lms.get_all(Team, assignment_id=wanted) if _has_member(team, words)
+        ]
         found.sort(
             key=lambda team: (
                 arguments.number_of(team.assignment_id),
@@ -110,12 +124,16 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
         shown = paginate(found, values["page"], "teams", *of, *searched(words))
     else:
         shown = await read_page(
-            partial(chat.lms.teams_part, wanted), values["page"], "teams", *of, by_family_name=True
+            partial(chat.lms.get_part, Team, assignment_id=wanted),
+            values["page"],
+            "teams",
+            *of,
+            by_family_name=True,
         )
     without = []
     if instructor and wanted and shown.total and not words:
         first = ListSlice(0, NAMES_SHOWN, by_family_name=True)
-        alone = await chat.lms.enabled_users(Role.STUDENT.value, first, wanted)
+        alone = await chat.lms.get_part(User, first, enabled_role=Role.STUDENT.value, without_team=wanted)
         without = _without_team([user.name for user in alone.items], alone.total)
     if shown.total:
         headline = ngettext("{count} team", "{count} teams", shown.total)
@@ -145,7 +163,7 @@ async def _rating_offers(chat: Chat, assignment: Assignment | None, *, has_teams
         return [menu_button("ratings", *of)] if has_teams else [*map(draw_button, of)]
     if assignment:
         return rating_buttons(chat, assignment)
-    can_rate = has_teams and not is_staff and any(each.teams for each in await chat.lms.own_ratings())
+    can_rate = has_teams and not is_staff and any(each.teams for each in await chat.lms.get_all(TeamRatings))
     return [menu_button("rateteam")] if can_rate else []
 
 
@@ -163,7 +181,7 @@ def _has_member(team: Team, words: str) -> bool:
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments for which students can form teams."""
-    found = await chat.lms.assignments(counts=False)
+    found = await chat.lms.get_all(Assignment, without_counts=True)
     allowed = [each for each in found if each.team_max > 1]
     return arguments.item_choices(allowed, _("There is no assignment for which students can form teams."))
 
@@ -211,11 +229,13 @@ async def change_team(chat: Chat, values: TeamArgs) -> Reply:
     if item.startswith("A"):
         invited = [name for name in _SEPARATOR.split(words) if name]
         with asking_again("partners"):
-            return _invited(await chat.lms.invite(chat.request_id, item, invited))
+            return _invited(
+                await chat.lms.post(chat.request_id, NewTeamMembership(assignment_id=item, invited=invited))
+            )
     if words.strip().lower() == JOIN:
-        return _joined(await chat.lms.join_team(chat.request_id, item), chat.username)
+        return _joined(await chat.lms.post(chat.request_id, NewTeamMembership(team_id=item)), chat.username)
     if words.strip().lower() == LEAVE:
-        return _left(await chat.lms.leave_team(chat.request_id, item))
+        return _left(await chat.lms.post(chat.request_id, NewTeamMembership(team_id=item, leave=True)))
     why = _("Type {join} or {leave} after {team}.", join=JOIN, leave=LEAVE, team=item)
     raise BadArgument("partners", why)
 
@@ -349,7 +369,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
 async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     receipt = await _send_teams(chat, chat.lms, values, values[PREPARED])
     assignment_id = values["assignment"]
-    assignment = await chat.lms.assignment(assignment_id)
+    assignment = await chat.lms.get(Assignment, assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
     rule = team_size(assignment) or [_("Every student hands in alone.")]
     details = _describe(receipt.item) if receipt.item else rule
@@ -386,7 +406,7 @@ async def _read_teams(
     if words.lower() in _ALONE_WORDS:
         return (), 1
     if not arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
-        assignment_id = id_of(words, await chat.lms.assignments(counts=False))
+        assignment_id = id_of(words, await chat.lms.get_all(Assignment, without_counts=True))
     if assignment_id:
         return await _teams_of_assignment(chat, assignment_id, "teams")
     # After the titles, because "Lab 2" also looks like a size.
@@ -400,7 +420,7 @@ async def _read_teams(
 
 async def _drawn_teams(chat: Chat, size: int) -> list[list[str]]:
     students = [
-        user for user in await chat.lms.users() if user.role == Role.STUDENT.value and not user.disabled
+        user for user in await chat.lms.get_all(User) if user.role == Role.STUDENT.value and not user.disabled
     ]
     if not students:
         raise BadValue(_("There are no students yet."))
@@ -427,7 +447,7 @@ async def _teams_of_assignment(
     chat: Chat, assignment_id: str, argument: str
 ) -> tuple[Sequence[Sequence[str]], int | None]:
     """The teams of another assignment or, if there are none, the size that students can form."""
-    teams = await chat.lms.teams(assignment_id)
+    teams = await chat.lms.get_all(Team, assignment_id=assignment_id)
     if teams := [team for team in teams if len(team.joined) > 1]:
         return [[member.username for member in team.joined] for team in teams], None
     other = await find_assignment(chat, assignment_id)
@@ -441,7 +461,7 @@ async def _teams_of_assignment(
 async def _left_without_team(chat: Chat, assignment_id: str, changed: Sequence[Team]) -> list[str]:
     """A line with the students who would be in no team, or none. `changed` are the new teams."""
     members = {member.username for team in changed for member in team.joined}
-    found = await chat.lms.teams_of(assignment_id, members)
+    found = await chat.lms.get_for(Team, members, assignment_id=assignment_id)
     old_teams = [team.joined for team in found if len(team.joined) > 1]
     staying = [[each for each in team if each.username not in members] for team in old_teams]
     abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
@@ -458,7 +478,9 @@ async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[di
     needed = NAMES_SHOWN + len(excluded)
     for skip in range(0, needed, PAGE_SIZE):
         part = ListSlice(skip, min(PAGE_SIZE, needed - skip), by_family_name=True)
-        alone = await chat.lms.enabled_users(Role.STUDENT.value, part, assignment_id)
+        alone = await chat.lms.get_part(
+            User, part, enabled_role=Role.STUDENT.value, without_team=assignment_id
+        )
         names |= {user.username: user.name for user in alone.items if user.username not in excluded}
     return names, alone.total - len(excluded)
 

@@ -41,7 +41,10 @@ _turn = asyncio.Lock()
 async def commented_pdf(chat: Chat, submission_id: str) -> tuple[OutgoingFile, list[str]]:
     """Returns the PDF for the grade that the nodes give this user, and notes about what it lacks. Raises
     LmsError and BadValue."""
-    submission, grade = await chat.lms.submission(submission_id), await chat.lms.grade(submission_id)
+    submission, grade = (
+        await chat.lms.get(Submission, submission_id),
+        await chat.lms.get(Grade, submission_id),
+    )
     deadline = asyncio.get_running_loop().time() + WAIT_SECONDS
     while True:
         try:

@@ -15,13 +15,18 @@ import tomli_w
 from bot.arguments.total_rules import rule_text
 from bot.arguments.weeks import WEEK, Weeks, week_in
 from bot.client import (
+    Announcement,
     Assignment,
+    Autograder,
     AutograderSettings,
     File,
     LmsClient,
+    Material,
     NewMaterial,
+    Origin,
     Placement,
     Quiz,
+    Scheduled,
     Week,
     current_term,
 )
@@ -85,9 +90,9 @@ async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:
 
 
 async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
-    scheduled = await lms.scheduled()
-    materials = await lms.materials()
-    announcements = [each for each in await lms.announcements() if not each.recipients]
+    scheduled = await lms.get_all(Scheduled)
+    materials = await lms.get_all(Material)
+    announcements = [each for each in await lms.get_all(Announcement) if not each.recipients]
     assignments = [(each, quiz) for each, quiz in await existing_assignments(lms) if not each.withdrawn]
     weights = await lms.grade_weights()
     groups = weights.groups if weights else ()
@@ -120,19 +125,19 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
         )
     for each in materials:
         if each.file and not each.withdrawn:
-            in_full = await lms.material(each.id) if format_of(each.file.name) in WITH_PICTURES else each
+            in_full = await lms.get(Material, each.id) if format_of(each.file.name) in WITH_PICTURES else each
             export.add_material(each.id, content_of(each), each.published_at, in_full.placement)
     for waiting in scheduled:
         if waiting.material and waiting.at:
-            placement = (await lms.scheduled_item(waiting.id)).placement
+            placement = (await lms.get(Scheduled, waiting.id)).placement
             at = None if waiting.awaits_week else waiting.at
             export.add_material(waiting.id, waiting.material, at, placement, waiting.material_id)
     default_late = await default_penalty.read(lms)
     for assignment, quiz in assignments:
         rules = default_penalty.for_request(assignment.content, default_late).rules
-        tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
+        tests = (await lms.get(Autograder, assignment.id)).settings if assignment.autograded else None
         export.add_assignment(replace(assignment, rules=rules), quiz, tests)
-    export.add_weeks(await lms.weeks())
+    export.add_weeks(await lms.get_all(Week))
     texts = [(each.announced_at, each.text, each.sections) for each in announcements]
     texts += [
         (each.at, each.announcement.text, each.announcement.sections)
@@ -159,7 +164,7 @@ async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[
         for each in assignments
         if titles[each.title.strip().casefold()] > 1
     }
-    origins = await lms.origins()
+    origins = await lms.get_all(Origin)
     return new | {each.item_id: each.entry_id for each in origins if each.entry_id}
 
 

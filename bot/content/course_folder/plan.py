@@ -15,7 +15,16 @@ from datetime import datetime
 from functools import partial
 
 from bot.arguments.total_groups import open_groups
-from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
+from bot.client import (
+    Assignment,
+    FileDecision,
+    LmsClient,
+    LmsError,
+    Material,
+    Origin,
+    Scheduled,
+    current_term,
+)
 from bot.client.long_work import long_work
 from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.chosen_tasks import is_chosen_task
@@ -74,12 +83,12 @@ async def plan_for(
 
 async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     """Reading the folder can take minutes, so the course is read again after that. Raises LmsError."""
-    decisions = await lms.file_decisions()
+    decisions = await lms.get_all(FileDecision)
     scheduled, materials, origins = await _read_course(lms)
-    assignments = await lms.assignments(counts=False)
+    assignments = await lms.get_all(Assignment, without_counts=True)
     synced = [origins[each.id] for each in assignments if each.id in origins]
     groups = open_groups(await lms.grade_weights())
-    tasks = [(each, await lms.assignment(each.item_id)) for each in synced if is_chosen_task(each)]
+    tasks = [(each, await lms.get(Assignment, each.item_id)) for each in synced if is_chosen_task(each)]
     if shared := SHARED_READS.get():
         shared.clear()
     files = [each.file for each in materials if each.file and not each.withdrawn]
@@ -99,12 +108,12 @@ async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material],
     """Reads again if a scheduled item is published meanwhile. It gets another id then, and would look like
     two items. Raises LmsError."""
     for _reading in range(READINGS_MAX):
-        scheduled = await lms.scheduled()
-        materials = await lms.materials()
-        origins = await lms.origins()
+        scheduled = await lms.get_all(Scheduled)
+        materials = await lms.get_all(Material)
+        origins = await lms.get_all(Origin)
         if shared := SHARED_READS.get():
             shared.clear()
-        if scheduled == await lms.scheduled():
+        if scheduled == await lms.get_all(Scheduled):
             return scheduled, materials, {each.item_id: each for each in origins}
         await asyncio.sleep(READING_PAUSE_SECONDS)
     raise LmsError("UNAVAILABLE", "COURSE_CHANGED", _("The course has changed meanwhile."))

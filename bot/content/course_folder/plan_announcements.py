@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client import LmsClient, NewAnnouncement, Scheduled
+from bot.client import Announcement, LmsClient, NewAnnouncement, NewScheduledAnnouncement, Scheduled
 from bot.content.course_folder.contents import TimedAnnouncement
 from bot.content.course_folder.lines import Line, Section, Step
 from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
@@ -50,7 +50,7 @@ async def plan_announcements(plan: Plan, scheduled: Sequence[Scheduled]) -> None
 async def _unsent(plan: Plan, items: Sequence[Item[TimedAnnouncement]]) -> list[Entry[TimedAnnouncement]]:
     """The entries that are still to come and were not sent early, or that the chat put off or cancelled."""
     entries = list(map(_entry, plan.contents.announcements))
-    sent = await plan.lms.announcements() if entries else []
+    sent = await plan.lms.get_all(Announcement) if entries else []
     sent_origins = [plan.origins[each.id] for each in sent if each.id in plan.origins]
     sent_entries = {origin.settings for origin in sent_origins}
     sent_times = {origin.path for origin in sent_origins}
@@ -126,7 +126,10 @@ async def _schedule(
         return
 
     async def post(lms: LmsClient, request_id: str) -> str:
-        receipt = await lms.schedule_announcement(request_id, new.at, new.content, scheduled_id=scheduled_id)
+        receipt = await lms.post(
+            request_id,
+            NewScheduledAnnouncement(at=new.at, announcement=new.content, scheduled_id=scheduled_id),
+        )
         return receipt.item.id
 
     async def preview(request_id: str) -> None:

@@ -15,6 +15,7 @@ from bot.client import (
     File,
     LatePolicy,
     LmsClient,
+    NewAssignmentWithdrawal,
     Quiz,
     QuizQuestion,
     assignment_change,
@@ -139,9 +140,9 @@ def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
 
 async def existing_assignments(lms: LmsClient) -> list[Existing]:
     """All assignments with their quizzes, including withdrawn ones."""
-    listed = await lms.assignments(counts=False)
+    listed = await lms.get_all(Assignment, without_counts=True)
     return [
-        (await lms.assignment(each.id), await lms.quiz(each.id) if each.questions else None)
+        (await lms.get(Assignment, each.id), await lms.get(Quiz, each.id) if each.questions else None)
         for each in listed
     ]
 
@@ -179,7 +180,7 @@ async def plan_assignments(plan: Plan, default_late: LatePolicy | None) -> dict[
         elif await _create(plan, entry, ids, default_late):
             ids[entry.key] = plan.item_ids[entry.path] = ""
     for item in missing:
-        withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
+        withdraw = partial(plan.lms.post, request=NewAssignmentWithdrawal(assignment_id=item.id))
         details = [WorkSoFar(item.work)] if item.work else []
         step = Step(section_of_missing(item), item.name, details, item.id, run=withdraw, decides_points=True)
         await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
@@ -205,7 +206,9 @@ async def _scores_after_withdrawal(plan: Plan, assignment_id: str, request_id: s
     """A withdrawal returns late days, which other work then spends. It is confirmed separately, so these
     scores are listed in its own line."""
     with collecting_previews() as previews:
-        await previewed(plan.lms.previewing.withdraw_assignment(request_id, assignment_id))
+        await previewed(
+            plan.lms.previewing.post(request_id, NewAssignmentWithdrawal(assignment_id=assignment_id))
+        )
     return [line for each in Preview.sum_of(previews).scores for line in change_lines(each)]
 
 

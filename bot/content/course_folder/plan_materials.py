@@ -8,7 +8,20 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
-from bot.client import File, LmsClient, Material, NewMaterial, Origin, Placement, Scheduled
+from bot.client import (
+    File,
+    LmsClient,
+    Material,
+    NewMaterial,
+    NewMaterialVersion,
+    NewMaterialWithdrawal,
+    NewScheduleChange,
+    NewScheduledMaterial,
+    Origin,
+    Placement,
+    Scheduled,
+)
+from bot.client.weeks import week_id
 from bot.content.course_folder.answers import Verb
 from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.file_checks import notes_on_slides, scans_among
@@ -85,7 +98,7 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
         if item.value.at is None and item.origin and _is_recording_from_chat(item):
             await _withdraw_captions(plan, item, item.origin)
         elif item.value.at is None:
-            withdraw = partial(plan.lms.withdraw_material, material_id=item.id)
+            withdraw = partial(plan.lms.post, request=NewMaterialWithdrawal(material_id=item.id))
             await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=withdraw))
         elif item.value.at > plan.calendar.now():
             step = cancellation(plan, item, item.value.id, item.name)
@@ -203,11 +216,15 @@ async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str
         if new.captions:
             await plan.upload(new.captions)
         if week is not None:
-            id_ = (await lms.add_to_week(request_id, week, content)).item.id
+            id_ = (
+                await lms.post(
+                    request_id, NewScheduledMaterial(awaited_week_id=week_id(week), material=content)
+                )
+            ).item.id
         elif later:
-            id_ = (await lms.schedule_material(request_id, later, content)).item.id
+            id_ = (await lms.post(request_id, NewScheduledMaterial(at=later, material=content))).item.id
         else:
-            id_ = (await lms.add_material(request_id, content)).item.id
+            id_ = (await lms.post(request_id, content)).item.id
         await plan.record(entry, id_, embedded)
 
     details = [*([plan.calendar.absolute(later)] if later else []), *about_file, *embedded.details()]
@@ -248,18 +265,30 @@ async def _change(
 
     async def run(request_id: str) -> None:
         if only_moves:
-            await lms.change_schedule(request_id, old.id, later or now)
+            await lms.post(request_id, NewScheduleChange(scheduled_id=old.id, at=later or now))
         else:
             await _upload_files(plan, content, new, old)
             if old.awaited_week is not None and later == old.at:
-                await lms.add_to_week(request_id, old.awaited_week, content, scheduled_id=old.id)
+                await lms.post(
+                    request_id,
+                    NewScheduledMaterial(
+                        awaited_week_id=week_id(old.awaited_week), material=content, scheduled_id=old.id
+                    ),
+                )
             elif old.at is not None:
-                await lms.schedule_material(request_id, later or now, content, scheduled_id=old.id)
+                await lms.post(
+                    request_id, NewScheduledMaterial(at=later or now, material=content, scheduled_id=old.id)
+                )
             elif later:
-                await lms.schedule_material(request_id, later, content, material_id=old.id)
+                await lms.post(
+                    request_id, NewScheduledMaterial(at=later, material=content, material_id=old.id)
+                )
             else:
                 silent = content.silent or content.file.sha256 == old.content.file.sha256
-                await lms.replace_material(request_id, old.id, replace(content, silent=silent))
+                await lms.post(
+                    request_id,
+                    NewMaterialVersion(material_id=old.id, material=replace(content, silent=silent)),
+                )
         await plan.record(entry, item.id, embedded, before)
 
     details += embedded.details(before)
@@ -295,7 +324,10 @@ async def _withdraw_captions(plan: Plan, recording: Item[_Existing], origin: Ori
         return
 
     async def run(request_id: str) -> None:
-        await plan.lms.replace_material(request_id, recording.id, replace(old, captions=None, silent=True))
+        await plan.lms.post(
+            request_id,
+            NewMaterialVersion(material_id=recording.id, material=replace(old, captions=None, silent=True)),
+        )
         await plan.lms.record_sync([replace(origin, settings=encoded({**synced, "file": ""}))])
 
     await plan.add(Step(Section.WITHDRAW, old.captions.name, key=recording.id, run=run))
@@ -377,9 +409,9 @@ async def _placement(lms: LmsClient, old: _Existing) -> Placement:
     if format_of(old.content.file.name) not in WITH_PICTURES:
         return Placement()
     if old.at is None:
-        return (await lms.material(old.id)).placement
+        return (await lms.get(Material, old.id)).placement
     with ignoring("NOT_FOUND"):
-        return (await lms.scheduled_item(old.id)).placement
+        return (await lms.get(Scheduled, old.id)).placement
     return Placement()  # it was published a moment ago
 
 

@@ -8,7 +8,15 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 
-from bot.client import AutograderSettings, Origin
+from bot.client import (
+    Assignment,
+    Autograder,
+    AutograderSettings,
+    NewAutograder,
+    NewTrial,
+    Origin,
+    TestEnvironment,
+)
 from bot.content.autograder import exercises, options, overview
 from bot.content.autograder.options import OPTIONS
 from bot.content.autograder.packing import remarks_on_tests
@@ -23,7 +31,7 @@ from bot.core.i18n import _
 
 async def plan_tests(plan: Plan, ids: Mapping[str, str]) -> None:
     """`ids` is the result of `plan_assignments`. Tests that only the chat has set stay."""
-    listed = await plan.lms.assignments(counts=False)
+    listed = await plan.lms.get_all(Assignment, without_counts=True)
     autograded = {each.id for each in listed if each.autograded}
     for task in plan.contents.assignments:
         if task.place not in ids:
@@ -31,7 +39,11 @@ async def plan_tests(plan: Plan, ids: Mapping[str, str]) -> None:
         assignment_id = ids[task.place]
         origin = plan.origins.get(_origin_id(assignment_id))
         if task.tests is not None:
-            old = (await plan.lms.autograder(assignment_id)).settings if assignment_id in autograded else None
+            old = (
+                (await plan.lms.get(Autograder, assignment_id)).settings
+                if assignment_id in autograded
+                else None
+            )
             await _set(plan, task, task.tests, old, origin, ids)
         elif remembered(origin) and assignment_id in autograded:
             details = [_("Their reports are deleted. Grades stay.")]
@@ -77,7 +89,11 @@ async def _set(
         if not has_new_files:
             return []
         file = await plan.upload(tests.archive)
-        trial = (await lms.previewing.start_trial(request_id, "", replace(new, criterion=""), [file])).item
+        trial = (
+            await lms.previewing.post(
+                request_id, NewTrial(assignment_id="", settings=replace(new, criterion=""), files=[file])
+            )
+        ).item
         remarks = await asyncio.to_thread(remarks_on_tests, trial.settings, {file.name: tests.archive.read()})
         return [
             *options.describe_layout(trial.settings, has_setup_script=trial.has_setup_script),
@@ -89,10 +105,10 @@ async def _set(
     async def run(request_id: str) -> None:
         if not ids[task.place]:
             return  # The assignment was refused, and the list says why.
-        await lms.set_autograder(request_id, ids[task.place], new)
+        await lms.post(request_id, NewAutograder(assignment_id=ids[task.place], settings=new))
         await lms.record_sync([own_origin()])
 
-    environments = await lms.test_environments()
+    environments = await lms.get_all(TestEnvironment)
     files = few_names([str(tests.paths[0]), *(path.name for path in tests.paths[1:])])
     details = [_("{path}, which students cannot download", path=files)] if has_new_files else []
     details += [
@@ -106,7 +122,7 @@ async def _set(
         if others := ", ".join(each.id for each in environments if each.id != environment):
             details.append(_("test_environment can also be: {names}", names=others))
     details += overwritten(differences.from_both if old else [])
-    if old is not None and (await lms.autograder(ids[task.place])).tested:
+    if old is not None and (await lms.get(Autograder, ids[task.place])).tested:
         command = f"/{overview.COMMAND} {ids[task.place]} {overview.RERUN}"
         details.append(_("results stay until {command}", command=command))
     creations = (each.section for each in plan.changes if each.key == task.place and not ids[task.place])

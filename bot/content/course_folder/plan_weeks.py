@@ -6,7 +6,17 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from bot.arguments.weeks import week_name
-from bot.client import Material, Origin, Placement, Scheduled, Week
+from bot.client import (
+    Assignment,
+    Material,
+    NewWeekChange,
+    NewWeekPublication,
+    Origin,
+    Placement,
+    Scheduled,
+    Week,
+)
+from bot.client.weeks import week_id
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.folder_weeks import FolderWeek
 from bot.content.course_folder.lines import Section, Step
@@ -21,8 +31,8 @@ _ORDER = "week_order"
 async def plan_weeks(plan: Plan, materials: Sequence[Material], scheduled: Sequence[Scheduled]) -> None:
     if not plan.contents.week_entries:
         return
-    stored = {week.number: week for week in await plan.lms.weeks()}
-    assignments = await plan.lms.assignments(counts=False)
+    stored = {week.number: week for week in await plan.lms.get_all(Week)}
+    assignments = await plan.lms.get_all(Assignment, without_counts=True)
     placements = {each.id: each.placement for items in (materials, scheduled, assignments) for each in items}
     by_path = {path: placements[id_] for path, id_ in plan.item_ids.items() if id_ in placements}
     for week in plan.contents.week_entries:
@@ -56,11 +66,18 @@ async def _plan_week(
         item_ids = (
             [plan.item_ids[path] for path in paths if plan.item_ids[path]] if "items" in changed else []
         )
-        await lms.change_week(
-            request_id, new.number, title=new.title if "title" in changed else None, item_ids=item_ids
+        await lms.post(
+            request_id,
+            NewWeekChange(
+                week_id=week_id(new.number),
+                title=new.title if "title" in changed else None,
+                item_ids=item_ids,
+            ),
         )
         if "publish" in changed:
-            await lms.schedule_week(f"{request_id[:32]}-time", new.number, later)
+            await lms.post(
+                f"{request_id[:32]}-time", NewWeekPublication(week_id=week_id(new.number), at=later)
+            )
         await lms.record_sync([origin])
 
     details = [str(_LABELS[each]) for each in changed if each != "publish"]

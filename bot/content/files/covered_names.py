@@ -34,7 +34,7 @@ def paper_of(submission: Submission) -> str:
 async def covered_paper(lms: LmsClient, submission: Submission) -> OutgoingFile | None:
     """Returns None if there is no name field to cover. Raises LmsError and BadValue."""
     sha256 = paper_of(submission)
-    regions = await lms.regions(submission.assignment_id) if sha256 else Regions()
+    regions = await lms.get(Regions, submission.assignment_id) if sha256 else Regions()
     if (field := regions.name_field) is None:
         return None
     is_pdf = format_of(submission.files[0].name) is Format.PDF

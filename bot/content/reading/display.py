@@ -141,7 +141,7 @@ class Display:
             return None
         item_id, file = found
         if item_id != self._item.id:
-            self._add_embedded(item_id, (await self._chat.lms.material(item_id)).placement)
+            self._add_embedded(item_id, (await self._chat.lms.get(Material, item_id)).placement)
         _header, content = await self._chat.lms.download(item_id, file.sha256)
         return await asyncio.to_thread(shown_text, file.name, content)
 
@@ -174,7 +174,7 @@ class Display:
         if material := await self._material(address, PAGES):
             return button(phrases.item_label(material.id, material.title), "materials", material.id)
         if self._assignments is None:
-            found = await self._chat.lms.assignments(counts=False)
+            found = await self._chat.lms.get_all(Assignment, without_counts=True)
             self._assignments = {path_key(each.placement.path): each for each in found if not each.withdrawn}
         if assignment := find_by_path(address, PAGES, self._item.placement.path, self._assignments):
             return button(phrases.item_label(assignment.id, assignment.title), "assignments", assignment.id)
@@ -202,7 +202,7 @@ class Display:
 
 
 async def published_materials(chat: Chat) -> list[Material]:
-    return [each for each in await chat.lms.materials() if not each.withdrawn]
+    return [each for each in await chat.lms.get_all(Material) if not each.withdrawn]
 
 
 async def shown_instructions(chat: Chat, assignment: Assignment) -> ShownPage:

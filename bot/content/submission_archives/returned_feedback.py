@@ -185,7 +185,7 @@ class _LoadedWork:
 
     async def _read_with_others(self, submission_id: str) -> None:
         try:
-            submission = await self._lms.submission(submission_id)
+            submission = await self._lms.get(Submission, submission_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
@@ -199,10 +199,12 @@ class _LoadedWork:
         read = self._read.setdefault(assignment_id, set())
         new = set(students) - read
         read |= new
-        attempts = await self._lms.submissions_of(assignment_id, new)
+        attempts = await self._lms.get_for(Submission, new, assignment_id=assignment_id)
         for work in works_of(attempts):
             self._works |= dict.fromkeys((attempt.id for attempt in work.attempts), work)
-        self.grades |= {grade.id: grade for grade in await self._lms.grades_of(assignment_id, new)}
+        self.grades |= {
+            grade.id: grade for grade in await self._lms.get_for(Grade, new, assignment_id=assignment_id)
+        }
         return attempts
 
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from bot.client import Grade, ImportedGrade, LmsClient
+from bot.client import Grade, ImportedGrade, LmsClient, Submission
 from bot.content.tables.csv_files import Problem
 from bot.content.tables.grade_files import FoundGrade, students_by_assignment
 from bot.content.tables.gradebook import Gradebook
@@ -104,7 +104,7 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
     differing = [(place, grade) for place, grade in enumerate(found) if not _is_unchanged(grade, book)]
     attempts: dict[tuple[str, str], list[str]] = {}
     for assignment_id, students in students_by_assignment(grade for _place, grade in differing).items():
-        for each in await lms.submissions_of(assignment_id, students):
+        for each in await lms.get_for(Submission, students, assignment_id=assignment_id):
             attempts.setdefault((assignment_id, each.student), []).append(each.id)
     ended = await _ended_zeros(lms, [grade for _place, grade in differing])
     changes = []

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from bot.arguments import EXCUSED
 from bot.arguments.pass_or_fail import result_word
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, CourseTotal, Grade, Progress, Selection, User
+from bot.client import PAGE_SIZE, Assignment, CourseTotal, Grade, Progress, Selection, StudentList, User
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies import minimum_lines
@@ -83,16 +83,16 @@ def without_withdrawn(book: Gradebook) -> Gradebook:
 
 
 async def read_gradebook(chat: Chat) -> Gradebook:
-    assignments = await chat.lms.assignments(counts=False)
-    book = empty_gradebook(await chat.lms.users(), assignments)
-    book = without_withdrawn(with_grades(book, await chat.lms.grades()))
-    progress = await chat.lms.progress()
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
+    book = empty_gradebook(await chat.lms.get_all(User), assignments)
+    book = without_withdrawn(with_grades(book, await chat.lms.get_all(Grade)))
+    progress = await chat.lms.get_all(Progress)
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
     return replace(book, totals=totals)
 
 
 async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:
-    found = await chat.lms.select_students(Selection())
+    found = await chat.lms.get_only(StudentList, selection=Selection())
     minimums = {
         each.username: (minimum_lines.state_text(each), minimum_lines.shortfall(each, found))
         for each in found.rows
@@ -110,7 +110,7 @@ async def read_scores(
     """Reads the grades of only these students, for one page. The result has no `students`."""
     names = [each.student for each in students]
     groups = (names[first::_READS_AT_ONCE] for first in range(_READS_AT_ONCE))
-    grades = await asyncio.gather(*(chat.lms.grades_of("", group) for group in groups))
+    grades = await asyncio.gather(*(chat.lms.get_for(Grade, group) for group in groups))
     totals = {each.student: each.draft_total for each in students if each.draft_total is not None}
     book = Gradebook((), assignments, {}, totals=totals)
     return without_withdrawn(with_grades(book, [each for group in grades for each in group]))

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from bot.content.tables.grade_changes import Change, before_penalty, find_changes
 from bot.content.tables.grade_files import FoundGrade, students_by_assignment
 from bot.content.tables.gradebook import Gradebook
@@ -45,7 +45,9 @@ async def late_scores(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebo
     late: set[str] = set()
     for assignment_id, students in students_by_assignment(each.found for each in changes).items():
         late.update(
-            each.id for each in await lms.submissions_of(assignment_id, students) if each.late_percent
+            each.id
+            for each in await lms.get_for(Submission, students, assignment_id=assignment_id)
+            if each.late_percent
         )
     new, earlier = list[FoundGrade](), list[FoundGrade]()
     for each in changes:

@@ -111,15 +111,15 @@ async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[st
     cell = StudentRows(columns, ()).cell
     typed = [(cell(row, "username") or cell(row, "email")).lower() for row in rows]
     if not all(typed) or any(map(str.isdecimal, typed)):
-        return await lms.users()
+        return await lms.get_all(User)
     usernames = [name for each in typed for name in (each, each.partition("@")[0])]
     sourced_ids = [cell(row, "sourced_id") for row in rows]
     people = [each for each in (*usernames, *sourced_ids) if 0 < len(each) <= NAME_CHARACTERS_READ]
-    users = await lms.users_among(people)
+    users = await lms.get_for(User, people)
     known = {name for user in users for name in (user.username, user.email.lower(), *user.former_usernames)}
     if all(each in known or each.partition("@")[0] in known for each in typed):
         return users
-    return await lms.users()
+    return await lms.get_all(User)
 
 
 def name_key(name: str) -> tuple[str, ...]:

@@ -9,7 +9,19 @@ from functools import partial
 
 from bot.arguments.registers import register_name
 from bot.arguments.weeks import week_of
-from bot.client import ListSlice, Submission, Thread
+from bot.client import (
+    Announcement,
+    Comment,
+    JoinRequest,
+    ListSlice,
+    LivePoll,
+    PreparedPoll,
+    Register,
+    Regrade,
+    Scheduled,
+    Submission,
+    Thread,
+)
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.values.people import people_in
@@ -62,7 +74,7 @@ def _submission(work: Submission) -> Entry:
 
 
 async def _submissions(slot: Slot) -> list[Entry]:
-    return [*map(_submission, (await slot.chat.lms.submissions_part(NEWEST)).items)]
+    return [*map(_submission, (await slot.chat.lms.get_part(Submission, NEWEST)).items)]
 
 
 def _thread(thread: Thread) -> Entry:
@@ -97,18 +109,18 @@ async def _regrades(slot: Slot) -> list[Entry]:
             each.assignment_id,
             "regrade",
         )
-        for each in (await slot.chat.lms.regrades_part(NEWEST, pending=False)).items
+        for each in (await slot.chat.lms.get_part(Regrade, NEWEST)).items
     ]
 
 
 async def _announcements(slot: Slot) -> list[Entry]:
-    found = (await slot.chat.lms.announcements_part(NEWEST)).items
+    found = (await slot.chat.lms.get_part(Announcement, NEWEST)).items
     return [Entry(each.id, each.text, each.announced_at, kind="announcement") for each in found]
 
 
 async def _scheduled(slot: Slot) -> list[Entry]:
     found = []
-    for item in await slot.chat.lms.scheduled():
+    for item in await slot.chat.lms.get_all(Scheduled):
         if item.announcement:
             found.append(Entry(item.id, item.announcement.text, item.at, kind="announcement"))
         elif item.material:
@@ -119,19 +131,19 @@ async def _scheduled(slot: Slot) -> list[Entry]:
 
 
 async def _join_requests(slot: Slot) -> list[Entry]:
-    found = await slot.chat.lms.join_requests()
+    found = await slot.chat.lms.get_all(JoinRequest)
     return [
         Entry(each.id, each.introduction, each.asked_at, each.name or each.introduction) for each in found
     ]
 
 
 async def _polls(slot: Slot) -> list[Entry]:
-    found = (await slot.chat.lms.polls_part(NEWEST)).items
+    found = (await slot.chat.lms.get_part(LivePoll, NEWEST)).items
     return [Entry(each.id, each.question.text, each.closes_at) for each in found]
 
 
 async def _prepared_polls(slot: Slot) -> list[Entry]:
-    found = (await slot.chat.lms.prepared_polls_part(NEWEST, ())).items
+    found = (await slot.chat.lms.get_part(PreparedPoll, NEWEST)).items
     return [Entry(each.id, each.question.text, kind="prepared") for each in found]
 
 
@@ -139,7 +151,7 @@ async def _lectures(slot: Slot) -> list[Entry]:
     """If the sentence names a student, only theirs."""
     takes_people = {arg.name for arg in slot.job.command.args if arg.people}
     named = [each for span in slot.job.spans if span.arg in takes_people for each in people_in(slot, span)]
-    registers = {each.id: register_name(each) for each in await slot.chat.lms.registers()}
+    registers = {each.id: register_name(each) for each in await slot.chat.lms.get_all(Register)}
     return [
         Entry(each.id, registers.get(each.register_id, ""), each.started_at, section=each.section)
         for each in await slot.chat.lms.lectures(named[0] if len(named) == 1 else "")
@@ -147,7 +159,7 @@ async def _lectures(slot: Slot) -> list[Entry]:
 
 
 async def _comments(slot: Slot) -> list[Entry]:
-    found = await slot.chat.lms.comments(slot.subject) if slot.assignment else []
+    found = await slot.chat.lms.get_all(Comment, assignment_id=slot.subject) if slot.assignment else []
     return [Entry(each.id, each.text) for each in found]
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.arguments.goals import read_goal
 from bot.arguments.letter_scales import scale_in_use
-from bot.client import Assignment, Selection
+from bot.client import Assignment, CourseRules, Selection, StudentList
 from bot.core.bad_values import BadValue
 from bot.core.phrases import plain_points
 from bot.understanding.values.number_words import in_figures, read_number, read_percent, read_score, written
@@ -25,7 +25,7 @@ async def _letter_said(slot: Slot) -> str:
     if re.fullmatch(r"[A-F][+-]?", typed) or is_german_mark(slot):
         return typed
     if re.fullmatch(r"\d[.,]\d", typed) and not has_unit(slot):
-        letters = scale_in_use(await slot.chat.lms.course_rules()).letters
+        letters = scale_in_use(await slot.chat.lms.get_only(CourseRules)).letters
         if any(each.name.replace(",", ".") == typed.replace(",", ".") for each in letters):
             return typed
     return ""
@@ -33,7 +33,7 @@ async def _letter_said(slot: Slot) -> str:
 
 async def _percent_of_letter(slot: Slot, word: str) -> list[str]:
     """Where the letter begins. "Above a C" and "a C or worse" count from where it ends."""
-    scale = scale_in_use(await slot.chat.lms.course_rules())
+    scale = scale_in_use(await slot.chat.lms.get_only(CourseRules))
     try:
         goal = read_goal(word, scale).value
     except BadValue as bad:
@@ -86,7 +86,7 @@ async def read_limit(slot: Slot) -> list[str]:
 async def _average(slot: Slot) -> list[str]:
     if assignment := _assignment(slot):
         return [plain_points((await slot.chat.lms.statistics(assignment.id)).mean_hundredths)]
-    average = (await slot.chat.lms.select_students(Selection())).average_total
+    average = (await slot.chat.lms.get_only(StudentList, selection=Selection())).average_total
     return slot.give_up() if average is None else [f"{plain_points(average)}%"]
 
 

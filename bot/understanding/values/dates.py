@@ -11,7 +11,7 @@ from zoneinfo import available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
-from bot.client import Assignment, Presence
+from bot.client import Assignment, Presence, Register, Scheduled, Thread
 from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD
@@ -56,9 +56,9 @@ async def _stored(slot: Slot) -> datetime | None:
     if slot.job.command.present:
         return _moment(slot, await slot.stored())
     if arguments.is_item_id(subject, "P"):
-        return (await client.scheduled_item(subject)).at
+        return (await client.get(Scheduled, subject)).at
     if arguments.is_item_id(subject, "Q"):
-        request = (await client.thread(subject)).time_request
+        request = (await client.get(Thread, subject)).time_request
         return request.current_due if request else None
     return await _of_assignment(slot, slot.assignment) if slot.assignment else None
 
@@ -139,7 +139,9 @@ async def _is_coming_meeting(slot: Slot) -> bool:
     last = day_of(calendar.parse_nearby(said.day), calendar) if said.is_weekday else today
     if last >= today or len(named) != 1 or _PAST_TENSE.search(text):
         return False
-    planned = (each for register in await slot.chat.lms.registers() for each in register.advance_excuses)
+    planned = (
+        each for register in await slot.chat.lms.get_all(Register) for each in register.advance_excuses
+    )
     if any((each.student, day_of(each.day, calendar)) == (named[0], last + 7 * _DAY) for each in planned):
         return True
     return "excused" in slot.row and not any(

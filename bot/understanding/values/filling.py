@@ -6,7 +6,7 @@ import logging
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from bot.client import LmsError
+from bot.client import LmsError, Submission
 from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
@@ -119,7 +119,7 @@ async def _with_author(source: Source) -> Source:
     """Below a single submission, "her" is its student, and "it" can be its assignment."""
     recent = source.recent
     works = [each for each in recent.items if each.startswith("S")]
-    if len(works) != 1 or (work := await unless_failed(source.chat.lms.submission(works[0]))) is None:
+    if len(works) != 1 or (work := await unless_failed(source.chat.lms.get(Submission, works[0]))) is None:
         return source
     items = tuple(dict.fromkeys((*recent.items, work.assignment_id)))
     return replace(source, recent=replace(recent, people=recent.people or (work.student,), items=items))

@@ -8,6 +8,7 @@ from operator import eq
 from bot.arguments.all_assignments import ALL
 from bot.arguments.exams import exams_with_admission
 from bot.arguments.goals import PASS
+from bot.client import Comment
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Sort
@@ -101,7 +102,7 @@ async def commented_assignment(job: Job) -> Row:
     named = next((span for span, own in tagged if own and meaning_of(own).letters == "C"), None)
     if named is None:
         return {}
-    texts = {each: each.text for each in await unless_failed(source.chat.lms.comments("")) or ()}
+    texts = {each: each.text for each in await unless_failed(source.chat.lms.get_all(Comment)) or ()}
     found = {each.assignment_id for each in called(source.typed(named), texts, Fit.BEGINNING)}
     return {arg.name: found.pop()} if len(found) == 1 else {}
 

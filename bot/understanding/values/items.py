@@ -11,6 +11,7 @@ from bot.arguments.all_assignments import ALL
 from bot.arguments.days import day_of
 from bot.arguments.titles import id_or_title_start
 from bot.arguments.weeks import week_named, week_of
+from bot.client import Material, Submission
 from bot.core.dates import elapsed
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, REFERENCES, Span
@@ -127,7 +128,7 @@ async def _plain_word(slot: Slot, span: Span) -> str | None:
             )[0]
         is_search = slot.job.command.name == "materials"  # it shows the page that has the topic
         if span.part == "topic" and "M" in slot.meaning.letters and not is_search:
-            found = await slot.chat.lms.materials(typed, limit=2)
+            found = await slot.chat.lms.get_all(Material, words=typed, limit=2)
             return found[0].id if len(found) == 1 else None
     return None
 
@@ -384,7 +385,7 @@ async def _work(slot: Slot) -> list[str]:
 async def work_parts(slot: Slot, work: str) -> tuple[str, str]:
     """The assignment and the student of "S7" or "A1 ada"."""
     if arguments.is_item_id(work, "S"):
-        submission = await slot.chat.lms.submission(work)
+        submission = await slot.chat.lms.get(Submission, work)
         return submission.assignment_id, submission.student
     assignment, _space, student = work.partition(" ")
     return (assignment, student) if arguments.is_item_id(assignment, "A") else ("", "")
@@ -394,7 +395,7 @@ async def _work_of(slot: Slot, assignments: Sequence[str], student: str) -> list
     """The newest submission. Of several assignments: the one that was shown, or the one without a grade."""
     found = []
     if student in full_names(slot):
-        works = (await slot.chat.lms.submissions_part(NEWEST, "", student)).items
+        works = (await slot.chat.lms.get_part(Submission, NEWEST, student=student)).items
         found = [work for work in works if not assignments or work.assignment_id in assignments]
     if slot.has("date"):
         days = days_meant(slot, slot.one("date"))

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
-from bot.client import Assignment, Grade
+from bot.client import Assignment, Grade, Thread
 from bot.core.declarations.meanings import Unit
 from bot.core.errors import unless_failed
 from bot.core.phrases import plain_points
@@ -70,7 +70,9 @@ async def _post(slot: Slot) -> list[str]:
     """The number of the latest post of a thread, or of somebody's only one."""
     if not arguments.is_item_id(slot.subject, "Q"):
         return slot.give_up() or slot.unclear()
-    authors = {str(post.number): post.author for post in (await slot.chat.lms.thread(slot.subject)).posts}
+    authors = {
+        str(post.number): post.author for post in (await slot.chat.lms.get(Thread, slot.subject)).posts
+    }
     found = people_like(slot.one("student"), authors) if slot.has("student") else list(authors)
     return found[-1:] if len(found) == 1 or (found and slot.one() == "latest") else slot.unclear()
 
@@ -133,7 +135,7 @@ async def read_signed_points(slot: Slot) -> list[str]:
 
 async def _grade(slot: Slot) -> Grade | None:
     is_submission = arguments.is_item_id(slot.subject, "S")
-    grade = await unless_failed(slot.chat.lms.grade(slot.subject)) if is_submission else None
+    grade = await unless_failed(slot.chat.lms.get(Grade, slot.subject)) if is_submission else None
     return None if grade is None or grade.excused else grade
 
 

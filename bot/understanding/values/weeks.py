@@ -6,6 +6,7 @@ from pathlib import PurePosixPath
 
 from bot.arguments.days import day_of
 from bot.arguments.weeks import week_in, week_named, week_of
+from bot.client import Term, Week
 from bot.commands.materials.overview import current_week
 from bot.core.errors import unless_failed
 from bot.understanding.tags import EXCEPT, Span
@@ -17,7 +18,7 @@ from protos.shared.names_nouns import KINDS
 
 
 async def _titles(slot: Slot) -> dict[int, str]:
-    weeks = await slot.job.once("weeks", lambda: unless_failed(slot.chat.lms.weeks()))
+    weeks = await slot.job.once("weeks", lambda: unless_failed(slot.chat.lms.get_all(Week)))
     return slot.course.week_titles | {week.number: week.title for week in weeks or ()}
 
 
@@ -81,7 +82,7 @@ async def read_topic(slot: Slot) -> list[str]:
 
 
 async def read_term(slot: Slot) -> list[str]:
-    terms = await slot.chat.lms.terms()
+    terms = await slot.chat.lms.get_all(Term)
     titles = [term.name for term in terms]
     if slot.has("position"):
         at = read_position(slot.one("position"), len(titles))

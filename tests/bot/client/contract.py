@@ -16,11 +16,21 @@ import pytest
 
 from bot.client import (
     PAGE_SIZE,
+    Announcement,
+    Assignment,
     File,
+    Grade,
     LmsClient,
     LmsError,
+    Material,
+    NewAnnouncement,
     NewMaterial,
+    NewReading,
+    NewUser,
+    Progress,
     QueryState,
+    Submission,
+    User,
 )
 from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from protos import lms_pb2
@@ -90,7 +100,7 @@ class LmsClientContract(GradingContract):
         await client.as_user(token).logout()
         for act in (
             client.as_user(token).account(),
-            client.as_user(token).materials(),
+            client.as_user(token).get_all(Material),
             Released(client.as_user(token)).ask_staff(fresh_id(), "Hello?"),
             client.as_user(token).upload("a.md", "text/markdown", b"a"),
             client.as_user(token).logout(),
@@ -104,24 +114,32 @@ class LmsClientContract(GradingContract):
     async def test_an_administrator_adds_a_person_who_can_sign_in(self, client: LmsClient) -> None:
         root = await sign_in(client, "root")
         username = f"new-{secrets.token_hex(4)}"
-        receipt = await client.as_user(root).add_user(fresh_id(), username, "Ne W", "student", "a password")
+        receipt = await client.as_user(root).post(
+            fresh_id(), NewUser(username=username, display_name="Ne W", role="student", password="a password")
+        )
         assert (receipt.item.username, receipt.item.role) == (username, "student")
         assert receipt.index > 0
         assert receipt.term > 0
         assert (await client.login(username, "a password")).user == receipt.item
-        assert receipt.item in await client.as_user(root).users()
+        assert receipt.item in await client.as_user(root).get_all(User)
 
     async def test_a_username_is_given_once(self, client: LmsClient) -> None:
         root = await sign_in(client, "root")
         error = await refusal(
-            client.as_user(root).add_user(fresh_id(), "ada", "Ada Again", "student", "a password")
+            client.as_user(root).post(
+                fresh_id(),
+                NewUser(username="ada", display_name="Ada Again", role="student", password="a password"),
+            )
         )
         assert error.code == "ALREADY_EXISTS"
 
     async def test_a_malformed_username_is_named_as_the_fault(self, client: LmsClient) -> None:
         root = await sign_in(client, "root")
         error = await refusal(
-            client.as_user(root).add_user(fresh_id(), "Ada L", "Ada", "student", "a password")
+            client.as_user(root).post(
+                fresh_id(),
+                NewUser(username="Ada L", display_name="Ada", role="student", password="a password"),
+            )
         )
         assert error.code == "INVALID_ARGUMENT"
         assert set(error.violations) == {"username"}
@@ -130,17 +148,22 @@ class LmsClientContract(GradingContract):
         ada, grace, root = [await sign_in(client, name) for name in ("ada", "grace", "root")]
         soon = datetime.now(UTC) + timedelta(days=1)
         for act in (
-            client.as_user(grace).add_user(fresh_id(), "mallory", "Mallory", "administrator", "a password"),
+            client.as_user(grace).post(
+                fresh_id(),
+                NewUser(
+                    username="mallory", display_name="Mallory", role="administrator", password="a password"
+                ),
+            ),
             client.as_user(ada).add_assignment(fresh_id(), "Holidays", "", 10, soon),
-            client.as_user(ada).announce(fresh_id(), "No homework!"),
+            client.as_user(ada).post(fresh_id(), NewAnnouncement(text="No homework!")),
             client.as_user(ada).put_grade(fresh_id(), "S1", 20, "", 0),
             client.as_user(root).release(fresh_id(), "A1"),
             Released(client.as_user(ada)).answer(fresh_id(), "Q1", "Yes."),
             client.as_user(grace).submit(fresh_id(), "A1", "Mine.", ()),
             client.as_user(grace).ask_tutor(fresh_id(), "Why?"),
-            client.as_user(ada).users(),
-            client.as_user(root).submissions(),
-            client.as_user(root).grades(),
+            client.as_user(ada).get_all(User),
+            client.as_user(root).get_all(Submission),
+            client.as_user(root).get_all(Grade),
         ):
             error = await refusal(act)
             assert (error.code, error.reason) == ("PERMISSION_DENIED", "WRONG_ROLE")
@@ -154,14 +177,12 @@ class LmsClientContract(GradingContract):
         file = await upload(client, grace, "notes.md", content)
         assert file.sha256 == hashlib.sha256(content).hexdigest()
         material = (
-            await client.as_user(grace).add_material(
-                fresh_id(), NewMaterial(title="Notes", topic="sets", file=file)
-            )
+            await client.as_user(grace).post(fresh_id(), NewMaterial(title="Notes", topic="sets", file=file))
         ).item
-        found = await client.as_user(ada).materials(word)
+        found = await client.as_user(ada).get_all(Material, words=word)
         assert ids(found) == [material.id]
         assert found[0].text == ""
-        assert word in (await client.as_user(ada).material(material.id)).text
+        assert word in (await client.as_user(ada).get(Material, material.id)).text
         described, fetched = await client.as_user(ada).download(material.id)
         assert fetched == content
         assert (described.name, described.size) == ("notes.md", len(content))
@@ -169,14 +190,12 @@ class LmsClientContract(GradingContract):
     async def test_reading_counts_once_and_only_for_the_reader(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         file = await upload(client, grace, "page.md", PAGE)
-        material = (
-            await client.as_user(grace).add_material(fresh_id(), NewMaterial(title="Page", file=file))
-        ).item
+        material = (await client.as_user(grace).post(fresh_id(), NewMaterial(title="Page", file=file))).item
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
-        before = [(await client.as_user(token).progress())[0] for token in (ada, linus)]
-        await client.as_user(ada).mark_read(fresh_id(), material.id)
-        await client.as_user(ada).mark_read(fresh_id(), material.id)
-        after = [(await client.as_user(token).progress())[0] for token in (ada, linus)]
+        before = [(await client.as_user(token).get_all(Progress))[0] for token in (ada, linus)]
+        await client.as_user(ada).post(fresh_id(), NewReading(material_id=material.id))
+        await client.as_user(ada).post(fresh_id(), NewReading(material_id=material.id))
+        after = [(await client.as_user(token).get_all(Progress))[0] for token in (ada, linus)]
         assert after[0].materials_read == before[0].materials_read + 1
         assert after[1].materials_read == before[1].materials_read
 
@@ -195,7 +214,7 @@ class LmsClientContract(GradingContract):
     async def test_text_in_no_known_encoding_is_only_for_download(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         file = await upload(client, grace, "garbled.txt", b"\xea\x01\xe2\xee")
-        receipt = await client.as_user(grace).add_material(fresh_id(), NewMaterial(title="Latin", file=file))
+        receipt = await client.as_user(grace).post(fresh_id(), NewMaterial(title="Latin", file=file))
         assert receipt.without_text
         assert "UTF-8" in str(receipt.unread)
 
@@ -219,7 +238,7 @@ class LmsClientContract(GradingContract):
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         due = datetime(2199, 1, 2, 3, 4, tzinfo=UTC)
         made = (await client.as_user(grace).add_assignment(fresh_id(), "Clocks", "Draw one.", 30, due)).item
-        seen = await client.as_user(ada).assignment(made.id)
+        seen = await client.as_user(ada).get(Assignment, made.id)
         assert (seen.title, seen.instructions, seen.points, seen.due) == ("Clocks", "Draw one.", 30, due)
 
     async def test_an_unknown_assignment_is_not_found_for_a_student_either(self, client: LmsClient) -> None:
@@ -234,11 +253,14 @@ class LmsClientContract(GradingContract):
         second = await new_submission(client, "ada", assignment_id, "two")
         await new_submission(client, "linus", assignment_id, "mine")
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
-        assert (await client.as_user(ada).submission(second)).attempt == 2
-        assert (await client.as_user(ada).assignment(assignment_id)).submissions == 2
-        assert (await client.as_user(grace).assignment(assignment_id)).submissions == 2
-        assert len(await client.as_user(grace).submissions(assignment_id)) == 3
-        assert len(await client.as_user(grace).submissions(assignment_id, pending=True)) == 2
+        assert (await client.as_user(ada).get(Submission, second)).attempt == 2
+        assert (await client.as_user(ada).get(Assignment, assignment_id)).submissions == 2
+        assert (await client.as_user(grace).get(Assignment, assignment_id)).submissions == 2
+        assert len(await client.as_user(grace).get_all(Submission, assignment_id=assignment_id)) == 3
+        assert (
+            len(await client.as_user(grace).get_all(Submission, assignment_id=assignment_id, pending=True))
+            == 2
+        )
 
     async def test_files_of_a_submission_come_back_byte_for_byte(self, client: LmsClient) -> None:
         assignment_id = await new_assignment(client)
@@ -264,9 +286,12 @@ class LmsClientContract(GradingContract):
         query_id = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Is this private?")).item.id
         absent = "S987654321"
         for there, not_there in (
-            (client.as_user(linus).submission(submission_id), client.as_user(linus).submission(absent)),
+            (
+                client.as_user(linus).get(Submission, submission_id),
+                client.as_user(linus).get(Submission, absent),
+            ),
             (client.as_user(linus).download(submission_id), client.as_user(linus).download(absent)),
-            (client.as_user(linus).grade(submission_id), client.as_user(linus).grade(absent)),
+            (client.as_user(linus).get(Grade, submission_id), client.as_user(linus).get(Grade, absent)),
             (
                 Released(client.as_user(linus)).query(query_id),
                 Released(client.as_user(linus)).query("Q987654321"),
@@ -284,13 +309,13 @@ class LmsClientContract(GradingContract):
         grace, ada, linus = [await sign_in(client, name) for name in ("grace", "ada", "linus")]
         draft = (await client.as_user(grace).put_grade(fresh_id(), submission_id, 15, "Good.", 0)).item
         assert (draft.version, draft.released, draft.points_max) == (1, False, 20)
-        assert (await refusal(client.as_user(ada).grade(submission_id))).code == "NOT_FOUND"
-        assert not (await client.as_user(ada).submission(submission_id)).graded
+        assert (await refusal(client.as_user(ada).get(Grade, submission_id))).code == "NOT_FOUND"
+        assert not (await client.as_user(ada).get(Submission, submission_id)).graded
         assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item == 1
-        seen = await client.as_user(ada).grade(submission_id)
+        seen = await client.as_user(ada).get(Grade, submission_id)
         assert (seen.points, seen.feedback, seen.released) == (15, "Good.", True)
-        assert submission_id in ids(await client.as_user(ada).grades(assignment_id))
-        assert ids(await client.as_user(linus).grades(assignment_id)) == []
+        assert submission_id in ids(await client.as_user(ada).get_all(Grade, assignment_id=assignment_id))
+        assert ids(await client.as_user(linus).get_all(Grade, assignment_id=assignment_id)) == []
         assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item == 0
 
     async def test_a_changed_grade_is_a_draft_until_released_again(self, client: LmsClient) -> None:
@@ -300,8 +325,8 @@ class LmsClientContract(GradingContract):
         await client.as_user(grace).put_grade(fresh_id(), submission_id, 15, "", 0)
         await client.as_user(grace).release(fresh_id(), assignment_id)
         await client.as_user(grace).put_grade(fresh_id(), submission_id, 17, "", 1)
-        assert (await client.as_user(ada).grade(submission_id)).points == 15
-        assert (await client.as_user(grace).grade(submission_id)).points == 17
+        assert (await client.as_user(ada).get(Grade, submission_id)).points == 15
+        assert (await client.as_user(grace).get(Grade, submission_id)).points == 17
 
     async def test_of_two_graders_the_second_learns_of_the_first(self, client: LmsClient) -> None:
         submission_id = await new_submission(client, "ada", await new_assignment(client))
@@ -344,9 +369,9 @@ class LmsClientContract(GradingContract):
 
     async def test_an_announcement_is_there_for_everyone(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-        made = (await client.as_user(grace).announce(fresh_id(), "The room is B2.")).item
-        assert made.id in ids(await client.as_user(ada).announcements())
-        assert await client.as_user(ada).announcement(made.id) == made
+        made = (await client.as_user(grace).post(fresh_id(), NewAnnouncement(text="The room is B2."))).item
+        assert made.id in ids(await client.as_user(ada).get_all(Announcement))
+        assert await client.as_user(ada).get(Announcement, made.id) == made
 
     # --- exactly once ---
 
@@ -355,7 +380,7 @@ class LmsClientContract(GradingContract):
         ada, request_id = await sign_in(client, "ada"), fresh_id()
         first = await client.as_user(ada).submit(request_id, assignment_id, "Once.", ())
         assert await client.as_user(ada).submit(request_id, assignment_id, "Once.", ()) == first
-        assert (await client.as_user(ada).assignment(assignment_id)).submissions == 1
+        assert (await client.as_user(ada).get(Assignment, assignment_id)).submissions == 1
 
     async def test_a_request_id_is_not_for_two_acts(self, client: LmsClient) -> None:
         ada, request_id = await sign_in(client, "ada"), fresh_id()
@@ -373,8 +398,11 @@ class LmsClientContract(GradingContract):
             for n in range(110)
         ]
         assert len(made) > PAGE_SIZE
-        assert ids(await client.as_user(ada).submissions(assignment_id)) == made
-        assert ids(await client.as_user(ada).submissions(assignment_id, limit=105)) == made[:105]
+        assert ids(await client.as_user(ada).get_all(Submission, assignment_id=assignment_id)) == made
+        assert (
+            ids(await client.as_user(ada).get_all(Submission, assignment_id=assignment_id, limit=105))
+            == made[:105]
+        )
 
     # --- watching ---
 
@@ -385,7 +413,7 @@ class LmsClientContract(GradingContract):
             assert (await anext(events)).kind == 0
         asked = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Am I heard?")).item
         await Released(client.as_user(grace)).answer(fresh_id(), asked.id, "You are.")
-        announced = (await client.as_user(grace).announce(fresh_id(), "To all.")).item
+        announced = (await client.as_user(grace).post(fresh_id(), NewAnnouncement(text="To all."))).item
         answered, told = await anext(adas), await anext(adas)
         assert (answered.kind, told.kind) == (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
@@ -401,7 +429,10 @@ class LmsClientContract(GradingContract):
         events = client.as_user(ada).watch("")
         cursor = (await anext(events)).cursor
         await events.aclose()  # type: ignore[attr-defined]
-        made = [(await client.as_user(grace).announce(fresh_id(), f"Number {n}.")).item for n in range(3)]
+        made = [
+            (await client.as_user(grace).post(fresh_id(), NewAnnouncement(text=f"Number {n}."))).item
+            for n in range(3)
+        ]
         again = client.as_user(ada).watch(cursor)
         told: list[object] = []
         while len(told) < len(made):

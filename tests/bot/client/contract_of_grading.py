@@ -10,6 +10,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import (
+    Grade,
     GradeChange,
     GradeGroup,
     GradeImportOutcome,
@@ -18,6 +19,11 @@ from bot.client import (
     ListSlice,
     LmsClient,
     LmsError,
+    NewRegrade,
+    NewRegradeReply,
+    NewUser,
+    Progress,
+    Regrade,
     RubricScore,
     weights_change,
 )
@@ -58,7 +64,7 @@ class GradingContract:
         assert (await refusal(client.as_user(ada).download(submission, file.sha256))).code == "NOT_FOUND"
         released = await client.as_user(grace).release_grade(fresh_id(), submission)
         assert (released.item.released, released.index > 0) == (True, True)
-        seen = await client.as_user(ada).grade(submission)
+        seen = await client.as_user(ada).get(Grade, submission)
         assert (seen.feedback, seen.files, seen.score_hundredths) == ("See the file.", (file,), 1_500)
         assert (await client.as_user(ada).download(submission, file.sha256))[0].name == "remarks.txt"
 
@@ -86,7 +92,7 @@ class GradingContract:
         assert weights is not None
         assert (weights.groups[0].name, weights.author) == ("Homework", "Grace")
         assert assignment not in weights.ungrouped  # other tests have further assignments
-        (own,) = await client.as_user(linus).progress()
+        (own,) = await client.as_user(linus).get_all(Progress)
         assert own.total is not None
         assert (own.total.percent_hundredths, own.draft_total) == (10_250, None)
 
@@ -94,13 +100,16 @@ class GradingContract:
         _, submission = await handed_in(client)
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         await client.as_user(grace).put_grade(fresh_id(), submission, 15, "Good.", 0, release=True)
-        assert (await client.as_user(ada).grade(submission)).released
+        assert (await client.as_user(ada).get(Grade, submission)).released
 
     async def test_of_three_graders_at_once_one_gives_each_grade_and_the_others_learn_of_it(
         self, client: LmsClient
     ) -> None:
         root, third = await sign_in(client, "root"), f"grader-{secrets.token_hex(4)}"
-        await client.as_user(root).add_user(fresh_id(), third, "Third", "instructor", "a password")
+        await client.as_user(root).post(
+            fresh_id(),
+            NewUser(username=third, display_name="Third", role="instructor", password="a password"),
+        )
         graders = [await sign_in(client, "grace"), await sign_in(client, "alan")]
         graders.append((await client.login(third, "a password")).token)
         assignment, first = await handed_in(client)
@@ -129,7 +138,7 @@ class GradingContract:
                     assert (outcome.code, outcome.reason) == ("ABORTED", "GRADE_CHANGED")
                 else:
                     won.append(points)
-            grade = await client.as_user(graders[0]).grade(submission)
+            grade = await client.as_user(graders[0]).get(Grade, submission)
             assert ([grade.points], grade.version) == (won, 1)
 
     async def test_an_import_is_tried_first_and_then_taken_whole(self, client: LmsClient) -> None:
@@ -141,10 +150,10 @@ class GradingContract:
             ImportCounts(1, 0, 0),
             (GradeChange(row=0, points=15, late_percent=0, deducted_hundredths=0, new_feedback=False),),
         )
-        assert (await refusal(client.as_user(grace).grade(submission))).code == "NOT_FOUND"
+        assert (await refusal(client.as_user(grace).get(Grade, submission))).code == "NOT_FOUND"
         taken = await client.as_user(grace).import_grades(fresh_id(), rows)
         assert taken.item == GradeImportOutcome(tried.item.counts, ())
-        grade = await client.as_user(grace).grade(submission)
+        grade = await client.as_user(grace).get(Grade, submission)
         assert (grade.points, grade.released) == (15, False)
         again = [ImportedGrade(assignment, "ada", 1, score_hundredths=1_500)]
         assert (
@@ -156,25 +165,33 @@ class GradingContract:
     async def test_a_regrade_is_asked_for_answered_and_resolved(self, client: LmsClient) -> None:
         assignment, submission = await handed_in(client)
         grace, ada, linus = [await sign_in(client, name) for name in ("grace", "ada", "linus")]
-        error = await refusal(client.as_user(ada).request_regrade(fresh_id(), assignment, "Page 2."))
+        error = await refusal(
+            client.as_user(ada).post(fresh_id(), NewRegrade(assignment_id=assignment, reason="Page 2."))
+        )
         assert error.code == "FAILED_PRECONDITION"
         await client.as_user(grace).put_grade(fresh_id(), submission, 15, "", 0, release=True)
-        regrade = (await client.as_user(ada).request_regrade(fresh_id(), assignment, "Page 2.")).item
-        assert regrade in (await client.as_user(grace).regrades_part(ListSlice(0, 100), pending=True)).items
+        regrade = (
+            await client.as_user(ada).post(fresh_id(), NewRegrade(assignment_id=assignment, reason="Page 2."))
+        ).item
+        assert (
+            regrade in (await client.as_user(grace).get_part(Regrade, ListSlice(0, 100), pending=True)).items
+        )
         answered = (
-            await client.as_user(grace).reply_regrade(fresh_id(), regrade.id, "It stands.", True)
+            await client.as_user(grace).post(
+                fresh_id(), NewRegradeReply(regrade_id=regrade.id, text="It stands.", resolve=True)
+            )
         ).item
         assert [(each.text, each.by_student) for each in answered.messages] == [
             ("Page 2.", True),
             ("It stands.", False),
         ]
-        assert (await client.as_user(ada).regrade(regrade.id)) == answered
+        assert (await client.as_user(ada).get(Regrade, regrade.id)) == answered
         assert answered.resolved
         assert regrade.id not in [
             each.id
-            for each in (await client.as_user(grace).regrades_part(ListSlice(0, 100), pending=True)).items
+            for each in (await client.as_user(grace).get_part(Regrade, ListSlice(0, 100), pending=True)).items
         ]
-        assert (await refusal(client.as_user(linus).regrade(regrade.id))).code == "NOT_FOUND"
+        assert (await refusal(client.as_user(linus).get(Regrade, regrade.id))).code == "NOT_FOUND"
 
     async def test_statistics_are_of_one_assignment(self, client: LmsClient) -> None:
         assignment, submission = await handed_in(client)

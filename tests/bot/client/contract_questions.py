@@ -11,8 +11,12 @@ import pytest
 
 from bot.client import (
     CorrectedWord,
+    FaqEntry,
     LmsClient,
     LmsError,
+    NewAnnouncement,
+    NewResolution,
+    NewReveal,
     Query,
     QueryState,
     Spelling,
@@ -58,7 +62,7 @@ class QuestionsContract:
             ("Overlap with what?", 1)
         ]
         assert (followed.state, followed.own) == (QueryState.PENDING, True)
-        await client.as_user(grace).close_thread(fresh_id(), query_id)
+        await client.as_user(grace).post(fresh_id(), NewResolution(query_id=query_id))
         resolved = await Released(client.as_user(grace)).query(query_id)
         assert (resolved.state, resolved.own) == (QueryState.RESOLVED, False)
         assert not await waits(client, grace, query_id)
@@ -77,7 +81,7 @@ class QuestionsContract:
             token = await sign_in(client, username)
             (found,) = await client.as_user(token).faq(word)
             assert (found.id, found.question) == (query_id, f"What is {word}?")
-            assert await client.as_user(token).faq_entry(query_id) == found
+            assert await client.as_user(token).get(FaqEntry, query_id) == found
             assert (found.answer.text, found.answer.author) == ("A word.", "Grace")
         linus = await sign_in(client, "linus")
         assert (await refusal(Released(client.as_user(linus)).query(query_id))).code == "NOT_FOUND"
@@ -126,7 +130,7 @@ class QuestionsContract:
     async def test_a_question_is_corrected_by_the_words_of_the_course(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         word = "".join(random.choices(string.ascii_lowercase, k=12))
-        await client.as_user(grace).announce(fresh_id(), f"Today: the {word}.")
+        await client.as_user(grace).post(fresh_id(), NewAnnouncement(text=f"Today: the {word}."))
         typed = f"{word[:6]}q{word[6:]}"
         while not (read := await client.as_user(ada).correct_spelling(f"What is a {typed}?")).words:
             """A busy node may not have the time."""
@@ -147,9 +151,15 @@ class QuestionsContract:
     async def test_an_administrator_learns_who_asked_and_nobody_else_does(self, client: LmsClient) -> None:
         root, grace = await sign_in(client, "root"), await sign_in(client, "grace")
         query_id = await asked(client)
-        asker = (await client.as_user(root).reveal(fresh_id(), query_id, "The dean asked.")).item
+        asker = (
+            await client.as_user(root).post(
+                fresh_id(), NewReveal(query_id=query_id, reason="The dean asked.")
+            )
+        ).item
         assert (asker.username, asker.display_name) == ("ada", "Ada")
-        error = await refusal(client.as_user(grace).reveal(fresh_id(), query_id, "Curious."))
+        error = await refusal(
+            client.as_user(grace).post(fresh_id(), NewReveal(query_id=query_id, reason="Curious."))
+        )
         assert error.code == "PERMISSION_DENIED"
 
     async def test_instructors_are_told_of_a_follow_up(self, client: LmsClient) -> None:

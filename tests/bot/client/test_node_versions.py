@@ -5,7 +5,7 @@ from __future__ import annotations
 import grpc
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, NewAnnouncement
 from bot.client.cluster import problem_lines
 from bot.client.node_versions import RULES_VERSION_MIN, UPGRADE_FIRST
 from bot.core.context import using
@@ -35,7 +35,7 @@ REFUSALS = [
 
 async def test_a_node_is_asked_for_its_version_once(nodes: list[ScriptedNode], client: LmsClient) -> None:
     for _ in range(5):
-        await client.announce(ID, "Hello.")
+        await client.post(ID, NewAnnouncement(text="Hello."))
     assert (len(requests(nodes)), sum(each.status_calls for each in nodes)) == (5, 1)
 
 
@@ -51,7 +51,7 @@ async def test_old_nodes_are_named_and_get_no_request_until_their_upgrade(
     assert caplog.messages.count(f"n1 at {nodes[1].address} {ADVICE}") == 1
 
     nodes[1].rules_version = RULES_VERSION_MIN
-    await client.announce(ID, "Hello.")
+    await client.post(ID, NewAnnouncement(text="Hello."))
     assert [len(each.requests) for each in nodes] == [0, 1, 0]
     nodes[2].rules_version = RULES_VERSION_MIN + 1
     assert f"n0: {ADVICE}" in problem_lines((await client.survey()).problems)

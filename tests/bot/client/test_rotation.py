@@ -10,7 +10,7 @@ import grpc
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError, connection, events, long_work
+from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connection, events, long_work
 from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
 from tests.bot.client.scripted_node import (
@@ -62,7 +62,7 @@ def requests(nodes: list[ScriptedNode]) -> list[object]:
 
 async def refusal_of_a_write(client: LmsClient) -> LmsError:
     with pytest.raises(LmsError) as caught:
-        await client.as_user("token").announce(ID, "Hello.")
+        await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
     return caught.value
 
 
@@ -72,7 +72,7 @@ async def test_a_write_goes_on_to_the_next_node_with_the_same_request(
     for node in nodes[:2]:
         node.script = [broken_off]
     nodes[2].script = [broken_off, well]
-    receipt = await client.as_user("token").announce(ID, "Hello.")
+    receipt = await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
     assert (receipt.item.id, receipt.index, receipt.term) == ("N1", 7, 2)
     made = requests(nodes)
     assert len(made) >= 2
@@ -83,7 +83,7 @@ async def test_a_dead_node_is_passed_over(nodes: list[ScriptedNode], client: Lms
     await nodes[0].stop()
     await nodes[1].stop()
     for _ in range(3):
-        assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+        assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
 
 
 async def test_the_node_that_answered_last_is_asked_first(
@@ -91,7 +91,7 @@ async def test_the_node_that_answered_last_is_asked_first(
 ) -> None:
     nodes[0].script = nodes[1].script = [no_quorum]
     for _ in range(5):
-        await client.as_user("token").announce(ID, "Hello.")
+        await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
     assert len(nodes[2].requests) == 5
     assert len(nodes[0].requests) <= 1
     assert len(nodes[1].requests) <= 1
@@ -100,7 +100,7 @@ async def test_the_node_that_answered_last_is_asked_first(
 async def test_a_node_that_came_back_is_found_again(
     nodes: list[ScriptedNode], client: LmsClient, impatient: None
 ) -> None:
-    await client.as_user("token").announce(ID, "Hello.")
+    await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
     for node in nodes:
         await node.stop()
     await refusal_of_a_write(client)
@@ -108,7 +108,7 @@ async def test_a_node_that_came_back_is_found_again(
     async with asyncio.timeout(30):
         while True:
             try:
-                await client.as_user("token").announce(ID, "Hello.")
+                await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
             except LmsError:
                 continue
             break
@@ -189,7 +189,7 @@ async def test_a_read_that_was_not_answered_did_no_harm(
     for node in nodes:
         node.script = [silent]
     with pytest.raises(LmsError) as caught:
-        await client.as_user("token").materials()
+        await client.as_user("token").get_all(Material)
     assert (caught.value.code, caught.value.reason) == ("UNAVAILABLE", "NO_QUORUM")
 
 
@@ -214,7 +214,7 @@ async def test_a_short_wait_asked_for_is_waited_and_a_long_one_reported(
     exhausted = grpc.StatusCode.RESOURCE_EXHAUSTED
     for node in nodes:
         node.script = [refused(exhausted, "OVERLOADED", "Busy.", retry_seconds=0.05), well]
-    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+    assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
     for node in nodes:
         node.script = [refused(exhausted, "LOCKED", "Locked.", retry_seconds=360.5)]
     error = await refusal_of_a_write(client)
@@ -233,7 +233,7 @@ async def test_a_file_that_is_still_being_read_is_waited_for(
     )
     for node in nodes:
         node.script = [reading, reading, reading, well]
-    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+    assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
     monkeypatch.setattr(connection, "WORKING_SECONDS", 0.15)
     for node in nodes:
         node.script = [reading, reading, reading]
@@ -258,15 +258,15 @@ async def test_a_node_without_room_is_left_for_one_that_has_some(
 ) -> None:
     full = refused(grpc.StatusCode.RESOURCE_EXHAUSTED, "DISK_ALMOST_FULL", "Full.", retry_seconds=0.9)
     nodes[0].script = nodes[1].script = [full]
-    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+    assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
     nodes[2].script = [full]
     error = await refusal_of_a_write(client)
     assert (error.code, error.reason) == ("RESOURCE_EXHAUSTED", "DISK_ALMOST_FULL")
 
 
 async def test_every_call_carries_a_deadline(nodes: list[ScriptedNode], client: LmsClient) -> None:
-    await client.as_user("token").announce(ID, "Hello.")
-    await client.as_user("token").materials()
+    await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
+    await client.as_user("token").get_all(Material)
     write_seconds, read_seconds = [timeout for node in nodes for timeout in node.timeouts]
     assert 0 < read_seconds < write_seconds
     # gRPC rounds what it sends.
@@ -393,7 +393,7 @@ async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
         node.script = [lambda _context: asyncio.sleep(0.15)]
     lines: list[str] = []
     with using(PROGRESS_LINE, lines.append), long_work.long_work():
-        assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
+        assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7
         assert lines == ["The course servers are slow. Still trying…", ""]
     assert all(request == requests(nodes)[0] for request in requests(nodes))
 
@@ -410,11 +410,11 @@ async def test_long_work_ends_at_its_deadline_and_admits_what_is_saved(
     monkeypatch.setattr(long_work, deadline, 0.0)
 
     async def write_twice() -> None:
-        await client.as_user("token").announce(ID, "Hello.")
+        await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
         monkeypatch.setattr(connection, "RETRY_SECONDS", 1e-6)
         for node in nodes:
             node.script = [no_quorum]
-        await client.as_user("token").announce("request-2", "Hello again.")
+        await client.as_user("token").post("request-2", NewAnnouncement(text="Hello again."))
 
     with pytest.raises(LmsError, match="A part is saved"), long_work.long_work():
         await write_twice()

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import pytest
 
-from bot.client import LmsClient, LmsError, personal_messages
+from bot.client import LmsClient, LmsError, NewSupportContact, personal_messages
 from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
 from protos.lms_pb2 import GetSupportContactResponse as Contact
 from raft import ReadUnavailable
@@ -30,9 +30,9 @@ async def test_a_node_gives_the_contact_to_anybody_also_without_a_quorum(
         client = classroom.client
         assert await client.support_contact() == ""
         grace = client.as_user(await sign_in(client, "grace"))
-        await grace.set_support_contact("contact-1", CONTACT)
+        await grace.post("contact-1", NewSupportContact(text=CONTACT))
         with pytest.raises(LmsError) as refusal:
-            await grace.set_support_contact("contact-2", "x" * (SUPPORT_CONTACT_CHARACTERS_MAX + 1))
+            await grace.post("contact-2", NewSupportContact(text="x" * (SUPPORT_CONTACT_CHARACTERS_MAX + 1)))
         assert refusal.value.reason == "INVALID_FIELD"
         monkeypatch.setattr(SoloRaftNode, "read_index", no_quorum)
         assert await client.support_contact() == CONTACT

@@ -8,10 +8,11 @@ from datetime import timedelta
 import pytest
 
 from bot import replies
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewReading
 from bot.commands.grading.rubric_input import Marks
 from bot.core.bad_values import BadValue
 from bot.core.messages import FileUnavailable
+from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
@@ -156,10 +157,10 @@ async def test_a_page_can_be_read_even_when_that_cannot_be_noted(
     grace, ada = await chat("grace"), await chat("ada")
     await grace.run("upload", file=(grace.attach("logical_clocks.md", b"# Clocks\n"),))
 
-    async def no_quorum(request_id: str, material_id: str) -> None:
+    async def no_quorum(_post: object) -> None:
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
 
-    monkeypatch.setattr(client, "mark_read", no_quorum)
+    intercept(monkeypatch, "post", NewReading, no_quorum)
     reply = await ada.run("materials", which="m1")
     assert reply.files[0].content == b"# Clocks\n"
     assert "logical clocks" in reply.text.plain

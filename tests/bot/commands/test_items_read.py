@@ -8,7 +8,19 @@ from typing import Any
 
 import pytest
 
-from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
+from bot.client import (
+    Assignment,
+    Grade,
+    ImportedGrade,
+    LmsClient,
+    LmsError,
+    NewName,
+    NewRegrade,
+    RosterRow,
+    Team,
+    connection,
+    team_change,
+)
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.teams import teams
 from bot.core.declarations.confirmation import PREPARED, Card
@@ -43,7 +55,9 @@ async def grace(classroom: SoloClassroom, client: LmsClient, chat: Chats, clock:
     await client.as_user(grace.token).import_grades("grades-for-all", grades)
     await grace.run("release", item="A1")
     for name, token in tokens.items():
-        await client.as_user(token).request_regrade(f"regrade-{name}", "A1", "See page 2.")
+        await client.as_user(token).post(
+            f"regrade-{name}", NewRegrade(assignment_id="A1", reason="See page 2.")
+        )
     clock.pass_by(timedelta(days=2))
     return grace
 
@@ -125,9 +139,9 @@ async def test_a_row_finds_its_student_by_any_name(
         "with-school-id",
         [RosterRow(username="ada", display_name="Ada", role="student", sourced_id="1815")],
     )
-    await client.as_user(root.token).rename("new-username", "ada", "lovelace")
+    await client.as_user(root.token).post("new-username", NewName(username="ada", new_username="lovelace"))
     await confirmed(grace, "importgrades", file=("grades.csv", table))
-    assert [(each.student, each.earned) for each in await client.as_user(grace.token).grades()] == [
+    assert [(each.student, each.earned) for each in await client.as_user(grace.token).get_all(Grade)] == [
         ("lovelace", 800)
     ]
 
@@ -135,7 +149,9 @@ async def test_a_row_finds_its_student_by_any_name(
 async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
-    await client.as_user((await chat("root")).token).rename("new-username", "ada", "lovelace")
+    await client.as_user((await chat("root")).token).post(
+        "new-username", NewName(username="ada", new_username="lovelace")
+    )
     archive = packed({"Ada (ada) S1/remarks.md": "Good."})
     assert "Ada · remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
@@ -149,7 +165,9 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
         await client.as_user(grace.token).set_teams(f"team-of-{team[0]}", team_change("A1", [team], None))
         last = await client.as_user((await chat(team[0])).token).submit("handed-in", "A1", f"By {team}.", ())
     await confirmed(grace, "importgrades", file=("a.csv", b"username,A1\nada,7\nlinus,7\nedsger,7"))
-    await client.as_user((await chat("root")).token).rename("new-username", "linus", "torvalds")
+    await client.as_user((await chat("root")).token).post(
+        "new-username", NewName(username="linus", new_username="torvalds")
+    )
     archive = packed({"Ada (ada) S1/a.md": "Good.", f"Linus (linus) {last.item.id}/b.md": "Better."})
     assert "Edsger · b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
@@ -160,10 +178,16 @@ async def test_more_students_than_fit_into_one_request(
     monkeypatch.setattr(connection, "FILTER_PEOPLE_MAX", 7)
     monkeypatch.setattr(connection, "PAGE_SIZE", 3)
     assert (
-        sorted(each.student for each in await client.as_user(grace.token).grades_of("A1", OTHERS)) == OTHERS
+        sorted(
+            each.student
+            for each in await client.as_user(grace.token).get_for(Grade, OTHERS, assignment_id="A1")
+        )
+        == OTHERS
     )
     # The members of one team are in two requests.
-    assert len(await client.as_user(grace.token).teams_of("A1", OTHERS)) == len(OTHERS) // 2
+    assert (
+        len(await client.as_user(grace.token).get_for(Team, OTHERS, assignment_id="A1")) == len(OTHERS) // 2
+    )
 
 
 async def test_the_students_without_a_team_are_counted_beyond_those_shown(
@@ -181,7 +205,7 @@ async def test_only_the_counts_of_the_class_can_be_left_out(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
     async def counted(person: Chat, counts: bool) -> tuple[int, int]:
-        (assignment,) = await client.as_user(person.token).assignments(counts=counts)
+        (assignment,) = await client.as_user(person.token).get_all(Assignment, without_counts=not counts)
         return assignment.submissions, assignment.graded
 
     assert [await counted(grace, True), await counted(grace, False)] == [(42, 42), (0, 0)]

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsClient, connection
+from bot.client import LmsClient, NewDisabling, connection
 from bot.core.declarations.naming import UnclearName
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -68,7 +68,7 @@ async def test_an_announcement_says_beforehand_to_how_many_it_goes(
     for number in range(STUDENTS):
         classroom.seat(f"s{number:02}", f"Student {number}", "student", "correct horse")
     grace, root = await chat("grace"), await chat("root")
-    await client.as_user(root.token).set_disabled("keep-out-s00", "s00", True)
+    await client.as_user(root.token).post("keep-out-s00", NewDisabling(username="s00", disabled=True))
     card = await grace.card("announce", text="No class on Friday.")
     # Another instructor is told too; neither its author, nor who is disabled, nor an administrator.
     assert f"It goes to {STUDENTS + 3} people (students: {STUDENTS + 2})" in card.text.plain

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient
+from bot.client import Announcement, Assignment, LmsClient
 from bot.core.chat_state import Dialog
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import INSTRUCTORS, STUDENTS
@@ -95,7 +95,7 @@ async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting,
     await grace.press("Confirm")
     await grace.say("/announce pin=yes Never sent.")
     assert await grace.say("cancel") == ["Cancelled /announce. Nothing was saved."]
-    sent = await client.as_user(await sign_in(client, "ada")).announcements()
+    sent = await client.as_user(await sign_in(client, "ada")).get_all(Announcement)
     assert [each.text for each in sent] == ['on="mon 9:00" Lab moves.']
 
 
@@ -107,7 +107,7 @@ async def test_options_next_to_one_that_is_left_out_apply(
     assert "The options of /newassignment are group=, opens=, cutoff=" in asked
     await grace.press("Leave it out")
     await grace.press("Confirm")
-    published = await client.as_user(await sign_in(client, "ada")).assignment("A1")
+    published = await client.as_user(await sign_in(client, "ada")).get(Assignment, "A1")
     assert (published.instructions, published.rules.attempts_max) == ("Write it.", 2)
 
 

@@ -6,7 +6,8 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import NewMaterial
+from bot.client import Material, NewMaterial, NewScheduledMaterial, NewWeekPublication
+from bot.client.weeks import week_id
 from bot.commands.materials.overview import groups_of
 from bot.commands.places import coursework, threads, weeks
 from bot.commands.places.views import PlaceRequest
@@ -34,11 +35,11 @@ async def test_students_see_the_changes_of_weeks_that_only_titles_have_named(
     grace, ada = await chat("grace"), await chat("ada")
     for title in ("Week 1 notes", "Week 2 notes"):
         file = await grace.lms.upload("notes.txt", "text/plain", title.encode())
-        await grace.lms.add_material(request_id(), NewMaterial(title=title, file=file))
+        await grace.lms.post(request_id(), NewMaterial(title=title, file=file))
     await grace.run("week")
     for _attempt in range(2):
         await action(grace, change)
-    groups = sorted(groups_of(await ada.lms.materials(), clock()), key=lambda group: group.rank)
+    groups = sorted(groups_of(await ada.lms.get_all(Material), clock()), key=lambda group: group.rank)
     assert [group.name for group in groups] == expected
 
 
@@ -46,11 +47,16 @@ async def test_the_card_announces_a_hold_and_a_new_title_does_not_end_it(chat: C
     grace = await chat("grace")
     await grace.lms.add_assignment(request_id(), "Count", "All.", 5, clock() + timedelta(days=9))
     file = await grace.lms.upload("scan.txt", "text/plain", b"42")
-    await grace.lms.add_to_week(request_id(), 1, NewMaterial(title="Count solutions", file=file))
+    await grace.lms.post(
+        request_id(),
+        NewScheduledMaterial(
+            awaited_week_id=week_id(1), material=NewMaterial(title="Count solutions", file=file)
+        ),
+    )
     card = (await grace.card("publishweek", week="1", when="now")).text.plain
     assert "“Count solutions” will be put on hold" in card
     assert "Students get" not in card
-    await grace.lms.publish_week(request_id(), 1)
+    await grace.lms.post(request_id(), NewWeekPublication(week_id=week_id(1), now=True))
     await grace.run("week")
     with pytest.raises(BadValue, match="on hold"):
         await weeks.rename_item(grace, weeks.ItemTitle("P1", "For later"))

@@ -8,16 +8,26 @@ import hashlib
 import io
 import json
 from datetime import timedelta
-from unittest.mock import patch
+from unittest.mock import AsyncMock, patch
 
 import pptx
 import pytest
 from PIL import Image
 
-from bot.client import AssignmentContent, LmsClient, LmsError, assignment_change
+from bot.client import (
+    Assignment,
+    AssignmentContent,
+    LmsClient,
+    LmsError,
+    Material,
+    NewMaterialWithdrawal,
+    Scheduled,
+    assignment_change,
+)
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.messages import Reply
 from bot.core.richtext import Span, Style
+from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
@@ -47,12 +57,12 @@ async def can_download(chat: Chat, item_id: str, content: str) -> bool:
 async def everything(chat: Chat) -> str:
     """The replies for all items, and every file that the nodes name in them."""
     found: list[object] = []
-    for each in await chat.lms.materials():
-        material = await chat.lms.material(each.id)
+    for each in await chat.lms.get_all(Material):
+        material = await chat.lms.get(Material, each.id)
         found += [material, await chat.run("materials", which=each.id)]
         found += [await chat.lms.download(each.id, file.file.sha256) for file in material.placement.embedded]
-    for task in await chat.lms.assignments():
-        found += [await chat.lms.assignment(task.id), await chat.run("assignments", assignment=task.id)]
+    for task in await chat.lms.get_all(Assignment):
+        found += [await chat.lms.get(Assignment, task.id), await chat.run("assignments", assignment=task.id)]
     return repr(found)
 
 
@@ -68,9 +78,10 @@ async def test_an_export_starts_again_if_a_listed_item_is_gone(chat: Chats) -> N
     grace = await chat("grace")
     await synced(grace, {"course.toml": START, "week5/a.md": "Herons"})
     with pytest.raises(LmsError) as gone:
-        await grace.lms.scheduled_item("P99")
-    replies = [gone.value, await grace.lms.scheduled_item("P1")]
-    with patch.object(LmsClient, "scheduled_item", autospec=True, side_effect=replies):
+        await grace.lms.get(Scheduled, "P99")
+    replies = [gone.value, await grace.lms.get(Scheduled, "P1")]
+    with pytest.MonkeyPatch.context() as meanwhile:
+        intercept(meanwhile, "get", Scheduled, AsyncMock(side_effect=replies))
         files = await exported_contents(grace)
     assert files["week5/a.md"] == b"Herons"
 
@@ -80,7 +91,7 @@ async def test_the_text_after_a_chunk_with_backticks_in_its_options_is_not_code(
     page = '```{r, fig.cap="`x`"}\nplot(x)\n```\nA **tall** tree ![](img/c.png)'
     await synced(grace, {"a.Rmd": page, "img/c.png": "oak"})
     assert pictures(await ada.run("materials", which="M1")) == [b"oak"]
-    assert "A tall tree" in (await ada.lms.material("M1")).text
+    assert "A tall tree" in (await ada.lms.get(Material, "M1")).text
 
 
 async def test_a_page_has_its_pictures_includes_and_links_also_after_an_export(chat: Chats) -> None:
@@ -186,7 +197,7 @@ async def test_a_site_has_the_figures_and_notes_of_its_templates_without_its_lay
     )
     layout = dict.fromkeys(("_config.yml", "_includes/end.md", "_layouts/a.html", "fonts/a.svg"), "Goodbye")
     await synced(grace, layout | {"trees/index.md": page, "assets/a.png": "a", "trees/b.png": "b"})
-    (material,) = await ada.lms.materials()
+    (material,) = await ada.lms.get_all(Material)
     shown = await ada.run("materials", which=material.id)
     assert pictures(shown) == [b"a", b"b"]
     for text in ('Trees (50% are "oaks") grow. Slowly.', "If x > 1", 'src="c.png"', "Goodbye"):
@@ -218,7 +229,7 @@ async def test_instructions_lose_a_picture_that_an_edit_hides(chat: Chats) -> No
     task = {"course.toml": TASKS, "week2/task.md": "# Draw\n![](a.png) ![](my%20data.png)"}
     await synced(grace, task | {"week2/a.png": "result", "week2/my data.png": "data"})
     text = "<!-- ![](a.png) --> ![](my%20data.png)"
-    old = await grace.lms.assignment("A1")
+    old = await grace.lms.get(Assignment, "A1")
     change = assignment_change("A1", 0, AssignmentContent(old.title, text, 10, old.due, old.rules))
     await grace.lms.change_assignment(request_id(), change)
     assert not await can_download(ada, "A1", "result")
@@ -231,7 +242,7 @@ async def test_a_picture_goes_with_its_page_and_follows_the_answers(chat: Chats)
     for answer, is_shown in (("publish", True), ("private", False), ("publish", True)):
         await synced(grace, files, f"{answer} solution.png")
         assert await can_download(ada, "M1", "salt") is is_shown
-    assert len(await ada.lms.materials()) == 1
+    assert len(await ada.lms.get_all(Material)) == 1
 
     new = grace.attach("notes.md", b"Look: ![](solution.png)")
     assert (
@@ -241,7 +252,7 @@ async def test_a_picture_goes_with_its_page_and_follows_the_answers(chat: Chats)
     assert not await can_download(ada, "M1", "salt")
     await synced(grace, files)
     assert pictures(await ada.run("materials", which="M1")) == [b"salt"]
-    await grace.lms.withdraw_material(request_id(), "M1")
+    await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M1"))
     assert not await can_download(ada, "M1", "salt")
 
 
@@ -249,12 +260,12 @@ async def test_pictures_open_with_their_week_and_reach_the_next_term(chat: Chats
     grace, ada = await chat("grace"), await chat("ada")
     texts = {"week3/notes.md": "See ![](a.png)", "week3/task.md": "# Draw\n![](a.png)"}
     await synced(grace, texts | {"course.toml": TASKS, "week3/a.png": "tree"})
-    (waiting,) = await grace.lms.scheduled()
+    (waiting,) = await grace.lms.get_all(Scheduled)
     assert await can_download(grace, waiting.id, "tree")
     assert not await can_download(ada, waiting.id, "tree")
     clock.pass_by(timedelta(weeks=1))
     async with asyncio.timeout(30):
-        while not await ada.lms.materials():  # noqa: ASYNC110
+        while not await ada.lms.get_all(Material):  # noqa: ASYNC110
             await asyncio.sleep(0.05)
     assert pictures(await ada.run("materials", which="M1")) == [b"tree"]
 
@@ -286,7 +297,7 @@ async def test_an_uploaded_notebook_has_its_plots_and_finds_other_uploads(chat: 
     page = await ada.run("materials", which="M1")
     assert pictures(page) == [b"a", b"b", b"plot"]
     assert Span("42", Style.QUOTE) in page.text.spans
-    await grace.lms.withdraw_material(request_id(), "M2")
+    await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M2"))
     assert "The picture img/b.png is missing." in (await ada.run("materials", which="M1")).text.plain
 
 
@@ -318,8 +329,8 @@ async def test_the_text_of_slides_has_each_title_once(chat: Chats) -> None:
     await synced(grace, {"course.toml": 'start = "today"', **files})
     shown = (await ada.run("materials", which="M1", text=1)).text.plain
     assert shown.split("\n\n")[1:-1] == ["Clocks:", "Myths", bodies["Myths"], "Facts", "They drift."]
-    (later,) = await grace.lms.scheduled()
-    assert (await grace.lms.scheduled_item(later.id)).headings == (await ada.lms.material("M1")).headings
+    (later,) = await grace.lms.get_all(Scheduled)
+    assert (await grace.lms.get(Scheduled, later.id)).headings == (await ada.lms.get(Material, "M1")).headings
 
 
 async def test_the_current_week_comes_first_and_has_its_tasks(chat: Chats) -> None:

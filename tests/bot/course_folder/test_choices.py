@@ -13,6 +13,7 @@ import pytest
 
 from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.arguments.weeks import numbered_week
+from bot.client import FileDecision, Material, Scheduled
 from bot.config import Config
 from bot.content.course_folder.answers import with_answer
 from bot.content.course_folder.contents import Contents, read_contents
@@ -57,7 +58,7 @@ def paths_of(contents: Contents) -> set[str]:
 
 async def published(student: Chat) -> set[str]:
     """The names of the files that the student can list."""
-    return {each.file.name for each in await student.lms.materials()}
+    return {each.file.name for each in await student.lms.get_all(Material)}
 
 
 @pytest.mark.parametrize("seed", seeds(12))
@@ -188,7 +189,7 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
         patched.setattr("bot.content.course_folder.choices.Choices.records", lambda _self: [])
         plan = await planned(grace, files, "publish more/d.md")
         await carry_out(plan, plan.changes, request_id())
-    assert [each.path for each in await grace.lms.file_decisions()] == ["more/d.md", "/upgraded"]
+    assert [each.path for each in await grace.lms.get_all(FileDecision)] == ["more/d.md", "/upgraded"]
     assert "not in the folder" not in await synced(grace, files | texts("week2/g.md week2/h.py all/new/i.py"))
     assert await published(ada) == {"a.md", "b.md", "d.md", "f.md", "g.md", "i.py"}
 
@@ -217,7 +218,7 @@ async def test_a_moved_file_does_not_open_early_and_chooses_no_folder(
         await carry_out(plan, plan.changes, request_id())
     for asks in (False, True, False):
         await synced(grace, kept | {"later/a.md": "One.", "later/b.md": "Two."}, asks=asks, withdraw=True)
-        assert (await published(ada), len(await grace.lms.scheduled())) == (set(kept), 1)
+        assert (await published(ada), len(await grace.lms.get_all(Scheduled))) == (set(kept), 1)
 
 
 async def test_a_script_has_only_one_first_sync(chat: Chats) -> None:

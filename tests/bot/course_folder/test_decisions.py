@@ -8,16 +8,26 @@ from datetime import timedelta
 import pytest
 
 from bot.client import (
+    Assignment,
     AssignmentContent,
+    CourseRules,
     GradeGroup,
     LateDayBudget,
     LmsClient,
+    Material,
+    NewAssignmentWithdrawal,
     NewMaterial,
+    NewMaterialVersion,
+    NewMaterialWithdrawal,
+    NewQuizAnswer,
+    NewScheduleChange,
+    Scheduled,
     assignment_change,
     weights_change,
 )
 from bot.content.course_folder.plan import carry_out
 from bot.core.bad_values import BadValue
+from tests.bot.client.intercepting import Proceed, intercept
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import TERM, Chats, titles
@@ -37,7 +47,9 @@ def sheets(*tasks: str, settings: str = "") -> dict[str, str]:
 
 
 async def tasks_of(chat: Chat) -> list[str]:
-    return [(await chat.lms.assignment(each.id)).instructions for each in await chat.lms.assignments()]
+    return [
+        (await chat.lms.get(Assignment, each.id)).instructions for each in await chat.lms.get_all(Assignment)
+    ]
 
 
 async def test_work_follows_unchanged_content_and_small_edits_and_a_doubt_is_a_question(chat: Chats) -> None:
@@ -111,7 +123,7 @@ async def test_what_was_made_in_the_chat_is_not_taken_over_without_a_question(
     due = clock().replace(day=8, hour=22, minute=59)
     await grace.lms.add_assignment(request_id(), "Essay", "Read.", 10, due)
     await grace.lms.add_assignment(request_id(), "Sheet 2", "Think.", 10, due)
-    await grace.lms.add_material(
+    await grace.lms.post(
         request_id(), NewMaterial(title="Rules", file=await grace.lms.upload("a.md", "text/plain", b"Old."))
     )
     shown = await synced(grace, sheets("Titrate.", "Weigh.") | {"rules.md": "# Rules\nNew."})
@@ -128,7 +140,7 @@ async def test_a_course_without_origins_is_adopted(chat: Chats, monkeypatch: pyt
     with monkeypatch.context() as patched:
         patched.setattr(LmsClient, "record_sync", store_nothing)
         await synced(grace, TERM)
-    await grace.lms.withdraw_material(request_id(), "M1")
+    await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M1"))
     plan = await planned(grace, TERM)
     assert [line.section.name for line in plan.lines()] == ["HELD_BACK", "KEPT"]
     await synced(grace, TERM)
@@ -144,12 +156,12 @@ def quick_scheduler(monkeypatch: pytest.MonkeyPatch) -> None:
 async def test_what_was_withdrawn_or_cancelled_stays_so(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await synced(grace, TERM)
-    await grace.lms.withdraw_material(request_id(), "M1")
-    await grace.lms.withdraw_assignment(request_id(), "A2")
+    await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M1"))
+    await grace.lms.post(request_id(), NewAssignmentWithdrawal(assignment_id="A2"))
     for id_ in ("P1", "P3"):
-        await grace.lms.change_schedule(request_id(), id_, None)
+        await grace.lms.post(request_id(), NewScheduleChange(scheduled_id=id_))
     for id_ in ("P2", "P4"):
-        await grace.lms.change_schedule(request_id(), id_, clock())
+        await grace.lms.post(request_id(), NewScheduleChange(scheduled_id=id_, at=clock()))
     await until_published(grace)
     edited = TERM | {"week1/notes.md": "# Reading\nAll new."}
     assert (await planned(grace, edited)).changes == []
@@ -163,7 +175,7 @@ async def test_what_was_withdrawn_or_cancelled_stays_so(chat: Chats, clock: Cloc
 
 async def until_published(chat: Chat) -> None:
     async with asyncio.timeout(30):
-        while await chat.lms.scheduled():  # noqa: ASYNC110 -- instructors get no event for it
+        while await chat.lms.get_all(Scheduled):  # noqa: ASYNC110 -- instructors get no event for it
             await asyncio.sleep(0.05)
 
 
@@ -171,7 +183,7 @@ async def test_a_setting_from_the_chat_lasts_until_the_folder_changes_it_too(cha
     grace = await chat("grace")
     lms = grace.lms
     await synced(grace, TERM)
-    old = await lms.assignment("A1")
+    old = await lms.get(Assignment, "A1")
     content = AssignmentContent(old.title, old.instructions, 10, old.due + timedelta(days=1), old.rules)
     await lms.change_assignment(request_id(), assignment_change("A1", 0, content))
     await lms.set_course_rules(request_id(), late_days=LateDayBudget(days=9, per_assignment=0))
@@ -179,10 +191,14 @@ async def test_a_setting_from_the_chat_lasts_until_the_folder_changes_it_too(cha
         request_id(),
         weights_change([GradeGroup(name="Homework", weight=100, assignment_ids=("A1",), drop_lowest=0)]),
     )
-    await lms.replace_material(
+    await lms.post(
         request_id(),
-        "M1",
-        NewMaterial(title="Input", topic="Week 1", file=await lms.upload("b.md", "text/plain", b"B.")),
+        NewMaterialVersion(
+            material_id="M1",
+            material=NewMaterial(
+                title="Input", topic="Week 1", file=await lms.upload("b.md", "text/plain", b"B.")
+            ),
+        ),
     )
 
     files = TERM | {
@@ -191,9 +207,9 @@ async def test_a_setting_from_the_chat_lasts_until_the_folder_changes_it_too(cha
     }
     files["course.toml"] += '[[material]]\nfile = "week1/notes.md"\ntitle = "Reading"\n'
     assert "Kept as decided in the chat (4)" in await synced(grace, files)
-    new = await lms.assignment("A1")
+    new = await lms.get(Assignment, "A1")
     assert (new.due, new.instructions) == (content.due, "Print a long name.")
-    assert (await lms.course_rules()).late_days.days == 9
+    assert (await lms.get_only(CourseRules)).late_days.days == 9
     assert [(each.weight, each.assignment_ids) for each in (await lms.grade_weights()).groups] == [
         (100, ("A1", "A5"))
     ]
@@ -201,7 +217,7 @@ async def test_a_setting_from_the_chat_lasts_until_the_folder_changes_it_too(cha
 
     files["course.toml"] = files["course.toml"].replace('"fri 18:00"', '"fri 19:00"')
     assert (await synced(grace, files)).count("replaces what was changed in the chat: Due\n") == 1
-    assert (await lms.assignment("A1")).due == old.due + timedelta(hours=1)
+    assert (await lms.get(Assignment, "A1")).due == old.due + timedelta(hours=1)
 
 
 async def test_one_answer_settles_a_file_also_after_an_edit_or_a_move(chat: Chats) -> None:
@@ -214,7 +230,7 @@ async def test_one_answer_settles_a_file_also_after_an_edit_or_a_move(chat: Chat
     files |= {f"week1/{name}": f"x = {number}" for number, name in enumerate(names)}
 
     async def attached() -> set[str]:
-        return {file.name for file in (await ada.lms.assignment("A1")).rules.files}
+        return {file.name for file in (await ada.lms.get(Assignment, "A1")).rules.files}
 
     assert "README.md: It may be about the folder" in await synced(grace, files, "skip mine.md")
     assert (await titles(ada), await attached()) == ([], {"starter.py", "test1.out", "access.log"})
@@ -273,7 +289,7 @@ async def test_a_step_that_is_refused_stops_no_other(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await synced(grace, {"a.md": "One."})
     plan = await planned(grace, {"a.md": "Two.", "b.md": "Three."})
-    await grace.lms.withdraw_material(request_id(), "M1")
+    await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M1"))
     (refusal,) = await carry_out(plan, plan.changes, request_id())
     assert refusal.startswith("a.md: ")
     assert await titles(ada) == ["M2 b"]
@@ -283,16 +299,16 @@ async def test_a_step_that_is_refused_stops_no_other(chat: Chats) -> None:
 async def test_a_week_that_opens_while_the_course_is_read_is_not_withdrawn(
     chat: Chats, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    grace, read_materials = await chat("grace"), LmsClient.materials
+    grace = await chat("grace")
     files = {"course.toml": START, "week2/a.md": "Later."}
     await synced(grace, files)
 
-    async def read_a_week_later(lms: LmsClient) -> object:
+    async def read_a_week_later(read_materials: Proceed) -> object:
         clock.pass_by(timedelta(weeks=1))
         await until_published(grace)
-        return await read_materials(lms)
+        return await read_materials()
 
-    monkeypatch.setattr(LmsClient, "materials", read_a_week_later)
+    intercept(monkeypatch, "get_all", Material, read_a_week_later)
     plan = await planned(grace, files)
     assert (plan.lines(), plan.new_origins) == ([], [])
 
@@ -308,9 +324,9 @@ async def test_renumbered_exams_without_a_text_are_a_question(chat: Chats) -> No
     assert "Change (1)" in await synced(grace, exams(3))
     assert "Is this “Test 1”, or new? It has 1 grade." in await synced(grace, exams(1, 3))
     await synced(grace, exams(1, 3), "new *line 2", "same *line 7")
-    assert [each.title for each in await grace.lms.assignments()] == ["Test 2", "Test 1"]
+    assert [each.title for each in await grace.lms.get_all(Assignment)] == ["Test 2", "Test 1"]
     await synced(grace, exams(), "skip Test 2", withdraw=True)
-    assert [each.withdrawn for each in await grace.lms.assignments()] == [False, True]
+    assert [each.withdrawn for each in await grace.lms.get_all(Assignment)] == [False, True]
 
 
 HOW_TO_HAND_IN = (
@@ -375,7 +391,7 @@ async def test_the_file_of_a_quiz_is_not_attached_and_may_be_private(chat: Chats
     questions = {"week1/check.txt": "Name the capital of France.\n= Paris\n"}
     files = sheets("Sort.", settings=f'files = ["*.txt"]\n{quiz}') | questions
     await synced(grace, files)
-    assert (await ada.lms.assignment("A1")).rules.files == ()
+    assert (await ada.lms.get(Assignment, "A1")).rules.files == ()
     assert "check.txt: It is not chosen" in await synced(grace, sheets("Sort.") | questions)
     assert "Held back" in await synced(grace, sheets("Sort.") | questions, "publish week*/")
     await synced(grace, sheets("Sort.") | questions, "private */check.txt")
@@ -409,7 +425,7 @@ async def test_a_sync_names_a_new_unit_of_an_answered_question(chat: Chats) -> N
     await synced(grace, course | {"check.txt": "How often?\n= 50 ms\n\nHow far?\n= 2 m"})
     converted = course | {"check.txt": "How far?\n= 200 cm\n\nHow often?\n= 0.05 s"}
     unaware = await planned(grace, converted, "same check.txt")
-    await ada.lms.answer_quiz(request_id(), "A1", 1, 0, number="50")
+    await ada.lms.post(request_id(), NewQuizAnswer(assignment_id="A1", attempt=1, question=0, number="50"))
     plan = await planned(grace, converted, "same check.txt")
     (step,) = plan.changes
     assert step.effects != unaware.changes[0].effects

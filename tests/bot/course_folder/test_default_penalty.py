@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.arguments import late_penalties
+from bot.client import Assignment
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import check_export, exported_contents, planned, synced
@@ -26,7 +27,7 @@ def folder(default: str, **penalties: str) -> dict[str, str]:
 
 
 async def stored(chat: Chat) -> list[str]:
-    assignments = sorted(await chat.lms.assignments(), key=lambda assignment: assignment.id)
+    assignments = sorted(await chat.lms.get_all(Assignment), key=lambda assignment: assignment.id)
     return [late_penalties.typed(task.rules.late) if task.rules.late else "" for task in assignments]
 
 
@@ -60,5 +61,5 @@ async def test_an_entry_that_becomes_an_exam_on_paper_loses_the_default(chat: Ch
     grace, files = await chat("grace"), folder(STEPS, Exam="")
     await synced(grace, files)
     listed = await synced(grace, {"course.toml": files["course.toml"] + "paper = true\n"})
-    (exam,) = await grace.lms.assignments()
+    (exam,) = await grace.lms.get_all(Assignment)
     assert (exam.rules.on_paper, exam.rules.late) == (True, None), listed

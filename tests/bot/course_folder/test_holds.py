@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from bot.client import Assignment
 from bot.content.course_folder.plan import carry_out
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import planned, request_id, synced
@@ -64,6 +65,6 @@ async def test_after_an_upgrade_only_the_new_files_of_an_assignment_wait(
     with monkeypatch.context() as as_earlier_releases:
         as_earlier_releases.setattr("bot.content.course_folder.upgrade.Upgrade.records", lambda _self: [])
         await synced(grace, files)
-    assert len(await grace.lms.assignments()) == 1
+    assert len(await grace.lms.get_all(Assignment)) == 1
     plan = await planned(grace, files | texts("week9/b.py"))
     assert (plan.changes, list(plan.screening.held_back)) == ([], ["week9/b.py"])

@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from bot.client import Material
 from bot.content.course_folder.entries import default_title
 from bot.content.course_folder.summary import summarize
 from bot.core.dates import Calendar
@@ -165,7 +166,7 @@ async def test_neither_an_upgrade_nor_another_file_changes_a_title(
     third = {"notes/three.md": "# Birds\nthree"}
     await synced(grace, files | third)
     await synced(grace, third)
-    assert [each.title for each in await grace.lms.materials()] == ["Birds", "Birds", "Birds (three)"]
+    assert [each.title for each in await grace.lms.get_all(Material)] == ["Birds", "Birds", "Birds (three)"]
 
 
 @pytest.mark.parametrize("names", ["Lecture1 Lecture-2 Lecture_10", "waders gulls auks", "z/z y/y x/x"])

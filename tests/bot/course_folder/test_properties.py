@@ -15,10 +15,19 @@ from bot.client import (
     AssignmentRules,
     GradeGroup,
     LatePolicy,
+    Material,
     NewAnnouncement,
+    NewAssignmentWithdrawal,
     NewMaterial,
+    NewMaterialWithdrawal,
+    NewQuizAnswer,
+    NewScheduleChange,
+    NewScheduledAnnouncement,
+    NewScheduledMaterial,
+    Quiz,
     QuizQuestion,
     RubricLine,
+    Scheduled,
     assignment_change,
     weights_change,
 )
@@ -108,25 +117,27 @@ class History:
                     each.words[-1] = self._word()
 
     async def _assignments(self) -> list[Assignment]:
-        return [each for each in await self.grace.lms.assignments() if not each.withdrawn]
+        return [each for each in await self.grace.lms.get_all(Assignment) if not each.withdrawn]
 
     async def use_chat(self) -> None:
         lms, random = self.grace.lms, self.random
         essays = [each for each in await self._assignments() if not each.questions]
-        old = await lms.assignment(random.choice(essays).id) if essays else None
-        materials = [each for each in await lms.materials() if not each.withdrawn]
-        scheduled = await lms.scheduled()
+        old = await lms.get(Assignment, random.choice(essays).id) if essays else None
+        materials = [each for each in await lms.get_all(Material) if not each.withdrawn]
+        scheduled = await lms.get_all(Scheduled)
         match random.randrange(7):
             case 0 if old:
                 title = f"Sheet {len(self.weeks) + 1}"
                 await lms.add_assignment(request_id(), title, self._word(), 10, old.due)
             case 1 if old:
-                await lms.withdraw_assignment(request_id(), old.id)
+                await lms.post(request_id(), NewAssignmentWithdrawal(assignment_id=old.id))
             case 2 if materials:
-                await lms.withdraw_material(request_id(), random.choice(materials).id)
+                await lms.post(request_id(), NewMaterialWithdrawal(material_id=random.choice(materials).id))
             case 3 if scheduled:
                 at = random.choice([None, self.grace.calendar.now() + timedelta(days=3)])
-                await lms.change_schedule(request_id(), random.choice(scheduled).id, at)
+                await lms.post(
+                    request_id(), NewScheduleChange(scheduled_id=random.choice(scheduled).id, at=at)
+                )
             case _ if old:
                 content = AssignmentContent(old.title, old.instructions, old.points, old.due, old.rules)
                 changes = [
@@ -142,14 +153,18 @@ class History:
         for each in await self._assignments():
             if each.id not in self.work and self.random.random() < 0.7:
                 if each.questions:
-                    await self.ada.lms.answer_quiz(request_id(), each.id, 1, 0, [0])
+                    await self.ada.lms.post(
+                        request_id(), NewQuizAnswer(assignment_id=each.id, attempt=1, question=0, choices=[0])
+                    )
                 else:
                     await self.ada.lms.submit(request_id(), each.id, "My work.", ())
                 self.work[each.id] = await self.task_of(each.id)
 
     async def task_of(self, id_: str) -> str:
-        item = await self.grace.lms.assignment(id_)
-        text = (await self.grace.lms.quiz(id_)).questions[0].text if item.questions else item.instructions
+        item = await self.grace.lms.get(Assignment, id_)
+        text = (
+            (await self.grace.lms.get(Quiz, id_)).questions[0].text if item.questions else item.instructions
+        )
         return text.split()[0]
 
     async def true_answers(self) -> list[str]:
@@ -239,11 +254,14 @@ async def test_the_export_of_any_course_syncs_back_with_no_change(
         material = pick(TITLES), pick(["", *TITLES]), files[0], pick([False, True]), pick([False, True])
         new = dict(zip(("title", "topic", "file", "silent", "unquotable"), material, strict=True))
         if random.random() < 0.5:
-            await lms.add_material(request_id(), NewMaterial(**new))
-            await lms.announce(request_id(), pick(TEXTS[1:]))
+            await lms.post(request_id(), NewMaterial(**new))
+            await lms.post(request_id(), NewAnnouncement(text=pick(TEXTS[1:])))
         else:
-            await lms.schedule_material(request_id(), later, NewMaterial(**new))
-            await lms.schedule_announcement(request_id(), later, NewAnnouncement(text=pick(TEXTS[1:])))
+            await lms.post(request_id(), NewScheduledMaterial(at=later, material=NewMaterial(**new)))
+            await lms.post(
+                request_id(),
+                NewScheduledAnnouncement(at=later, announcement=NewAnnouncement(text=pick(TEXTS[1:]))),
+            )
     thirds = [
         GradeGroup(
             name=f"Part {n}",
@@ -255,5 +273,5 @@ async def test_the_export_of_any_course_syncs_back_with_no_change(
         for n in range(3)
     ]
     await lms.set_grade_weights(request_id(), weights_change(thirds))
-    await lms.withdraw_assignment(request_id(), pick(ids))
+    await lms.post(request_id(), NewAssignmentWithdrawal(assignment_id=pick(ids)))
     await check_export(grace)

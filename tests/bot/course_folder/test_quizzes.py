@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.client import QuizSettings
+from bot.client import Assignment, Material, Origin, Quiz, QuizSettings
 from bot.content.quiz_formats.quiz_text import source
 from bot.core.declarations.confirmation import PREPARED
 from tests.bot.course_folder.syncing import check_export, exported_contents, synced
@@ -41,16 +41,16 @@ async def test_a_quiz_goes_through_whole_and_its_pictures_are_published_nowhere_
     listed = await synced(grace, {**FILES, "course.toml": COURSE + "minutes = 45\nhold = false"})
     assert "Time limit: 45 minutes" in listed
     assert "Each student gets 1 of the 2" in listed
-    assert not await grace.lms.materials()
-    assert not (await grace.lms.assignment("A2")).rules.files
+    assert not await grace.lms.get_all(Material)
+    assert not (await grace.lms.get(Assignment, "A2")).rules.files
     await check_export(grace)
     assert {RED, BLUE} <= set((await exported_contents(grace)).values())
 
-    quiz = await grace.lms.quiz("A1")
+    quiz = await grace.lms.get(Quiz, "A1")
     await change(grace, questions=source(quiz.questions, quiz.groups), tutor="yes")
-    assert (await grace.lms.quiz("A1")).questions == quiz.questions
+    assert (await grace.lms.get(Quiz, "A1")).questions == quiz.questions
     assert "45 minutes → 30 minutes" in await synced(grace, {**FILES, "img/blue.png": RED})
-    quiz = await grace.lms.quiz("A1")
+    quiz = await grace.lms.get(Quiz, "A1")
     assert quiz.settings == QuizSettings(limit_minutes=30, shuffle_choices=True, tutor_allowed=True)
     assert (await grace.lms.download("A1", quiz.questions[2].pictures[0].sha256))[1] == RED
 
@@ -58,10 +58,10 @@ async def test_a_quiz_goes_through_whole_and_its_pictures_are_published_nowhere_
 async def test_a_limit_from_the_chat_stays_if_an_earlier_release_has_synced(chat) -> None:
     grace, files = await chat("grace"), {**FILES, "quiz.txt": "One?\n= 1"}
     await synced(grace, files)
-    (origin,) = (each for each in await grace.lms.origins() if each.item_id == "A1")
+    (origin,) = (each for each in await grace.lms.get_all(Origin) if each.item_id == "A1")
     earlier = " ".join(each for each in origin.settings.split() if "limit_minutes" not in each)
     assert earlier != origin.settings
     await grace.lms.record_sync([replace(origin, settings=earlier)])
     assert "no limit → 20 minutes" in await change(grace, minutes="20")
     await synced(grace, files)
-    assert (await grace.lms.quiz("A1")).settings.limit_minutes == 20
+    assert (await grace.lms.get(Quiz, "A1")).settings.limit_minutes == 20

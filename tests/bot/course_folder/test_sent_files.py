@@ -9,6 +9,7 @@ from datetime import timedelta
 
 import pytest
 
+from bot.client import Assignment
 from bot.content.course_folder.names import Meant, meant_by
 from bot.content.course_folder.screening import Doubt
 from tests.bot.commands.chatting import Chat
@@ -108,10 +109,10 @@ async def test_instructions_in_the_course_file_are_checked(chat: Chats, clock: C
     entry = f'[[assignment]]\ntitle = "Speed"\npoints = 5\ndue = {due}\ninstructions = '
     solved = {"course.toml": entry + json.dumps("Why?\nSolution: 42")}
     assert "“Solution: 42”" in await synced(grace, solved)
-    assert not await grace.lms.assignments()
+    assert not await grace.lms.get_all(Assignment)
     await synced(grace, {"course.toml": entry + '"Why?"'})
     assert "“Solution: 42”" in await synced(grace, solved, withdraw=True)
-    kept = await grace.lms.assignment("A1")
+    kept = await grace.lms.get(Assignment, "A1")
     assert (kept.instructions, kept.withdrawn) == ("Why?", False)
 
 

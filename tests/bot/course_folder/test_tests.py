@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from bot.client import Assignment, Autograder, Material
 from bot.core.bad_values import BadFiles
 from documents.archives import Archive
 from tests.bot.course_folder.syncing import check_export, synced
@@ -46,13 +47,13 @@ async def test_no_entry_choice_or_text_publishes_tests(chat, entry: str, top: st
     grace, ada = await chat("grace"), await chat("ada")
     files = course(entry, top, **{"week1/copy.py": CHECK, "week1/more/a.md": "# More"})
     await synced(grace, files, asks=True)
-    task = await ada.lms.assignment("A1")
-    materials = [await ada.lms.material(each.id) for each in await ada.lms.materials()]
+    task = await ada.lms.get(Assignment, "A1")
+    materials = [await ada.lms.get(Material, each.id) for each in await ada.lms.get_all(Material)]
     got = [*task.rules.files, *(each.file for each in materials)]
     got += [each.file for item in (task, *materials) for each in item.placement.embedded]
     assert "notes.md" in {file.name for file in got}
     assert not {file.name for file in got} & {"test_sort.py", "zebra.png", "copy.py"}
-    tests = (await grace.lms.autograder("A1")).settings.tests
+    tests = (await grace.lms.get(Autograder, "A1")).settings.tests
     archive = Archive((await grace.lms.download("A1", tests.sha256))[1], 1_000)
     assert archive.members[0].path == "test_sort.py"
 
@@ -82,7 +83,7 @@ async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
     grace = await chat("grace")
 
     async def settings():
-        return (await grace.lms.autograder("A1")).settings
+        return (await grace.lms.get(Autograder, "A1")).settings
 
     files = course('tests = "g.zip"\ntest_criterion = "code"\ntest_visibility = "hidden"')
     files["week1/g.zip"] = zipped({"run_autograder": "true", "setup.sh": "true"})
@@ -96,7 +97,7 @@ async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
     new = await settings()
     assert (new.layout.value, new.criterion, new.runs_per_day, new.full_score) == ("junit", "code", 3, 0)
     assert "Remove the tests" in await synced(grace, course(""))
-    assert not (await grace.lms.assignment("A1")).autograded
+    assert not (await grace.lms.get(Assignment, "A1")).autograded
     await grace.run("tests", assignment="A1", files=(grace.attach("test_own.py", b"pass"),))
     assert "tests of" not in (await synced(grace, course(""))).lower()
 

@@ -8,7 +8,7 @@ import pytest
 
 from bot.arguments.rule_rows import rule_rows
 from bot.arguments.total_rules import EXAMPLES, Names, parse_rules, rule_text
-from bot.client import FinalGrade, RuleKind, RuleWork, TotalRule, weights_change
+from bot.client import CourseRules, FinalGrade, NewFinalGrade, RuleKind, RuleWork, TotalRule, weights_change
 from bot.content.tables.grade_export import canvas_rows
 from bot.content.tables.gradebook import read_gradebook
 from bot.core.bad_values import BadValue
@@ -61,7 +61,7 @@ async def test_the_rules_of_a_course_file_reach_the_exports_and_a_curve_from_the
     assert "The percentage of Retake counts instead" in await synced(grace, files)
     for work, points in (("A1 ada", 2), ("A2 ada", 9)):
         await lms.put_grade(request_id(), work, points, "", 0, ())
-    await lms.set_final_grade(request_id(), "linus", FinalGrade(letter="I", reason="Ill."))
+    await lms.post(request_id(), NewFinalGrade(student="linus", grade=FinalGrade(letter="I", reason="Ill.")))
     exported = {row[3]: row[-4:] for row in canvas_rows(await read_gradebook(grace))}
     assert (exported["ada"], exported["linus"]) == (["2", "9", "90", "B"], ["", "", "", "I"])
 
@@ -84,7 +84,7 @@ async def test_a_course_file_has_a_bonus_extra_credit_a_dropped_share_and_exact_
     for work, points in (("A1 ada", 6), ("A2 ada", 2)):
         await grace.lms.put_grade(request_id(), work, points, "", 0, ())
     assert ["6", "2", "80.2", "B"] in [row[-4:] for row in canvas_rows(await read_gradebook(grace))]
-    assert (await grace.lms.course_rules()).letters.exact
+    assert (await grace.lms.get_only(CourseRules)).letters.exact
     await check_export(grace)
 
 

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import AssignmentContent, NewMaterial, assignment_change
+from bot.client import Assignment, AssignmentContent, NewMaterial, assignment_change
 from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.report import targets_of
 from bot.content.course_folder.steps import Plan
@@ -90,14 +90,14 @@ async def test_a_file_stays_one_assignment_when_it_changes_or_moves(chat: Chats)
     grace, ada = await chat("grace"), await chat("ada")
     files = {"misc/sheet 1.md": "# Birds\nCount them.", "misc/b.py": "# TODO", "notes/a.md": "Herons."}
     await synced(grace, files, "assign misc/sheet 1.md 20 2026-11-20 18:00", "assign misc/b.py 5 2026-11-27")
-    task = await ada.lms.assignment("A1")
+    task = await ada.lms.get(Assignment, "A1")
     assert (task.title, task.instructions, task.points) == ("Birds", "Count them.", 20)
     assert grace.calendar.absolute(task.due) == "Fri 20 Nov 2026 18:00 CET"
     assert ((await ada.lms.download("A2"))[1], await published(ada)) == (b"# TODO", {"a.md"})
     await ada.lms.submit("the-work", "A1", "Four.", ())
     await check_export(grace)
 
-    old = await grace.lms.assignment("A1")
+    old = await grace.lms.get(Assignment, "A1")
     in_chat = AssignmentContent(old.title, old.instructions, 30, old.due + timedelta(days=1), old.rules)
     await grace.lms.change_assignment("in-the-chat", assignment_change("A1", old.version, in_chat))
     files |= {"misc/sheet 1.md": "# Birds\nName three waders.", "misc/b.py": "# TODO: more"}
@@ -105,9 +105,9 @@ async def test_a_file_stays_one_assignment_when_it_changes_or_moves(chat: Chats)
     files["tasks/first.md"] = files.pop("misc/sheet 1.md")
     await synced(grace, files)
     await synced(grace, files | {"tasks/first.md": "# Birds\nName four waders."})
-    task = await ada.lms.assignment("A1")
+    task = await ada.lms.get(Assignment, "A1")
     assert (task.instructions, task.points, task.due) == ("Name four waders.", 30, in_chat.due)
-    assert [each.id for each in await ada.lms.assignments()] == ["A1", "A2"]
+    assert [each.id for each in await ada.lms.get_all(Assignment)] == ["A1", "A2"]
     assert ((await ada.lms.download("A2"))[1], await published(ada)) == (b"# TODO: more", {"a.md"})
 
 
@@ -130,9 +130,9 @@ async def test_a_task_that_gains_an_answer_key_needs_a_yes(chat: Chats) -> None:
     assert states(await planned(grace, solved, line, asks=True)) == {"misc/b.md": "held"}
     await synced(grace, {"misc/b.md": "Why?"}, line)
     await synced(grace, solved, withdraw=True)
-    assert (await ada.lms.assignment("A1")).instructions == "Why?"
+    assert (await ada.lms.get(Assignment, "A1")).instructions == "Why?"
     await synced(grace, solved, "publish misc/b.md")
-    assert "42" in (await ada.lms.assignment("A1")).instructions
+    assert "42" in (await ada.lms.get(Assignment, "A1")).instructions
 
 
 async def test_a_task_that_is_moved_and_edited_at_once_is_asked_about(chat: Chats) -> None:
@@ -144,15 +144,15 @@ async def test_a_task_that_is_moved_and_edited_at_once_is_asked_about(chat: Chat
     (step,) = (await planned(grace, files, line, "new more/a.md")).changes
     assert step.name == "Assignment “Birds”"
     await synced(grace, files, line, "same more/a.md")
-    assert [each.id for each in await ada.lms.assignments()] == ["A1"]
-    assert (await ada.lms.assignment("A1")).instructions == "Name three waders."
+    assert [each.id for each in await ada.lms.get_all(Assignment)] == ["A1"]
+    assert (await ada.lms.get(Assignment, "A1")).instructions == "Name three waders."
 
 
 async def test_what_the_chat_has_made_is_withdrawn_only_by_the_last_button(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await synced(grace, texts("a.md b.md"))
     file = await grace.lms.upload("c.md", "text/plain", b"From the chat.")
-    await grace.lms.add_material("in-the-chat", NewMaterial(title="c", file=file))
+    await grace.lms.post("in-the-chat", NewMaterial(title="c", file=file))
     reply = await test_sync.confirm(grace, (await test_sync.plan(grace, texts("a.md")))[1])
     assert labels(reply)[-2:] == ["Withdraw 1 item", "Withdraw 1 item made in the chat"]
     assert not labels(reply)[0].startswith("Withdraw")

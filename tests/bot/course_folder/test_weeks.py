@@ -8,7 +8,15 @@ from datetime import timedelta
 import pytest
 from reportlab.pdfgen.canvas import Canvas
 
-from bot.client import AssignmentRules
+from bot.client import (
+    Assignment,
+    AssignmentRules,
+    NewAssignmentWithdrawal,
+    NewScheduleChange,
+    NewWeekChange,
+    NewWeekPublication,
+)
+from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.week_files import Addition
 from tests.bot.commands.chatting import Chat
@@ -38,10 +46,12 @@ async def build(grace: Chat, clock: Clock) -> None:
         )
     due = clock() + timedelta(days=9)
     await lms.add_assignment(request_id(), "Count", "All.", 5, due, AssignmentRules(awaited_week_id="W2"))
-    await lms.change_week(request_id(), 2, title="Night", item_ids=["P2", "A1", "P3"])
+    await lms.post(
+        request_id(), NewWeekChange(week_id=week_id(2), title="Night", item_ids=["P2", "A1", "P3"])
+    )
     await lms.order_weeks(request_id(), [2, 1, 3])
-    await lms.publish_week(request_id(), 1)
-    await lms.schedule_week(request_id(), 2, clock() + timedelta(days=2))
+    await lms.post(request_id(), NewWeekPublication(week_id=week_id(1), now=True))
+    await lms.post(request_id(), NewWeekPublication(week_id=week_id(2), at=clock() + timedelta(days=2)))
 
 
 async def test_a_sync_publishes_nothing_of_the_week_and_keeps_later_changes(
@@ -52,12 +62,12 @@ async def test_a_sync_publishes_nothing_of_the_week_and_keeps_later_changes(
     await check_export(grace)
     files = await exported_contents(grace)
     await synced(grace, files)
-    await grace.lms.change_week(request_id(), 2, title="Dusk", item_ids=["P2"])
+    await grace.lms.post(request_id(), NewWeekChange(week_id=week_id(2), title="Dusk", item_ids=["P2"]))
     before = await outline(grace)
     await synced(grace, files | {"week02/bats.txt": b"More bats."})
     await synced(grace, {"course.toml": "start = 2026-11-02"})
     assert await outline(grace) == before
-    assert (await titles(ada), await ada.lms.assignments()) == (["M1 herons"], [])
+    assert (await titles(ada), await ada.lms.get_all(Assignment)) == (["M1 herons"], [])
 
 
 async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock) -> None:
@@ -65,8 +75,8 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
     await build(grace, clock)
     before, files = await outline(grace), await exported_contents(grace)
     for id_ in ("P2", "P3"):
-        await grace.lms.change_schedule(request_id(), id_, None)
-    await grace.lms.withdraw_assignment(request_id(), "A1")
+        await grace.lms.post(request_id(), NewScheduleChange(scheduled_id=id_))
+    await grace.lms.post(request_id(), NewAssignmentWithdrawal(assignment_id="A1"))
     await grace.lms.order_weeks(request_id(), [1, 2, 3])
     for week in (2, 3):
         await grace.lms.delete_week(request_id(), week)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 import pytest_asyncio
 
+from bot.client import LivePoll
+
 pytestmark = pytest.mark.slow
 
 
@@ -15,7 +17,7 @@ async def sections(grace):
 
 
 async def open_sections(staff, count: int) -> list[str]:
-    polls = [await staff.poll(f"L{number + 1}") for number in range(count)]
+    polls = [await staff.get(LivePoll, f"L{number + 1}") for number in range(count)]
     return [poll.section for poll in polls if poll.open]
 
 
@@ -55,7 +57,7 @@ async def test_a_vote_that_has_waited_does_not_count_for_the_next_poll(ada, grac
     sent = clock()
     await grace.say("/poll Who follows? one / all")
     assert "This poll has closed" in await ada.say("/vote a", sent=sent)
-    assert (await staff.poll("L2")).votes == 0
+    assert (await staff.get(LivePoll, "L2")).votes == 0
 
 
 async def test_the_question_for_the_room_code_ends_with_the_poll(ada, grace, clock, classroom):

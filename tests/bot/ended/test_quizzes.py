@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import QuizQuestion
+from bot.client import NewQuizHandIn, Quiz, QuizQuestion, Submission
 from lms_cluster.node.replication import Proposer
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
 
@@ -41,8 +41,8 @@ def run_out(ada, staff, clock, classroom):
 
 
 async def late_texts(staff) -> list[str]:
-    held = await staff.submissions("A1", sent_earlier=True)
-    return [(await staff.submission(submission.id)).text for submission in held]
+    held = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+    return [(await staff.get(Submission, submission.id)).text for submission in held]
 
 
 @pytest.mark.parametrize("service", ["console", "script", "telegram", "page"])
@@ -69,7 +69,10 @@ async def test_a_hand_in_on_another_device_ends_the_essay(ada, staff, run_out, c
     await run_out(-900)
     await ada.say(FIRST)
     laptop = classroom.client.as_user(classroom.open_session("ada"))
-    await laptop.hand_in_quiz("handed-in-on-the-laptop", "A1", 1, (await laptop.quiz("A1")).revisions)
+    await laptop.post(
+        "handed-in-on-the-laptop",
+        NewQuizHandIn(assignment_id="A1", attempt=1, revisions=(await laptop.get(Quiz, "A1")).revisions),
+    )
     clock.skip(minutes=16)
     assert "I have not used this message" in await ada.say(SECOND)
     assert not await late_texts(staff)

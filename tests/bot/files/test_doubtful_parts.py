@@ -13,6 +13,7 @@ import openpyxl
 import pptx
 import pytest
 
+from bot.client import Material
 from bot.content.course_folder.sent_files import doubts_about_material
 from bot.content.files.doubtful_parts import doubt_inside
 from bot.content.files.unfiltered_files import hidden_in
@@ -221,7 +222,7 @@ async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
         assert await doubts_about_material(grace, "Speed", file) == []
         for at in (None, clock() + timedelta(2)):
             assert note in (await grace.run("upload", file=(file,), notify=False, at=at)).text.plain
-    text = str((await grace.lms.material("M1")).text)
+    text = str((await grace.lms.get(Material, "M1")).text)
     assert ("Trains" in text, "zebra" in text) == (True, False)
     assert "Students also get: hidden slides." in await synced(
         grace, {"lectures/c.pptx": saved.getvalue() + b"\0"}

@@ -11,7 +11,7 @@ import pytest
 from PIL import Image
 from pypdfium2 import PdfDocument
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from bot.core.messages import FileRef
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -48,7 +48,7 @@ async def test_photos_become_one_pdf_with_a_page_for_each(
     assert "2 photos" in card.text.plain
     assert "handed in as one PDF, a page for each" in card.text.plain
     await ada.run("submit", assignment="A1", files=files)
-    (submission,) = await client.as_user(ada.token).submissions()
+    (submission,) = await client.as_user(ada.token).get_all(Submission)
     assert [file.name for file in submission.files] == ["photos.pdf", "data.csv"]
     _, content = await client.as_user(ada.token).download(submission.id, submission.files[0].sha256)
     pages = [page.get_size() for page in PdfDocument(content)]
@@ -57,5 +57,5 @@ async def test_photos_become_one_pdf_with_a_page_for_each(
     unlike_photos = png("RGBA"), png("I;16"), png("L", (400, 9000))
     for unusable in (b"no picture", b"P6 20000 20000 255\n", *unlike_photos):
         await ada.run("submit", assignment="A1", files=(photo(1, jpeg(300, 400)), photo(2, unusable)))
-        newest = (await client.as_user(ada.token).submissions())[-1]
+        newest = (await client.as_user(ada.token).get_all(Submission))[-1]
         assert [file.name for file in newest.files] == ["photo-1.jpg", "photo-2.jpg"]

@@ -12,6 +12,7 @@ import pytest
 from docx.shared import RGBColor
 from openpyxl.styles import PatternFill
 
+from bot.client import Material
 from bot.content.course_folder.sent_files import doubts_about_material
 from bot.content.files.doubtful_parts import doubt_inside
 from tests.bot.commands.chatting import Chat
@@ -66,7 +67,7 @@ def quizzes(right: tuple[str, ...]) -> Iterator[tuple[str, bytes]]:
 async def test_a_sync_publishes_a_quiz_only_without_its_key(chat: Chats, right: tuple[str, ...]) -> None:
     grace, files = await chat("grace"), dict(quizzes(right))
     await synced(grace, {f"materials/{name}": content for name, content in files.items()})
-    published = sorted(each.file.name for each in await grace.lms.materials())
+    published = sorted(each.file.name for each in await grace.lms.get_all(Material))
     assert published == ([] if right else list(files))
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import AssignmentRules, NewMaterial, QuizSettings
+from bot.client import AssignmentRules, NewMaterial, Origin, QuizSettings
 from bot.content.course_folder.origins import remembered
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.materials import MATERIAL_SETTINGS
@@ -51,7 +51,7 @@ async def test_a_folder_has_the_digests_that_0_7_0_stored(chat: Chats) -> None:
     """Another digest would look like a change of the folder, and overwrite one from the chat."""
     grace = await chat("grace")
     await synced(grace, FOLDER)
-    origins = {origin.path or origin.item_id: origin for origin in await grace.lms.origins()}
+    origins = {origin.path or origin.item_id: origin for origin in await grace.lms.get_all(Origin)}
     released = json.loads((HERE / "released_origins.json").read_text("utf-8"))
     earlier = [replace(origins[name], settings=settings) for name, settings in released.items()]
     for name, origin in zip(released, earlier, strict=True):

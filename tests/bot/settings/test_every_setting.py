@@ -13,7 +13,18 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.arguments.weeks import Weeks
-from bot.client import GradeGroup, LmsClient, weights_change
+from bot.client import (
+    Assignment,
+    GradeGroup,
+    LmsClient,
+    Material,
+    NewAssignmentWithdrawal,
+    NewMaterialWithdrawal,
+    NewScheduleChange,
+    Quiz,
+    Scheduled,
+    weights_change,
+)
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.declarations.inputs import Kind
@@ -75,7 +86,7 @@ async def instructor(client: LmsClient) -> Chat:
 
 
 async def only_assignment(lms: LmsClient) -> str:
-    (item_id,) = (each.id for each in await lms.assignments() if not each.withdrawn)
+    (item_id,) = (each.id for each in await lms.get_all(Assignment) if not each.withdrawn)
     return item_id
 
 
@@ -87,13 +98,13 @@ async def stored(chat: Chat, listed: Listed, settings: Sequence[Setting]) -> dic
         words = (await command.present(chat, dict.fromkeys(arg.name for arg in command.args))).words
         return parsed(words, settings)
     if listed.entry == "material":
-        found = [Publication(each.material, each.at) for each in await lms.scheduled()]
-        found += [Publication(content_of(each)) for each in await lms.materials() if not each.withdrawn]
+        found = [Publication(each.material, each.at) for each in await lms.get_all(Scheduled)]
+        found += [Publication(content_of(each)) for each in await lms.get_all(Material) if not each.withdrawn]
         (record,) = found
     elif listed.table is QUIZ_SETTINGS:
-        record = await lms.quiz(await only_assignment(lms))
+        record = await lms.get(Quiz, await only_assignment(lms))
     else:
-        record = (await lms.assignment(await only_assignment(lms))).content
+        record = (await lms.get(Assignment, await only_assignment(lms))).content
     return {setting.name: comparable(setting, setting.of(record)) for setting in settings}
 
 
@@ -167,14 +178,14 @@ class Course:
 
     async def _remove_item(self) -> None:
         lms = self.chat.lms
-        for assignment in await lms.assignments():
+        for assignment in await lms.get_all(Assignment):
             if not assignment.withdrawn:
-                await lms.withdraw_assignment(request_id(), assignment.id)
-        for material in await lms.materials():
+                await lms.post(request_id(), NewAssignmentWithdrawal(assignment_id=assignment.id))
+        for material in await lms.get_all(Material):
             if not material.withdrawn:
-                await lms.withdraw_material(request_id(), material.id)
-        for waiting in await lms.scheduled():
-            await lms.change_schedule(request_id(), waiting.id, None)
+                await lms.post(request_id(), NewMaterialWithdrawal(material_id=material.id))
+        for waiting in await lms.get_all(Scheduled):
+            await lms.post(request_id(), NewScheduleChange(scheduled_id=waiting.id))
 
 
 def needed_for(listed: Listed, settings: Sequence[Setting]) -> dict[str, str]:

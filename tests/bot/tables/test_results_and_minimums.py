@@ -10,7 +10,7 @@ import pytest
 
 from bot.arguments.grade_groups import parse_groups
 from bot.arguments.total_rules import Names, parse_rules
-from bot.client import AssignmentRules, weights_change
+from bot.client import AssignmentRules, Grade, weights_change
 from bot.content.tables.grade_export import LONG_COLUMNS, workbook_rows
 from bot.content.tables.gradebook import read_gradebook, with_minimums
 from tests.bot.commands.conftest import Clock
@@ -46,4 +46,4 @@ async def test_no_column_moves_and_an_unchanged_result_keeps_its_points(chat: Ch
     sheet = await exported("csv", minimums=True)
     sheet[-1]["Clocks (A1)"] = "pass"
     await send(grace, "importgrades", file=(grace.attach("gradebook.csv", saved(sheet)),))
-    assert [(each.earned, each.version) for each in await lms.grades()] == [(600, 1), (1_000, 2)]
+    assert [(each.earned, each.version) for each in await lms.get_all(Grade)] == [(600, 1), (1_000, 2)]

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.client import LmsClient, LmsError, new_term
+from bot.client import LmsClient, LmsError, User, new_term
 from bot.content.tables.csv_files import BadSheet
 from bot.core.bad_values import BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
@@ -38,7 +38,7 @@ async def test_the_user_is_renamed_with_the_import(root: Chat, client: LmsClient
     shown = await import_(root, "nlee,Noor Lee,4711", "ghopper,Grace,12", "dora,Dora Dahl,4712")
     assert shown.startswith("Import the roster: 1 new, 2 changed?")
     assert "the same “Student ID”, and are renamed:\n• 4711: Noor Ali (noor) → Noor Lee (nlee)" in shown
-    users = await client.as_user(root.token).users_among(["noor", "grace"])
+    users = await client.as_user(root.token).get_for(User, ["noor", "grace"])
     assert {(user.username, user.role) for user in users} == {("nlee", "student"), ("ghopper", "instructor")}
 
 

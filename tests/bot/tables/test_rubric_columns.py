@@ -8,7 +8,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import AssignmentRules, RubricLine
+from bot.client import AssignmentRules, Grade, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.content.files.archives import ArchiveWriter
 from bot.core.bad_values import BadValue
@@ -103,5 +103,5 @@ async def test_a_share_comes_back_with_its_feedback_files(grace: Chat, clock: Cl
     archive.add("A1-grades.csv", saved([linus | {FIRST: "8", SECOND: "10"}]), clock())
     archive.add(f"{linus['folder']}/notes.txt", b"See line 2.", clock())
     await send(grace, "importfeedback", files=(grace.attach("back.zip", archive.finish()),))
-    grade = await grace.lms.grade("S2")
+    grade = await grace.lms.get(Grade, "S2")
     assert ([score.points for score in grade.rubric], len(grade.files)) == ([8, 10], 1)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.adapters.telegram import TelegramAdapter, rate_limits
-from bot.client import LmsClient
+from bot.client import LmsClient, NewAnnouncement
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Role
 from bot.notifications import notifier
@@ -59,7 +59,7 @@ async def test_a_broadcast_goes_on_where_the_bot_was_stopped_and_skips_who_has_b
         await is_watched_everywhere(path)
         server.flood = first_life = FloodControl()
         grace = await sign_in(client, "grace")
-        await client.as_user(grace).announce(secrets.token_hex(16), "No class on Friday.")
+        await client.as_user(grace).post(secrets.token_hex(16), NewAnnouncement(text="No class on Friday."))
         await server.until(lambda: len(server.said) >= len(CHATS) // 4)
     told_before = len(server.said)
     assert told_before < len(CHATS) - len(BLOCKED), "it was to be stopped in the middle"

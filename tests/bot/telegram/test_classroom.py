@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from bot.client import LmsClient, RosterRow
+from bot.client import LmsClient, NewThread, RosterRow, Submission, Thread, ThreadAudience
 from bot.replies import PAGE_ITEMS
 from tests.bot.course_folder.test_contents import zipped
 from tests.bot.telegram.chatting import Chatting
@@ -41,7 +41,7 @@ async def set_assignment(grace: Person) -> str:
 async def submissions(client: LmsClient) -> list[str]:
     """The texts and files of all that was handed in."""
     token = await sign_in(client, "grace")
-    found = await client.as_user(token).submissions()
+    found = await client.as_user(token).get_all(Submission)
     return [one.text or " ".join(file.name for file in one.files) for one in found]
 
 
@@ -386,7 +386,10 @@ async def test_a_list_of_questions_with_pages_says_how_to_search(
 ) -> None:
     linus = classroom.client.as_user(classroom.open_session("linus"))
     for number in range(PAGE_ITEMS + 1):
-        await linus.start_thread(f"thread-{number}", f"Who leads term {number}?", named=True)
+        await linus.post(
+            f"thread-{number}",
+            NewThread(text=f"Who leads term {number}?", audience=ThreadAudience.CLASS, named=True),
+        )
     await enter(ada, "ada")
     ada.say("/questions")
     await ada.hears("To search, type /questions and a few words.")
@@ -403,7 +406,7 @@ async def test_a_long_question_that_telegram_splits_reaches_the_staff_whole(
     await grace.hears("asks a question")
     grace.say("/questions Q1")
     await grace.hears("KeyError")
-    thread = await classroom.client.as_user(await sign_in(classroom.client, "grace")).thread("Q1")
+    thread = await classroom.client.as_user(await sign_in(classroom.client, "grace")).get(Thread, "Q1")
     assert [post.text for post in thread.posts] == [LONG_QUESTION]
 
 

@@ -15,7 +15,7 @@ import pytest
 import pytest_asyncio
 
 from bot.adapters.telegram import Receiver, absences, receiver
-from bot.client import LmsClient
+from bot.client import Assignment, LmsClient, Submission
 from bot.core.dialogs import dialog_replies
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
@@ -205,10 +205,10 @@ async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it
         assert "Sent in time" in card.text
         await bot.handled(ada.say("/submissions accept=S1"))
         await ada.hears("Only instructors")
-        assert (await client.as_user(token).submission("S1")).late_percent == 10
+        assert (await client.as_user(token).get(Submission, "S1")).late_percent == 10
         await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept Ada's Essay as in time"))
         await ada.hears("counts as handed in when it was sent")
-    accepted = await client.as_user(token).submission("S1")
+    accepted = await client.as_user(token).get(Submission, "S1")
     assert (accepted.late, accepted.late_percent) == (False, 0)
     assert accepted.submitted_at.timestamp() == sent["message"]["date"]
 
@@ -283,7 +283,7 @@ async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(
         await enter(ada, "ada")
         await bot.handled(ada.say("/quiz A1"))
         await bot.handled(ada.say("2"))
-        quiz = await client.as_user(await sign_in(client, "grace")).assignment("A1")
+        quiz = await client.as_user(await sign_in(client, "grace")).get(Assignment, "A1")
     world.ahead += quiz.due.timestamp() + 61 - world.now()
     async with world.bot(client):
         grace.say("/announce It is four.")
@@ -314,8 +314,8 @@ async def test_a_delayed_answer_to_a_replaced_question_reaches_the_instructor(
         await ada.hears("Your instructors have the whole answer")
         await grace.hears("Does not count yet")
     staff = client.as_user(await sign_in(client, "grace"))
-    (held,) = await staff.submissions("A1", sent_earlier=True)
-    text = (await staff.submission(held.id)).text
+    (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+    text = (await staff.get(Submission, held.id)).text
     assert all(each in text for each in ("Answer: b)", "Which is even?", "b) two"))
     assert "horse" not in text
     assert not await Released(staff).queries()
@@ -331,7 +331,7 @@ async def test_an_edit_after_the_due_date_was_not_sent_in_time(
     async with world.bot(client) as bot:
         await bot.handled(edit)
         await bot.handled(ada.tap(await ada.hears("A majority."), "Hand in"))
-    late = await client.as_user(await sign_in(client, "grace")).submission("S1")
+    late = await client.as_user(await sign_in(client, "grace")).get(Submission, "S1")
     assert (late.text, late.late, late.if_accepted) == ("A majority.", True, None)
 
 
@@ -436,7 +436,7 @@ async def test_only_a_delay_of_the_student_makes_work_late(
     """The student sends a file ten seconds before the due date's minute ends, and something takes thirty."""
     await publish(world, client, ada, grace, "late=10%/day")
     staff = client.as_user(await sign_in(client, "grace"))
-    world.ahead += (await staff.assignment("A1")).due.timestamp() + 50 - world.now()
+    world.ahead += (await staff.get(Assignment, "A1")).due.timestamp() + 50 - world.now()
 
     def delay(name: str) -> None:
         world.ahead += 30 * (name == delayed)
@@ -458,4 +458,6 @@ async def test_only_a_delay_of_the_student_makes_work_late(
     async with world.bot(client) as bot:
         await bot.handled(ada.say("/whoami"))
         await bot.handled(press or ada.tap(card, "Hand in"))
-    assert [each.late for each in await staff.submissions()] == ([] if delayed == "the student" else [False])
+    assert [each.late for each in await staff.get_all(Submission)] == (
+        [] if delayed == "the student" else [False]
+    )

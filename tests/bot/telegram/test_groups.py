@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewDisabling
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
@@ -137,7 +137,7 @@ async def test_a_group_that_becomes_a_supergroup_stays_linked_until_its_instruct
     grace.tap(await grace.hears("Send this announcement"), "Confirm")
     await moved.hears("We have moved.")
     root = await sign_in(client, "root")
-    await client.as_user(root).set_disabled("0" * 32, "grace", True)
+    await client.as_user(root).post("0" * 32, NewDisabling(username="grace", disabled=True))
     await moved.hears("This group is no longer linked to the course. An instructor can link it again")
 
 

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import Grade, LmsClient
 from bot.client.connection import post_request
 from tests.bot.telegram.markup import Entity
 from tests.bot.telegram.people import Person
@@ -57,7 +57,7 @@ async def test_each_vote_is_an_answer_and_the_right_one_stays_hidden(
     ada.say("3")
     await ada.hears("Raft basics, 2 / 3")
     assert all("correct_option_ids" not in call for call in server.called("sendPoll"))
-    (grade,) = await client.as_user(await sign_in(client, "ada")).grades()
+    (grade,) = await client.as_user(await sign_in(client, "ada")).get_all(Grade)
     assert grade.points == 2
 
 

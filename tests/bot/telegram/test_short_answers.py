@@ -40,7 +40,7 @@ async def classroom(writer: HeldWriter) -> AsyncIterator[SoloClassroom]:
     async with seated(tutor=writer.tutor) as classroom:
         grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
         file = await grace.upload("bread.md", "text/markdown", PAGE.encode())
-        await grace.add_material("the-bread", NewMaterial(title="Bread", file=file))
+        await grace.post("the-bread", NewMaterial(title="Bread", file=file))
         yield classroom
 
 

@@ -19,7 +19,7 @@ import pytest
 
 from bot import app
 from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
-from bot.client import Admission, FoundChat, LmsClient, LmsError
+from bot.client import Admission, FoundChat, LmsClient, LmsError, NewAnnouncement, NewInvitation
 from bot.client.connection import exhausted
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, Settings
@@ -76,7 +76,7 @@ def bot(
 
 
 async def announce(client: LmsClient, text: str) -> None:
-    await client.as_user(await sign_in(client, "grace")).announce(uuid4().hex, text)
+    await client.as_user(await sign_in(client, "grace")).post(uuid4().hex, NewAnnouncement(text=text))
 
 
 async def saved(client: LmsClient, holds: Callable[[FoundChat], bool]) -> None:
@@ -107,7 +107,7 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
         linus.send_file("essay.txt", b"Because.", caption=f"/submit {assignment}")
         card = await linus.hears("essay.txt")
         staff = classroom.client.as_user(await sign_in(classroom.client, "grace"))
-        invitation = await staff.set_invitation("invitation", admission=Admission.APPROVAL)
+        invitation = await staff.post("invitation", NewInvitation(admission=Admission.APPROVAL))
         newcomer.say(f"/join {invitation.item.code} Mei Chen")
         await newcomer.hears("J1")
         stranger.say(f"/join {invitation.item.code} Eve Stranger")

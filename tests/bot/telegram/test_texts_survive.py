@@ -20,7 +20,7 @@ from bot.adapters.console.adapter import ConsoleAdapter
 from bot.adapters.console.input import Complete
 from bot.adapters.console.output import JsonPrinter, Output
 from bot.app import Classroom, run_adapter
-from bot.client import LmsClient
+from bot.client import Grade, LmsClient, Quiz, Submission
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.memory.shown_answers import ShownAnswers
@@ -80,14 +80,14 @@ async def check(say: Say, client: LmsClient, random: Random) -> None:
         work, question, feedback = text(random), text(random), text(random)
         assert work in await give("ada", "/submit A1", work)
         await say("ada", ":press Hand in")
-        assert (await client.as_user(token).submission(f"S{number}")).text == work
+        assert (await client.as_user(token).get(Submission, f"S{number}")).text == work
         assert work in await say("grace", f"/submissions S{number}")
 
         await give("ada", "/ask instructor", question)
         assert (await Released(client.as_user(token)).query(f"Q{number}")).text == question
 
         await say("grace", f"/grade S{number} 18 {feedback}")
-        assert (await client.as_user(token).grade(f"S{number}")).feedback == feedback
+        assert (await client.as_user(token).get(Grade, f"S{number}")).feedback == feedback
 
         asked, explanation = f"{line(random)}?\n{code(random)}", line(random)
         choices = (line(random), line(random), f"{line(random)}\n{code(random)}")
@@ -96,7 +96,7 @@ async def check(say: Say, client: LmsClient, random: Random) -> None:
         card = await say("grace", f"/newquiz Quiz{number} +2d\n{written}")
         assert "Publish the quiz" in card, written
         await say("grace", ":press Confirm")
-        (stored,) = (await client.as_user(token).quiz(f"A{number + 1}")).questions
+        (stored,) = (await client.as_user(token).get(Quiz, f"A{number + 1}")).questions
         assert [stored.text, *stored.choices, stored.explanation] == [asked, *choices, explanation]
         assert stored.right == (0,)
 

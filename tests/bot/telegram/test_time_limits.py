@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import pytest_asyncio
 
-from bot.client import QuizQuestion
+from bot.client import QuizQuestion, Submission, TimedAttempt
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.notifications import time_warnings
@@ -61,11 +61,11 @@ async def test_warnings_follow_added_time_and_outlive_the_bot(classroom, ada, gr
             await ada.hears(words)
         ada.vote(second, 1)
         await ada.hears("counts only if an instructor accepts it")
-        (held,) = await classroom.staff.submissions("A1", sent_earlier=True)
+        (held,) = await classroom.staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
         grace.say(f"/submissions {held.id}")
         assert "Sent in time" not in (await grace.hears("after the time was up.\nIt arrived")).text
     assert sum("🔔" in each.text for each in ada.messages()) == 5
-    assert [each.answered for each in await classroom.staff.timed_attempts()] == [1]
+    assert [each.answered for each in await classroom.staff.get_all(TimedAttempt)] == [1]
 
 
 @pytest.mark.parametrize(("decision", "minutes"), [("Give the time back", 20), ("Do not give it back", 13)])
@@ -100,7 +100,7 @@ async def test_the_start_names_extra_time_and_an_earlier_close(classroom, ada, g
         classroom.now[0] += timedelta(minutes=62)
         ada.say("/quiz Raft")
         await ada.hears("only 7 min 59 s instead of 30 min")
-    assert not await classroom.staff.timed_attempts()
+    assert not await classroom.staff.get_all(TimedAttempt)
 
 
 @pytest.mark.parametrize(

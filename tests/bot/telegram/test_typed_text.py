@@ -9,7 +9,7 @@ import pytest
 from telegram import Message
 
 from bot.adapters.telegram.typed_text import typed_text
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewPassword
 from tests.bot.telegram.apps import APPS, App, android, delivered, desktop, tdlib
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
@@ -135,8 +135,8 @@ async def test_a_password_with_markers_is_the_same_everywhere(client: LmsClient,
 async def test_a_password_that_was_stored_without_its_markers_still_works(
     client: LmsClient, ada: Person
 ) -> None:
-    await client.as_user(await sign_in(client, "ada")).set_password(
-        "0" * 32, PEOPLE["ada"].password, "mylongsecret"
+    await client.as_user(await sign_in(client, "ada")).post(
+        "0" * 32, NewPassword(old_password=PEOPLE["ada"].password, new_password="mylongsecret")
     )
     ada.say("/login `ada`")
     ada.say("my__wrong__secret")

@@ -11,7 +11,7 @@ from uuid import uuid4
 import docx
 from PIL import Image
 
-from bot.client import AssignmentRules, File, LmsClient, NewMaterial
+from bot.client import AssignmentRules, File, LmsClient, NewMaterial, NewScheduledMaterial
 from tests.world import sign_in
 
 NOTES = r"""# Clocks
@@ -121,15 +121,17 @@ class Course:
     async def publish(self, name: str, content: str | bytes, title: str = "") -> str:
         (file,) = await self._upload("grace", {name: content})
         return (
-            await (await self.of("grace")).add_material(
-                str(uuid4()), NewMaterial(title=title or name, file=file)
-            )
+            await (await self.of("grace")).post(str(uuid4()), NewMaterial(title=title or name, file=file))
         ).item.id
 
     async def schedule(self, name: str, content: str) -> str:
         (file,) = await self._upload("grace", {name: content})
         new = NewMaterial(title=name, file=file)
-        return (await (await self.of("grace")).schedule_material(str(uuid4()), in_days(3), new)).item.id
+        return (
+            await (await self.of("grace")).post(
+                str(uuid4()), NewScheduledMaterial(at=in_days(3), material=new)
+            )
+        ).item.id
 
     async def assign(self, instructions: str = "Sort.", files: dict | None = None, **rules) -> str:
         rules = AssignmentRules(files=await self._upload("grace", files or {}), **rules)

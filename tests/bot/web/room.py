@@ -11,7 +11,7 @@ import pytest_asyncio
 
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
-from bot.client import LmsClient
+from bot.client import LmsClient, Submission
 from tests.bot.web.client import Page
 from tests.bot.web.serving import Served, serving
 from tests.markers import markers_below
@@ -77,5 +77,5 @@ async def handed_in(client: LmsClient) -> list[tuple[str, list[bytes]]]:
     ada = client.as_user(await sign_in(client, "ada"))
     return [
         (work.text, [(await ada.download(work.id, file.sha256))[1] for file in work.files])
-        for work in await ada.submissions()
+        for work in await ada.get_all(Submission)
     ]

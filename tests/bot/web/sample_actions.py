@@ -12,7 +12,7 @@ from typing import Annotated, Any, Literal, get_args, get_origin
 from bot import arguments
 from bot.adapters.web.action_data import ITEMS_MAX, decoded, fields_of
 from bot.chat import Chat
-from bot.client import Announcement
+from bot.client import Announcement, NewAnnouncement
 from bot.commands.routing import Router
 from bot.commands.topics import TOPICS
 from bot.core.bad_values import BadValue
@@ -44,7 +44,7 @@ class EveryKind:
 
 @router.action("sample_announce", INSTRUCTORS)
 async def announce(chat: Chat, request: Words) -> Announcement:
-    return (await chat.lms.announce(chat.request_id, request.text)).item
+    return (await chat.lms.post(chat.request_id, NewAnnouncement(text=request.text))).item
 
 
 @router.action("sample_hide_names", INSTRUCTORS)

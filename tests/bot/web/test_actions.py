@@ -9,6 +9,7 @@ import pytest_asyncio
 
 from bot.adapters.web.action_data import fields_of
 from bot.adapters.web.responses import BODY_BYTES_MAX
+from bot.client import Announcement
 from bot.commands.routing import actions
 from bot.core.messages import Role
 from bot.tools.generate_actions import TYPES_FILE, page_types
@@ -46,7 +47,7 @@ async def status_of(page: Page, name: str, data: object, **fields: object) -> in
 
 async def announced(room: Room) -> list[str]:
     client = room.classroom.client
-    return [each.text for each in await client.as_user(await sign_in(client, "ada")).announcements()]
+    return [each.text for each in await client.as_user(await sign_in(client, "ada")).get_all(Announcement)]
 
 
 def test_the_types_of_the_page_are_current():

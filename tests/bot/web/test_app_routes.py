@@ -7,6 +7,7 @@ import io
 import pytest
 from PIL import Image
 
+from bot.client import Assignment, NewAssignmentWithdrawal, NewExtension
 from tests.bot.web.client import text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import set_assignment
@@ -28,8 +29,13 @@ async def test_the_summary_has_each_students_own_dates_and_no_recording(room) ->
     course, grace = Course(room.classroom.client), await room.open("grace")
     lms = await course.of("grace")
     await set_assignment(grace)
-    await lms.withdraw_assignment("withdrawal", await course.assign())
-    await lms.extend("extension", "A1", "ada", (await lms.assignment("A1")).due.replace(day=9))
+    await lms.post("withdrawal", NewAssignmentWithdrawal(assignment_id=await course.assign()))
+    await lms.post(
+        "extension",
+        NewExtension(
+            assignment_id="A1", student="ada", due=(await lms.get(Assignment, "A1")).due.replace(day=9)
+        ),
+    )
     await course.hand_in("linus", "A1", {}, "Done.")
     ids = [await course.publish(name, name) for name in ("notes.md", "lecture.mp4")]
     for username, day, is_handed_in in ("ada", "Mon 9 Nov 2037", False), ("linus", "Fri 6 Nov 2037", True):

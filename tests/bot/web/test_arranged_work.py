@@ -9,6 +9,7 @@ import pytest
 import pytest_asyncio
 from PIL import Image
 
+from bot.client import Submission
 from bot.content.files import photos
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
@@ -134,7 +135,7 @@ async def test_a_new_attempt_begins_with_the_pages_and_marks_of_the_last(room: R
     text, (kept, pdf, corrected) = await hand_in(room, ada)
     assert (text, kept, corrected) == ("See the photos.", b"old", b"new")
     assert pages_of(pdf) == [(1, 90), (3, 0), (9, 0)]
-    work = await room.classroom.client.as_user(room.classroom.open_session("grace")).submission("S2")
+    work = await room.classroom.client.as_user(room.classroom.open_session("grace")).get(Submission, "S2")
     assert [(each.criterion, each.place.sha256, each.place.page) for each in work.answer_places] == [
         ("proof", work.files[1].sha256, 2)
     ]

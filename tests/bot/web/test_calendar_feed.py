@@ -10,7 +10,7 @@ import aiohttp
 import icalendar
 import pytest
 
-from bot.client import LmsError, connection
+from bot.client import Assignment, LmsError, connection
 from lms_cluster.api.calendars import READS_PER_CODE_MAX, SIGNATURE_CHARACTERS
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.room import Room, set_assignment
@@ -119,7 +119,7 @@ async def test_the_secret_opens_nothing_else_and_is_neither_stored_nor_logged(
     (essay,) = (await client.subscribed_calendar(code)).assignments
     assert (essay.title, essay.instructions, essay.points) == ("Essay", "", 0)
     with pytest.raises(LmsError) as refused:
-        await client.as_user(code).assignments()
+        await client.as_user(code).get_all(Assignment)
     assert refused.value.code == "UNAUTHENTICATED"
     for wrong in ("0" * SIGNATURE_CHARACTERS, "", "ä"):
         assert (await fetch(address.replace(signature, wrong)))[0] == 404

@@ -8,6 +8,7 @@ from uuid import uuid4
 import pytest
 import pytest_asyncio
 
+from bot.client import Grade, NewRegrade, Regrade
 from tests.bot.web.client import Json, Page, text_of
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.work_to_grade import hand_in, points
@@ -106,14 +107,14 @@ async def test_a_regrade_is_answered_once_and_only_if_all_its_messages_were_seen
     await desk.page.say("/release S1")
     ada = room.classroom.client.as_user(await sign_in(room.classroom.client, "ada"))
     for text in ("It is in line 1.", "Or line 2."):
-        await ada.request_regrade(uuid4().hex, "A1", text)
+        await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason=text))
     await desk.take("open_piece", piece={"submissionId": "S1"})
     await desk.take("take_back_comment", id="C1")
     assert "has changed" in (await desk.save("answer_regrade", answer="Right.", messagesRead=1))["refusal"]
-    assert (await ada.grade("S1")).points == 7
+    assert (await ada.get(Grade, "S1")).points == 7
     await desk.save("answer_regrade", answer="Right.", messagesRead=2)
-    request = await ada.regrade("R1")
-    assert ((await ada.grade("S1")).points, request.resolved, len(request.messages)) == (10, True, 3)
+    request = await ada.get(Regrade, "R1")
+    assert ((await ada.get(Grade, "S1")).points, request.resolved, len(request.messages)) == (10, True, 3)
 
 
 async def test_hidden_names_are_in_no_receipt_or_question(desk: Desk) -> None:

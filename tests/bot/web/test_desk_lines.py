@@ -10,6 +10,7 @@ from uuid import uuid4
 import pytest
 import pytest_asyncio
 
+from bot.client import Grade, NewRegrade, Regrade
 from bot.core.parsing.parser import quote
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.node.replication import Proposer
@@ -139,16 +140,16 @@ async def test_one_line_settles_a_regrade_whose_messages_were_all_seen(room: Roo
     await graded_with_deduction(desk)
     await desk.page.say("/release S1")
     ada = room.classroom.client.as_user(await sign_in(room.classroom.client, "ada"))
-    await ada.request_regrade(uuid4().hex, "A1", "It is in line 1.", "C1")
+    await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason="It is in line 1.", mark_id="C1"))
     desk = await Desk.open(desk.page, "/gradenext request=R1")
     assert [each["markId"] for each in desk.work["regrade"]["messages"]] == ["C1"]
     await desk.send(remove="C1")
-    await ada.request_regrade(uuid4().hex, "A1", "Or line 2.")
+    await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason="Or line 2."))
     assert (await desk.send(desk.saving, answer="Right."))["refusal"]
-    assert (await ada.grade("S1")).points == 7
+    assert (await ada.get(Grade, "S1")).points == 7
     await desk.send(desk.saving, answer="Right.")
-    request = await ada.regrade("R1")
-    assert ((await ada.grade("S1")).points, request.resolved, request.messages[-1].text) == (
+    request = await ada.get(Regrade, "R1")
+    assert ((await ada.get(Grade, "S1")).points, request.resolved, request.messages[-1].text) == (
         10,
         True,
         "Right.",

@@ -7,6 +7,7 @@ from uuid import uuid4
 
 import pytest
 
+from bot.client import NewDisabling, NewRegrade, Regrade, Thread
 from tests.bot.web.client import text_of
 from tests.bot.web.room import set_assignment
 from tests.bot.web.test_threads import posts, result
@@ -20,7 +21,7 @@ NOT_READ = "disabled, so they will not read your"
 async def set_disabled(room, *usernames: str, is_disabled: bool = True) -> None:
     root = room.classroom.client.as_user(await sign_in(room.classroom.client, "root"))
     for username in usernames:
-        await root.set_disabled(uuid4().hex, username, is_disabled)
+        await root.post(uuid4().hex, NewDisabling(username=username, disabled=is_disabled))
 
 
 async def test_the_card_of_a_message_names_its_disabled_students(room) -> None:
@@ -60,7 +61,7 @@ async def test_a_thread_under_a_pseudonym_does_not_show_that_its_asker_is_disabl
     await result(ada, "start_thread", text="I am ill.", audience="instructors")
     await set_disabled(room, "ada")
     staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
-    assert [(await staff.thread(each)).student_disabled for each in ("Q1", "Q2")] == [False, True]
+    assert [(await staff.get(Thread, each)).student_disabled for each in ("Q1", "Q2")] == [False, True]
     assert NOT_READ not in text_of(await grace.say("/answer Q1 Because.", blocks=True))
 
 
@@ -71,12 +72,12 @@ async def test_a_reply_to_a_regrade_request_asks_first(room) -> None:
     await ada.submit(uuid4().hex, "A1", "Mine.", ())
     await grace.say("/grade S1 5 Short.")
     await staff.release(uuid4().hex, "A1")
-    await ada.request_regrade(uuid4().hex, "A1", "It is on page 2.")
+    await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason="It is on page 2."))
     await set_disabled(room, "ada")
     assert NOT_READ in text_of(await grace.say("/regrades R1"))
     for close in ("no", "yes"):
         assert NOT_READ in text_of(await grace.say(f"/resolve R1 close={close} Yes, it is.", blocks=True))
         await grace.press("Cancel")
-    assert len((await staff.regrade("R1")).messages) == 1
+    assert len((await staff.get(Regrade, "R1")).messages) == 1
     await grace.say("/gradenext request=R1")
     assert NOT_READ in text_of(await grace.say("It stays."))

@@ -14,7 +14,7 @@ import aiohttp
 import pytest
 from PIL import Image
 
-from bot.client import AssignmentRules, LmsError
+from bot.client import AssignmentRules, LmsError, Material
 from bot.content.files.sent_archives import streamed_archive
 from bot.core.messages import ArchiveMember, StoredFile
 from documents.large_files import MB
@@ -179,7 +179,7 @@ async def test_a_large_archive_reaches_students_only_as_a_copy_which_an_erasure_
     copy = await download(page := await room.open("ada"), item=lab)
     assert (b"zebra" in original, b"zebra" in copy) == (True, False)
     assert zipfile.ZipFile(io.BytesIO(copy)).read("birds.npy") == LARGE
-    assert (await ada.material(lab)).file.size == len(copy)
+    assert (await ada.get(Material, lab)).file.size == len(copy)
     shown = str(await read(page, lab, member=0))
     assert "answer" in shown and "zebra" not in shown
     grace = await room.open("grace")

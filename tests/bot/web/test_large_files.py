@@ -14,7 +14,7 @@ import pytest
 from pptx import Presentation
 
 from bot.adapters.web.arrivals import Arrivals
-from bot.client import AssignmentRules, LmsError, connection
+from bot.client import AssignmentRules, LmsError, Material, Submission, connection
 from bot.client.uploads import CHUNK_BYTES
 from bot.commands.submissions import work_upload
 from bot.core.files.file_content import content_at
@@ -74,7 +74,7 @@ async def closing_soon(room: Room) -> None:
 
 
 async def is_in_time(room: Room) -> bool:
-    (work,) = await (await Course(room.classroom.client).of("ada")).submissions()
+    (work,) = await (await Course(room.classroom.client).of("ada")).get_all(Submission)
     return not (work.late or work.held)
 
 
@@ -250,7 +250,7 @@ async def test_a_large_deck_is_screened_in_an_upload(room):
     card = await grace.say("/upload Slides notify=no", files=await sent(grace, "slides.pptx", deck))
     assert "speaker notes" in text_of(card)
     await grace.press("Publish anyway")
-    (material,) = await (await Course(room.classroom.client).of("ada")).materials()
+    (material,) = await (await Course(room.classroom.client).of("ada")).get_all(Material)
     assert (material.file.size, bool(material.passages)) == (len(deck), True)
 
 
@@ -269,7 +269,7 @@ async def test_large_files_of_a_folder_are_published_screened_and_filtered(room)
     assert all(words in listed for words in ("speaker notes", "solutions/sort.py", "1 solution")), listed
     await grace.press("Confirm")
     ada = await Course(room.classroom.client).of("ada")
-    got = {each.file.name: (await ada.download(each.id))[1] for each in await ada.materials()}
+    got = {each.file.name: (await ada.download(each.id))[1] for each in await ada.get_all(Material)}
     assert got.keys() == {"film.mp4", "code.zip"}
     assert got["film.mp4"] == film
     assert b"4711" not in zipfile.ZipFile(io.BytesIO(got["code.zip"])).read("sort.py")

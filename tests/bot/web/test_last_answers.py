@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from datetime import UTC, datetime, timedelta
 from secrets import token_hex
 
 import pytest
 
+from bot.client import Grade, NewQuizAnswer, NewQuizStart, Submission
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.web.client import buttons_of
 from tests.bot.web.test_timely_notes import room  # noqa: F401 -- a fixture
@@ -26,12 +26,17 @@ async def test_one_press_accepts_what_the_list_had_and_nothing_else(room, monkey
     for name in ("ann", "ben", "overtime", "offline", "afterwards"):
         classroom.seat(name, name, "student", "correct horse battery")
         students[name] = classroom.client.as_user(classroom.open_session(name))
-        await students[name].start_quiz(token_hex(16), "A1", 1)
+        await students[name].post(token_hex(16), NewQuizStart(assignment_id="A1", attempt=1))
     room.ahead_seconds += 20 * 60 + 5
 
     async def answer(name: str, seconds_ago: int) -> None:
-        typed_at = time.time() + room.ahead_seconds - seconds_ago
-        await students[name].answer_quiz(token_hex(16), "A1", 1, 0, (1,), "", replaces=0, typed_at=typed_at)
+        typed_at = datetime.now(UTC) + timedelta(seconds=room.ahead_seconds - seconds_ago)
+        await students[name].post(
+            token_hex(16),
+            NewQuizAnswer(
+                assignment_id="A1", attempt=1, question=0, choices=(1,), replaces=0, typed_at=typed_at
+            ),
+        )
 
     for name, seconds_ago in {"ann": 90, "overtime": 0, "offline": 600, "ben": 90}.items():
         await answer(name, seconds_ago)
@@ -46,7 +51,7 @@ async def test_one_press_accepts_what_the_list_had_and_nothing_else(room, monkey
         classroom.run_scheduled()
     await grace.say(press=offer["data"])
     await grace.shows("Accepted 2 submissions")
-    waiting = await staff.submissions("A1", sent_earlier=True)
+    waiting = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
     assert {each.student for each in waiting} == {"overtime", "offline", "afterwards"}
-    grades = {each.student: each for each in await staff.grades_of("A1", ["ann", "ben"])}
+    grades = {each.student: each for each in await staff.get_for(Grade, ["ann", "ben"], assignment_id="A1")}
     assert [(each.score_hundredths, each.released) for each in grades.values()] == [(100, False)] * 2

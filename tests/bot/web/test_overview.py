@@ -10,7 +10,7 @@ import pytest
 
 from bot.adapters.web import drawing
 from bot.adapters.web.idle_time import IdleTime
-from bot.client import Admission
+from bot.client import Admission, NewInvitation
 from bot.client.connection import Calls
 from protos import lms_pb2
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
@@ -264,7 +264,7 @@ async def test_the_news_and_the_offline_page_have_only_a_needed_resit_as_due(roo
 
 async def test_requests_to_join_open_at_their_confirmation(room) -> None:
     staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
-    code = (await staff.set_invitation("invitation", admission=Admission.APPROVAL)).item.code
+    code = (await staff.post("invitation", NewInvitation(admission=Admission.APPROVAL))).item.code
     await (await room.open()).say(f"/join {code} Mei Chen 4711")
     grace = await room.open("grace")
     (data,) = set(re.findall("'data': '(approve.*?)'", str(await overview(grace))))

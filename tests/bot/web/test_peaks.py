@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.adapters.web import adapter, overviews
+from bot.client import NewQuizStart, Quiz
 from bot.client.connection import Calls
 from protos import lms_pb2
 from storage.sqlite import Connection
@@ -59,7 +60,7 @@ async def test_start_takes_three_calls(room, monkeypatch) -> None:
 async def test_reading_a_started_quiz_takes_few_statements(room, monkeypatch) -> None:
     client, quiz = room.classroom.client, await timed_quiz(room)
     ada = client.as_user(await sign_in(client, "ada"))
-    await ada.start_quiz("start-of-ada-0001", quiz, 1)
+    await ada.post("start-of-ada-0001", NewQuizStart(assignment_id=quiz, attempt=1))
     readings: dict[Connection, list[list[str]]] = {}
     execute = Connection.execute_sql
 
@@ -71,7 +72,7 @@ async def test_reading_a_started_quiz_takes_few_statements(room, monkeypatch) ->
         return execute(self, sql, *values)
 
     monkeypatch.setattr(Connection, "execute_sql", recording)
-    assert (await ada.quiz(quiz)).timed_attempt
+    assert (await ada.get(Quiz, quiz)).timed_attempt
     of_quiz = (each for own in readings.values() for each in own if any('FROM "quiz"' in sql for sql in each))
     assert max(map(len, of_quiz)) <= 19
 

@@ -8,10 +8,10 @@ import time
 import pytest
 
 from bot.adapters.web import action_routes
-from bot.client import LmsError
-from bot.client.quizzes import QuizCalls
+from bot.client import LmsError, NewQuizAnswer, Quiz, Submission
 from bot.core.context import MADE_AT
 from protos.limits import QUIZ_POOL_MAX
+from tests.bot.client.intercepting import intercept
 from tests.bot.quiz_formats.test_limits_groups_pictures import pool
 from tests.bot.web.client import Json, Refused, text_of
 from tests.bot.web.test_quiz_fields import opened
@@ -65,7 +65,7 @@ async def test_a_page_dates_an_answer_back_only_by_seconds_and_by_an_outage(room
             await asyncio.Future()
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
 
-    monkeypatch.setattr(QuizCalls, "answer_quiz", refuse)
+    intercept(monkeypatch, "post", NewQuizAnswer, refuse)
     monkeypatch.setattr(action_routes, "ANSWER_SECONDS", 0.05)
     monkeypatch.setattr(room.served.adapter.arrivals, "age_seconds", lambda: 0.0)
     before = time.time()
@@ -92,15 +92,17 @@ async def test_a_late_answer_replaces_its_predecessor_although_it_claims_an_earl
             )
             field["replaces"] = outcome["result"]["heldRevision"]
     staff = room.classroom.client.as_user(room.classroom.open_session("grace"))
-    (held,) = await staff.submissions("A1", sent_earlier=True)
-    text = (await staff.submission(held.id)).text
+    (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+    text = (await staff.get(Submission, held.id)).text
     assert [each in text for each in ("1. two", "Whole", "Half")] == [True, True, False]
 
 
 async def test_the_largest_pool_is_published_answered_and_corrected(room) -> None:
     ada, page = await opened(room, pool(QUIZ_POOL_MAX, 3))
     revisions = []
-    drawn = (await room.classroom.client.as_user(room.classroom.open_session("ada")).quiz("A1")).questions
+    drawn = (
+        await room.classroom.client.as_user(room.classroom.open_session("ada")).get(Quiz, "A1")
+    ).questions
     for place, question in enumerate(drawn):
         half = str(int(question.text.split()[-1].rstrip("?")) // 2)
         saved = await ada.act("save_answer", essay(half) | {"question": place, "kind": "number"})

@@ -10,11 +10,11 @@ import time
 import pytest
 
 from bot.adapters.web import chat_routes
-from bot.client import LmsError
-from bot.client.quizzes import QuizCalls
+from bot.client import LmsError, NewQuizAnswer
 from bot.core.context import MADE_AT
 from bot.core.parsing.parser import quote
 from protos import limits
+from tests.bot.client.intercepting import Proceed, intercept
 from tests.bot.web.client import Json, Page, text_of
 
 pytestmark = pytest.mark.slow
@@ -85,7 +85,7 @@ async def test_an_answer_is_not_called_saved_without_a_majority(room, monkeypatc
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
 
     with monkeypatch.context() as patch:
-        patch.setattr(QuizCalls, "answer_quiz", refuse)
+        intercept(patch, "post", NewQuizAnswer, refuse)
         result = await send(ada, page, 0, "field=one a")
     assert (result["repeats"], result["answer"]) == (True, None)
     assert result["refusal"]
@@ -99,7 +99,7 @@ async def test_an_answer_is_dated_back_by_the_wait_that_the_server_can_believe(r
         made.append(MADE_AT.get())
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
 
-    monkeypatch.setattr(QuizCalls, "answer_quiz", refuse)
+    intercept(monkeypatch, "post", NewQuizAnswer, refuse)
     for waited_ms in (10_000, 3_600_000, 3_600_000):
         await send(ada, page, 3, "field=essay Why", waitedMs=waited_ms)
         room.ahead_seconds += 5
@@ -113,13 +113,13 @@ async def test_an_answer_is_dated_back_by_the_wait_that_the_server_can_believe(r
 
 async def test_an_answer_keeps_its_time_behind_a_slow_message(room, monkeypatch) -> None:
     ada, page = await opened(room)
-    adapter, answer, made = room.served.adapter, QuizCalls.answer_quiz, []
+    adapter, made = room.served.adapter, []
 
-    async def note_time(*arguments: object, **options: object) -> object:
+    async def note_time(answer: Proceed) -> object:
         made.append(MADE_AT.get())
-        return await answer(*arguments, **options)
+        return await answer()
 
-    monkeypatch.setattr(QuizCalls, "answer_quiz", note_time)
+    intercept(monkeypatch, "post", NewQuizAnswer, note_time)
     (chat,) = (each for each in adapter.store.chats() if adapter.store.username(each) == "ada")
     slow = {"id": "s" * 16, "owner": ada.chat["owner"], "text": "/whoami"}
     attempts_ended = []
@@ -184,7 +184,7 @@ async def test_an_outage_counts_although_the_request_has_not_waited_for_its_erro
         await given_up.wait()
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
 
-    monkeypatch.setattr(QuizCalls, "answer_quiz", refuse)
+    intercept(monkeypatch, "post", NewQuizAnswer, refuse)
     with monkeypatch.context() as patch:
         patch.setattr(chat_routes, "ANSWER_SECONDS", 0.01)
         with pytest.raises(KeyError, match="result"):

@@ -9,7 +9,14 @@ from zipfile import ZipFile
 
 import pytest
 
-from bot.client import AssignmentContent, AssignmentRules, LmsError, assignment_change
+from bot.client import (
+    AssignmentContent,
+    AssignmentRules,
+    LmsError,
+    NewReviewClaim,
+    PeerReview,
+    assignment_change,
+)
 from documents import reviewed_files, worker
 from documents.errors import CRASHED, TOO_SLOW, ExtractionError
 from tests.bot.web.client import text_of
@@ -46,8 +53,8 @@ async def handed_in(room, files: dict[str, bytes], *, review_names: bool = False
     await ada.press("Hand in")
     past = AssignmentContent("Essay", "", 20, now - timedelta(hours=1), rules)
     await grace.change_assignment(uuid4().hex, assignment_change("A1", 0, past))
-    await linus.claim_review(uuid4().hex, "A1")
-    stored = dict(zip(files, (await linus.peer_review("B1")).files, strict=True))
+    await linus.post(uuid4().hex, NewReviewClaim(assignment_id="A1"))
+    stored = dict(zip(files, (await linus.get(PeerReview, "B1")).files, strict=True))
 
     async def copy_of(name: str) -> bytes | str:
         try:

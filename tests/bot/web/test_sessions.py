@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.adapters.web import limits
-from bot.client import LmsError, connection
+from bot.client import LmsError, NewPassword, connection
 from bot.core.dialogs.dialog import tag
 from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.room import Room, announce, set_assignment
@@ -120,7 +120,9 @@ async def test_a_changed_password_takes_the_history_from_other_browsers(room: Ro
         await room.server.aclose()
     client = room.classroom.client
     lms = client.as_user((await client.login("ada", PEOPLE["ada"].password)).token)
-    await lms.set_password("a-new-password", PEOPLE["ada"].password, "battery staple")
+    await lms.post(
+        "a-new-password", NewPassword(old_password=PEOPLE["ada"].password, new_password="battery staple")
+    )
     if is_open:
         await stolen.until(lambda: not stolen.chat["user"])
     else:
@@ -341,6 +343,6 @@ async def test_a_password_works_however_the_keyboard_encodes_its_accents(room: R
     # This hashes it as it is typed, like 0.5.0.
     room.classroom.seat("zoe", "Zoe", "student", f"old {decomposed}")
     zoe = client.as_user((await client.login("zoe", f"old {decomposed}")).token)
-    await zoe.set_password("a new password", f"old {decomposed}", decomposed)
+    await zoe.post("a new password", NewPassword(old_password=f"old {decomposed}", new_password=decomposed))
     for typed in (composed, decomposed):
         assert (await client.login("zoe", typed)).user.username == "zoe"

@@ -18,7 +18,7 @@ from PIL import Image
 
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
-from bot.client import Admission, LmsClient, LmsError
+from bot.client import Admission, LmsClient, LmsError, NewAnnouncement, NewInvitation, Submission
 from bot.client.connection import exhausted
 from bot.core.context import MADE_AT
 from bot.state import attempts
@@ -216,7 +216,7 @@ async def test_the_next_user_of_a_browser_sees_nothing_that_a_visitor_has_left_i
     room: Room, other: Served
 ) -> None:
     staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
-    code = (await staff.set_invitation("invitation", admission=Admission.APPROVAL)).item.code
+    code = (await staff.post("invitation", NewInvitation(admission=Admission.APPROVAL))).item.code
     page = await room.open()
     await page.say(f"/join {code} Mei Chen")
     page.url = other.url
@@ -236,7 +236,7 @@ async def test_the_next_user_of_a_browser_sees_nothing_that_a_visitor_has_left_i
 
 async def test_a_request_to_join_is_approved_in_another_process(room: Room, other: Served) -> None:
     staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
-    invitation = await staff.set_invitation("invitation", admission=Admission.APPROVAL)
+    invitation = await staff.post("invitation", NewInvitation(admission=Admission.APPROVAL))
     mei = await room.open()
     await mei.say(f"/join {invitation.item.code} Mei Chen")
     await room.server.aclose()
@@ -593,18 +593,18 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
             old["press"] = old["press"].partition(":#")[0]
         await (ada.post(text="yes", view=view) if press == "typed" else ada.post(**old))
         await ada.shows("You pressed in time")
-        assert not await grace.submissions()
+        assert not await grace.get_all(Submission)
         for action in actions.split():
             now[0] += 1800 if action == "wait" else 1
             if action == "switch":
                 ada = phone
             elif action == "announce":
-                await grace.announce("the-solution", "The solution is two.")
+                await grace.post("the-solution", NewAnnouncement(text="The solution is two."))
             elif action != "wait":
                 card = await (ada.say(THREE) if action == "add" else ada.press("Remove “"))
                 assert not is_late or "LATE" in text_of(card)
         await ada.press("Hand in")
-        work = [(each.text, each.late) for each in await grace.submissions()]
+        work = [(each.text, each.late) for each in await grace.get_all(Submission)]
         assert (work, files_sent) == ([("\n\n".join(parts), is_late)], [b"By induction."])
 
 
@@ -635,7 +635,7 @@ async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
         now[0] += 1800
         await ada.press("Remove photo")
         await ada.press("Hand in")
-        assert [work.late for work in await own.submissions() if work.files] == [False]
+        assert [work.late for work in await own.get_all(Submission) if work.files] == [False]
 
 
 @pytest.mark.parametrize("browser", ["another", "same", "returning"])

@@ -7,7 +7,7 @@ from uuid import uuid4
 
 import pytest
 
-from bot.client import ListSlice
+from bot.client import ListSlice, NewPostDeletion, NewPostReport, NewReply, NewThreadMark, Thread
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room
@@ -53,16 +53,16 @@ async def test_nothing_that_a_student_does_under_a_pseudonym_changes_what_staff_
     await result(ada, "start_thread", text="To the class.", audience="class", named=False)
     await result(ada, "start_thread", text="To the staff.", audience="staff", named=False)
     await ada.say("/ask What is a quorum?")
-    await as_ada.follow_thread(uuid4().hex, "Q1")
-    await as_ada.reply_in_thread(uuid4().hex, "Q1", "A reply.", named=False)
-    await as_ada.report_post(uuid4().hex, "Q1", 0, "Rude.")
-    await as_grace.reply_in_thread(uuid4().hex, "Q3", "Only for you.", private=True)
-    await as_grace.reply_in_thread(uuid4().hex, "Q3", "For the FAQ.", endorse=True)
-    await as_grace.reply_in_thread(uuid4().hex, "Q4", "An answer.")
-    await as_ada.reply_in_thread(uuid4().hex, "Q4", "Thank you.")
+    await as_ada.post(uuid4().hex, NewThreadMark(thread_id="Q1", follow=True))
+    await as_ada.post(uuid4().hex, NewReply(thread_id="Q1", text="A reply.", named=False))
+    await as_ada.post(uuid4().hex, NewPostReport(thread_id="Q1", post=0, reason="Rude."))
+    await as_grace.post(uuid4().hex, NewReply(thread_id="Q3", text="Only for you.", private=True))
+    await as_grace.post(uuid4().hex, NewReply(thread_id="Q3", text="For the FAQ.", endorse=True))
+    await as_grace.post(uuid4().hex, NewReply(thread_id="Q4", text="An answer."))
+    await as_ada.post(uuid4().hex, NewReply(thread_id="Q4", text="Thank you."))
 
     assert [await seen_of_ada(staff) for staff in (grace, tom)] == before
-    assert (await as_grace.named_threads("ada", ListSlice(0, 10))).total == 1
+    assert (await as_grace.get_part(Thread, ListSlice(0, 10), student="ada")).total == 1
 
 
 async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room) -> None:
@@ -70,7 +70,7 @@ async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room)
     grace, ada, linus = [await room.open(name) for name in ("grace", "ada", "linus")]
     tom, as_ada = await open_assistant(room), await course.of("ada")
     await result(linus, "start_thread", text="Anonymous.", audience="class", named=False)
-    await as_ada.reply_in_thread(uuid4().hex, "Q1", "A named reply.", named=True)
+    await as_ada.post(uuid4().hex, NewReply(thread_id="Q1", text="A named reply.", named=True))
     await result(ada, "start_thread", text="To the staff.", audience="staff", named=True)
     before = await seen_of_ada(tom)
 
@@ -89,6 +89,6 @@ async def test_a_page_has_the_named_threads_that_its_reader_may_read(room: Room)
     }
     assert await threads_on_page(grace, "linus") == set()
     assert "refusal" in await linus.act("progress", {"item": "ada"})
-    assert (await (await course.of("linus")).named_threads("ada", ListSlice(0, 10))).total == 0
-    await as_ada.delete_posts(uuid4().hex, "Q1")
+    assert (await (await course.of("linus")).get_part(Thread, ListSlice(0, 10), student="ada")).total == 0
+    await as_ada.post(uuid4().hex, NewPostDeletion(thread_id="Q1"))
     assert await threads_on_page(tom, "ada") == {"To the staff."}

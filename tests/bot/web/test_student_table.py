@@ -8,8 +8,7 @@ from uuid import uuid4
 import pytest
 from openpyxl import load_workbook
 
-from bot.client import ImportedGrade, RosterRow
-from protos import lms_pb2 as lms
+from bot.client import AttendanceStatus, ImportedGrade, NewAttendanceList, Presence, RosterRow
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.documents import Course, in_days
 from tests.bot.web.room import Room
@@ -134,10 +133,12 @@ async def test_a_student_has_their_work_and_attendance_in_the_page_and_in_the_ch
     await course.assign()
     await grace.say("/extend A3 linus +9d")
     await grace.press("Confirm")
-    taken = lms.NewAttendanceList(
-        day=in_days(0), rest_present=True, statuses=[{"student": "linus", "presence": "PRESENCE_ABSENT"}]
+    taken = NewAttendanceList(
+        day=in_days(0),
+        rest_present=True,
+        statuses=[AttendanceStatus(student="linus", presence=Presence.ABSENT)],
     )
-    await (await course.of("grace")).take_attendance(uuid4().hex, taken)
+    await (await course.of("grace")).post(uuid4().hex, taken)
     page = await result(grace, "progress", item="linus")
     work, attendance = (group["rows"] for group in page["groups"])
     assert [row["badge"]["words"] for row in work] == ["4 / 20", "to grade", "nothing yet"]

@@ -26,6 +26,7 @@ from bot.adapters.web.viewer.elements import ELEMENTS_MAX
 from bot.adapters.web.viewer.highlighting import LINES_MAX
 from bot.adapters.web.viewer.pictures import SIDE_PIXELS, picture_data
 from bot.adapters.web.viewer.tables import ROWS_MAX
+from bot.client import NewMaterialWithdrawal, Submission
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.reading.blocks import text_of as text_of_blocks
 from bot.content.reading.reading import read_blocks
@@ -388,7 +389,7 @@ async def test_work_is_converted_before_a_grader_opens_it(
         await room.course.hand_in("linus", assignment, {"a.docx": report()})
         await room.grace.act("pending", {"item": assignment})
     await asyncio.gather(*pages._running.values())
-    (work,) = await (await room.course.of("grace")).submissions(assignment)
+    (work,) = await (await room.course.of("grace")).get_all(Submission, assignment_id=assignment)
     assert (await read(room.grace, work.id, polls=True))["view"]["root"]["pages"] == 2
 
 
@@ -662,7 +663,7 @@ async def test_nobody_reads_what_the_nodes_deny_them(room: Room) -> None:
     course, grace = room.course, await room.course.of("grace")
     withdrawn = await course.publish("old.md", "secret")
     await read(room.linus, withdrawn)  # its view is kept now
-    await grace.withdraw_material(str(uuid4()), withdrawn)
+    await grace.post(str(uuid4()), NewMaterialWithdrawal(material_id=withdrawn))
     denied = [
         withdrawn,
         await course.schedule("later.md", "secret"),
@@ -711,7 +712,7 @@ async def test_a_file_of_a_message_opens_only_in_its_chat_and_has_no_copy_in_the
     assert texts((await content(room.ada, **place))["view"], "cell") == ["a", "b", "1", "2"]
     with pytest.raises(Refused, match="404"):
         await content(room.linus, **place)
-    await (await room.course.of("grace")).withdraw_material(str(uuid4()), material)
+    await (await room.course.of("grace")).post(str(uuid4()), NewMaterialWithdrawal(material_id=material))
     with pytest.raises(Refused, match="404"):
         await content(room.ada, **place)
 

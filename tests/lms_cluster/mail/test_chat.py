@@ -9,7 +9,7 @@ from pathlib import Path
 import aiohttp
 import pytest
 
-from bot.client import LmsError, RosterRow
+from bot.client import LmsError, NewPassword, RosterRow
 from bot.core.declarations.sign_in_ways import SignInWays
 from lms_cluster.api.auth import Passwords
 from lms_cluster.dev_cluster.process import free_ports
@@ -118,8 +118,10 @@ async def test_a_first_password_needs_a_new_link_if_the_owner_can_request_one(se
         code = (await ann.own_link("another device")).item.code
         added = client.as_user((await client.login_by_link(code)).token)
         with pytest.raises(LmsError, match="sign in again"):
-            await added.set_password("password of a stranger", "", "a long new secret 42")
-        await ann.set_password("password of ann", "", "a long new secret 43")
+            await added.post(
+                "password of a stranger", NewPassword(old_password="", new_password="a long new secret 42")
+            )
+        await ann.post("password of ann", NewPassword(old_password="", new_password="a long new secret 43"))
 
 
 async def test_visitors_write_to_the_log_only_for_a_link_that_is_mailed(server: MailServer) -> None:

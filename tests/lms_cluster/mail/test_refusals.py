@@ -10,7 +10,7 @@ from typing import Any, cast
 
 import pytest
 
-from bot.client import RosterRow
+from bot.client import PAGE_SIZE, RosterRow, User
 from lms_cluster.classroom.mail import outbox
 from lms_cluster.mail import mailer
 from lms_cluster.mail.replies import Reply, Step
@@ -96,7 +96,10 @@ async def test_a_refusal_is_attributed_and_delays_no_other_mail(
         await office.invite("cleo")
         assert (await server.next_mail()).recipients == ["cleo@example.org"]
         await office.reports(kind, words)
-        named = [each.username for each in await office.root.users_with_refused_mail()]
+        named = [
+            each.username
+            for each in await office.root.get_all(User, refused_mail=True, with_left=True, limit=PAGE_SIZE)
+        ]
         assert named == ([] if kind == "mail" else ["ann"])
 
 
@@ -147,12 +150,15 @@ async def test_an_invitation_that_is_given_up_is_reported_for_a_while(
     async with inviting(server) as office:
         await office.invite("ann")
         await office.reports("mail_given_up", "no longer repeated")
-        assert [each.username for each in await office.root.users_with_refused_mail()] == ["ann"]
+        assert [
+            each.username
+            for each in await office.root.get_all(User, refused_mail=True, with_left=True, limit=PAGE_SIZE)
+        ] == ["ann"]
         server.replies.clear()
         monkeypatch.setattr(outbox, "GIVEN_UP_MS", 0)
 
         async def is_forgotten() -> bool:
-            return not await office.root.users_with_refused_mail()
+            return not await office.root.get_all(User, refused_mail=True, with_left=True, limit=PAGE_SIZE)
 
         await eventually(is_forgotten)
         assert not server.mails

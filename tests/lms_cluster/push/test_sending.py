@@ -11,7 +11,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric import ec
 from py_vapid import Vapid02
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewAnnouncement
 from lms_cluster.push import sender
 from protos import lms_pb2 as lms
 from tests.bot.web.client import Page
@@ -47,7 +47,7 @@ async def subscribed(service, user):
 
 
 async def announce(classroom):
-    await session_of(classroom, "grace").announce(str(uuid4()), "No class.")
+    await session_of(classroom, "grace").post(str(uuid4()), NewAnnouncement(text="No class."))
 
 
 def test_the_stand_in_decrypts_the_example_of_rfc_8291_and_refuses_a_foreign_signature():

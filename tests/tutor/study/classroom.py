@@ -58,7 +58,7 @@ async def _publish_materials(instructor: LmsClient, materials: list[Path]) -> No
         file = await instructor.upload(path.name, MEDIA_TYPE, path.read_bytes())
         title = re.sub("[-_]", " ", name).capitalize()
         material = NewMaterial(title=title, topic=f"Week {int(week)}", file=file)
-        await instructor.add_material(f"publish-{number}", material)
+        await instructor.post(f"publish-{number}", material)
 
 
 async def _attach_sheets(classroom: SoloClassroom, instructor: LmsClient, sheets: list[Path]) -> None:

@@ -12,13 +12,22 @@ from bot.client import (
     AssignmentRules,
     GradeGroup,
     LmsClient,
+    NewAnnouncement,
+    NewExtension,
     NewMaterial,
+    NewPoll,
+    NewPollChange,
+    NewSections,
+    NewTeaching,
+    NewThread,
+    NewVote,
+    NewWeekChange,
     QuizQuestion,
     ThreadAudience,
     team_change,
     weights_change,
 )
-from protos.lms_pb2 import NewPoll, NewPollChange, NewVote
+from bot.client.weeks import week_id
 from tests.solo.classroom import SoloClassroom
 from tests.understanding.course import Clock, password_of
 
@@ -79,11 +88,13 @@ class _History:
         name = self._course["instructor"]["username"]
         self._classroom.seat(name, self._course["instructor"]["name"], "administrator", password_of(name))
         instructor = self._instructor()
-        await instructor.start_teaching(_request())
+        await instructor.post(_request(), NewTeaching())
         for student in self._course["students"]:
             name = student["username"]
             self._classroom.seat(name, student["name"], "student", password_of(name))
-            await instructor.set_sections(_request(), name if IS_0_7_0 else [name], [student["section"]])
+            await instructor.post(
+                _request(), NewSections(usernames=name if IS_0_7_0 else [name], sections=[student["section"]])
+            )
 
     async def _add_assignment(self, work: Json) -> None:
         instructor, title, due = self._instructor(), work["title"], _date(work["due"])
@@ -96,7 +107,9 @@ class _History:
         if teams := work.get("teams"):
             await instructor.set_teams(_request(), team_change(self._ids[title], list(teams.values()), None))
         for student, until in work["extensions"].items():
-            await instructor.extend(_request(), self._ids[title], student, _date(until))
+            await instructor.post(
+                _request(), NewExtension(assignment_id=self._ids[title], student=student, due=_date(until))
+            )
 
     async def _set_weights(self) -> None:
         groups = []
@@ -122,27 +135,31 @@ class _History:
             if material["week"] == week["number"]:
                 file = await instructor.upload("notes.md", "text/markdown", material["text"].encode())
                 new = NewMaterial(title=material["title"], topic=f"Week {week['number']}", file=file)
-                ids.append((await instructor.add_material(_request(), new)).item.id)
+                ids.append((await instructor.post(_request(), new)).item.id)
         if not IS_0_7_0:
-            await instructor.change_week(_request(), week["number"], title=week["title"], item_ids=ids)
+            await instructor.post(
+                _request(), NewWeekChange(week_id=week_id(week["number"]), title=week["title"], item_ids=ids)
+            )
 
     async def _hold_lecture(self, absent: list[str]) -> None:
         """With a poll, because 0.7.0 takes attendance in no other way."""
         instructor = self._instructor()
         new = NewPoll(text="Are you here?", choices=["yes", "no"], has_code=False)
-        poll_id = (await instructor.post_poll(_request(), new)).item.id
+        poll_id = (await instructor.post(_request(), new)).item.id
         for student in self._course["students"]:
             if student["username"] not in absent:
                 vote = NewVote(poll_id=poll_id, choices=[0])
-                await self._client(student["username"]).post_poll(_request(), vote)
-        await instructor.post_poll(_request(), NewPollChange(poll_id=poll_id, close=True))
+                await self._client(student["username"]).post(_request(), vote)
+        await instructor.post(_request(), NewPollChange(poll_id=poll_id, close=True))
 
     async def _announce_and_ask(self) -> None:
         for text in self._course["announcements"]:
-            await self._instructor().announce(_request(), text)
+            await self._instructor().post(_request(), NewAnnouncement(text=text))
         for question in self._course["questions"]:
             student = self._client(question["by"])
-            await student.start_thread(_request(), question["text"], ThreadAudience.STAFF, publishable=True)
+            await student.post(
+                _request(), NewThread(text=question["text"], audience=ThreadAudience.STAFF, publishable=True)
+            )
 
 
 def _request() -> str:

@@ -16,7 +16,7 @@ from bot.replies.mark_lines import comment_line, net_points, place_text
 
 async def comments_on(chat: Chat, submission_id: str) -> dict[str, Any] | None:
     with ignoring("NOT_FOUND"):
-        if (grade := await chat.lms.grade(submission_id)).marks:
+        if (grade := await chat.lms.get(Grade, submission_id)).marks:
             return _described(grade)
     return None
 

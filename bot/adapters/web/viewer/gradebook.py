@@ -9,7 +9,7 @@ from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import Job, Place
 from bot.arguments.sections import describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import Progress
+from bot.client import Assignment, Progress
 from bot.content.tables.gradebook import (
     counted_without_zeros,
     grades_table,
@@ -28,7 +28,7 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
     if chat.role is not Role.INSTRUCTOR:
         raise Refusal(403, _("There is nothing to show here."))
     with only_sections(sections):
-        assignments = await chat.lms.assignments(counts=False)
+        assignments = await chat.lms.get_all(Assignment, without_counts=True)
         size = students_at_once(assignments)
         students, pages = await _students(chat, page, size, words)
         book = await read_scores(chat, assignments, students)
@@ -46,7 +46,9 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
 async def _students(chat: Chat, page: int, size: int, words: str | None) -> tuple[list[Progress], int]:
     """Returns the students on the page, and the number of pages."""
     if words is None:
-        return in_name_order(await chat.lms.progress(), lambda each: (each.student_name, each.student)), 1
-    fetch = partial(chat.lms.progress_part, words=words)
+        return in_name_order(
+            await chat.lms.get_all(Progress), lambda each: (each.student_name, each.student)
+        ), 1
+    fetch = partial(chat.lms.get_part, Progress, words=words)
     found = await read_page(fetch, page, GRADEBOOK, size=size, by_family_name=True)
     return list(found.items), max(1, -(-found.total // size))

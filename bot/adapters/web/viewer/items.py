@@ -17,7 +17,17 @@ from bot.adapters.web.viewer.reports import report_view
 from bot.arguments import is_item_id
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
-from bot.client import Assignment, File, LmsError, Material, NewMaterial, PeerReview, Scheduled, Submission
+from bot.client import (
+    Assignment,
+    File,
+    LmsError,
+    Material,
+    NewMaterial,
+    PeerReview,
+    Scheduled,
+    Submission,
+    Trial,
+)
 from bot.content.autograder import trials
 from bot.content.files.office_pages import convert_ahead
 from bot.content.files.stored_content import content_of
@@ -50,7 +60,7 @@ async def describe(chat: Chat, item_id: str) -> Json:
     parts = [{"name": file.name, "sha256": file.sha256} for file in _files(item)]
     if isinstance(item, Submission):
         convert_ahead(chat, item, chat.username)
-        assignment = await chat.lms.assignment(item.assignment_id)
+        assignment = await chat.lms.get(Assignment, item.assignment_id)
         title = _work_title(chat, item, assignment)
         if assignment.autograded and (run := await chat.lms.test_run(item.id)) and run.report:
             parts.append(_report_part(_("Tests"), OWN))
@@ -82,7 +92,7 @@ async def tests_view(chat: Chat, item_id: str, view: str) -> bytes:
     report = None
     notes: list[str] = []
     if is_item_id(item_id, _TRIAL):
-        trial = await chat.lms.trial(item_id)
+        trial = await chat.lms.get(Trial, item_id)
         report, notes = (
             (trial.report, trials.points_lines(trial)) if view == OWN else (trial.student_report, [])
         )
@@ -199,14 +209,14 @@ async def _item(chat: Chat, item_id: str) -> Item:
         raise bad_request()
     match item_id[0]:
         case "M":
-            return await chat.lms.material(item_id)
+            return await chat.lms.get(Material, item_id)
         case "P":
-            return await chat.lms.scheduled_item(item_id)
+            return await chat.lms.get(Scheduled, item_id)
         case "A":
-            return await chat.lms.assignment(item_id)
+            return await chat.lms.get(Assignment, item_id)
         case "B":
-            return await chat.lms.peer_review(item_id)
-    return await chat.lms.submission(item_id)
+            return await chat.lms.get(PeerReview, item_id)
+    return await chat.lms.get(Submission, item_id)
 
 
 def _files(item: Item) -> tuple[File, ...]:

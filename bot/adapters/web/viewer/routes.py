@@ -29,6 +29,7 @@ from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, signed_in
+from bot.client import Submission
 from bot.content.commented_pdf import commented_pdf
 from bot.content.files.covered_names import covered_paper
 from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
@@ -119,7 +120,7 @@ class PanelRoutes:
     ) -> web.StreamResponse:
         async with self._turn(chat):
             try:
-                file = await covered_paper(chat.lms, await chat.lms.submission(item_id))
+                file = await covered_paper(chat.lms, await chat.lms.get(Submission, item_id))
             except BadValue as error:
                 raise Refusal(422, str(error)) from None
             if file is None:

@@ -9,10 +9,21 @@ from typing import Any
 import pytest
 
 from bot.arguments import assignment_rules, late_penalties
-from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
+from bot.client import (
+    Assignment,
+    AssignmentRules,
+    LatePolicy,
+    LmsClient,
+    LmsError,
+    NewExtension,
+    NewQuizAnswer,
+    QuizQuestion,
+    RubricLine,
+)
 from bot.commands.grading.rubric_input import Marks
 from bot.core.bad_values import BadValue
 from bot.core.messages import FileRef
+from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
@@ -108,7 +119,9 @@ async def test_whoever_was_given_more_time_is_late_from_then_on(
     due = clock() + HOUR
     assignment = await assign(chat, due, late=LatePolicy(10, DAY))
     ada, grace = await chat("ada"), await chat("grace")
-    await client.as_user(grace.token).extend("more-time", assignment, "ada", due + DAY)
+    await client.as_user(grace.token).post(
+        "more-time", NewExtension(assignment_id=assignment, student="ada", due=due + DAY)
+    )
     clock.pass_by(HOUR + DAY + 3 * HOUR)
     await ada.run("submit", assignment=assignment, text="Ticks.")
     for reader in (ada, grace):
@@ -124,7 +137,9 @@ async def test_the_card_of_a_later_date_warns_if_the_answers_of_a_quiz_were_show
     quiz = await grace.lms.add_quiz(
         grace.request_id, "Raft", "", due, AssignmentRules(cutoff=due, attempts_max=1), [question]
     )
-    await (await chat("linus")).lms.answer_quiz("only-answer", quiz.item.id, 1, 0, [0])
+    await (await chat("linus")).lms.post(
+        "only-answer", NewQuizAnswer(assignment_id=quiz.item.id, attempt=1, question=0, choices=[0])
+    )
     for is_shown in (False, True):
         shown = await grace.card("extend", assignment=quiz.item.id, student="ada", due=due + DAY)
         assert ("may have seen the right answers" in shown.text.plain) == is_shown
@@ -270,11 +285,11 @@ async def test_a_refusal_that_cannot_be_retold_is_passed_on_as_it_came(
     assignment = await assign(chat, clock() + HOUR, cutoff=clock() + HOUR)
     clock.pass_by(DAY)
 
-    async def unavailable(assignment_id: str) -> None:
+    async def unavailable(_read: object) -> None:
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "no")
 
     ada = await chat("ada")
-    monkeypatch.setattr(client, "assignment", unavailable)
+    intercept(monkeypatch, "get", Assignment, unavailable)
     with pytest.raises(LmsError, match=r"A1.* closed on 2026-11-03 13:00 UTC"):
         await ada.run("submit", assignment=assignment, text="Ticks.")
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bot.arguments.late_penalties import ROWS, describe, parse, typed
-from bot.client import LatePolicy
+from bot.client import Assignment, CourseRules, LatePolicy
 from bot.core.bad_values import BadValue
 from tests.bot.commands.assignments.test_assignment_rules import DAY, HOUR, Chats, assign
 from tests.bot.commands.conftest import Clock
@@ -73,7 +73,7 @@ async def test_a_new_assignment_gets_the_penalty_that_its_card_shows(chat: Chats
         card = await grace.preview(command)(values)
         await grace.run("latedays", late=STEPS)
         await grace.run(command, **values, basis=card.prepared)
-        return max(await grace.lms.assignments(), key=lambda assignment: assignment.id).rules.late
+        return max(await grace.lms.get_all(Assignment), key=lambda assignment: assignment.id).rules.late
 
     assert await created("newassignment", late=parse("none")) is None
     assert await created("copyassignment", assignment="A1") is None
@@ -82,4 +82,4 @@ async def test_a_new_assignment_gets_the_penalty_that_its_card_shows(chat: Chats
     assert await created("newassignment", min=0) == LatePolicy(10, DAY)
     assert await created("newassignment", late=parse("5%/hour")) == LatePolicy(5, HOUR, 40)
     await grace.run("latedays", late="none")
-    assert not (await grace.lms.course_rules()).late
+    assert not (await grace.lms.get_only(CourseRules)).late

@@ -8,7 +8,18 @@ from typing import Any
 import pytest
 
 from bot.arguments.total_groups import likely_group
-from bot.client import Assignment, AssignmentRules, GradeGroup, GradeWeights, LmsError, Placement, ScoreEdit
+from bot.client import (
+    Assignment,
+    AssignmentRules,
+    GradeGroup,
+    GradeWeights,
+    LmsError,
+    NewScores,
+    NewSections,
+    Placement,
+    Progress,
+    ScoreEdit,
+)
 from bot.commands.gradebook import new_columns
 from bot.commands.places.gradebook import WhichRows, gradebook_rows
 from bot.core.declarations.confirmation import PREPARED, Card
@@ -47,7 +58,7 @@ async def weighted(chat: Chats, groups: str = "Labs 40:; Exams 60:", rules: str 
 
 async def groups_of(chat: Chat) -> dict[str, str]:
     """By title. The assignments and the weights must agree."""
-    assignments, weights = await chat.lms.assignments(), await chat.lms.grade_weights()
+    assignments, weights = await chat.lms.get_all(Assignment), await chat.lms.grade_weights()
     stored = {id_: group.name for group in weights.groups for id_ in group.assignment_ids}
     assert stored == {each.id: each.rules.group for each in assignments if each.rules.group}
     return {each.title: each.rules.group for each in assignments}
@@ -58,12 +69,12 @@ async def score(chat: Chat, assignment: str, points: int | str) -> None:
     edit = ScoreEdit(
         assignment_id=assignment, student="ada", value=value, seen_value=NO_GRADE, seen_maximum=1000
     )
-    await chat.lms.enter_scores(request_id(), [edit])
+    await chat.lms.post(request_id(), NewScores(edits=[edit]))
     await chat.lms.release(request_id(), assignment)
 
 
 async def total(chat: Chat) -> int | None:
-    return (await chat.lms.progress("ada"))[0].total.percent_hundredths
+    return (await chat.lms.get_all(Progress, student="ada"))[0].total.percent_hundredths
 
 
 @pytest.mark.parametrize(
@@ -147,7 +158,7 @@ async def test_a_move_shows_the_totals_and_other_changes_leave_the_group(chat: C
     grace = await weighted(chat)
     for title, points in (("Lab 1", 10), ("Exam", 5), ("Lab 2", 0)):
         await create(grace, title)
-        await score(grace, (await grace.lms.assignments())[-1].id, points)
+        await score(grace, (await grace.lms.get_all(Assignment))[-1].id, points)
     assert await total(grace) == 5000
     renaming = await grace.preview("changeassignment")({"assignment": "A3", "title": "Test"})
     card, _saved = await confirmed(grace, "changeassignment", assignment="A3", group="Exams")
@@ -160,7 +171,7 @@ async def test_a_move_shows_the_totals_and_other_changes_leave_the_group(chat: C
     assert "Exams → no group" in card
     assert NO_GROUP in card
     assert await total(grace) == 7000
-    assert (await grace.lms.assignment("A3")).rules.attempts_max == 2
+    assert (await grace.lms.get(Assignment, "A3")).rules.attempts_max == 2
     own = (await (await chat("ada")).run("progress")).text.plain
     assert "Not in a group, so does not count: Test" in own
 
@@ -209,7 +220,7 @@ async def test_copies_resits_and_new_terms_move_all_dates_by_the_clock(chat: Cha
     later = {"cutoff": DUE + 2 * DAY, "reviewsuntil": DUE + 5 * DAY, "ratings": DUE + 4 * DAY}
     await create(grace, "Lab 1", opens=DUE - DAY, reviews=1, **later)
     zone, span = grace.calendar.course_zone, timedelta(weeks=20)
-    expected = [each.astimezone(zone) + span for each in dates_of(await grace.lms.assignment("A1"))]
+    expected = [each.astimezone(zone) + span for each in dates_of(await grace.lms.get(Assignment, "A1"))]
     clock.pass_by(20 * DAY)
     grace = await chat("grace")
     copy = {"assignment": "A1", "due": DUE + span}
@@ -220,31 +231,31 @@ async def test_copies_resits_and_new_terms_move_all_dates_by_the_clock(chat: Cha
         await grace.card("copyassignment", title="Again", resit=500, group="Labs", **copy)
     groups = {"Lab 1": "Labs", "Trees": "Labs", "Lab 1 again": ""}
     assert await groups_of(grace) == groups
-    assert [dates_of(await grace.lms.assignment(each)) for each in ("A2", "A3")] == [expected] * 2
+    assert [dates_of(await grace.lms.get(Assignment, each)) for each in ("A2", "A3")] == [expected] * 2
     began = DUE - 30 * DAY
     await confirmed(grace, "newterm", term="Spring", starts=began + span, began=began)
-    assert dates_of((await grace.lms.assignments())[0]) == expected
+    assert dates_of((await grace.lms.get_all(Assignment))[0]) == expected
     assert await groups_of(grace) == groups
 
 
 async def test_the_due_dates_of_sections_move_with_a_copy(chat: Chats) -> None:
     grace = await chat("grace")
-    await grace.lms.set_sections(request_id(), ["ada"], ["Tuesday"])
+    await grace.lms.post(request_id(), NewSections(usernames=["ada"], sections=["Tuesday"]))
     await create(grace, "Lab 1", cutoff=DUE + DAY)
     await grace.lms.set_section_due(request_id(), "A1", "Tuesday", DUE + 4 * DAY, DUE + 6 * DAY)
     card, _saved = await confirmed(grace, "copyassignment", assignment="A1", title="Lab 2", due=DUE + 7 * DAY)
     assert "Due for Tuesday: Tue 17 Nov" in card
-    assert dates_of(await grace.lms.assignment("A2"))[-2:] == [DUE + 11 * DAY, DUE + 13 * DAY]
+    assert dates_of(await grace.lms.get(Assignment, "A2"))[-2:] == [DUE + 11 * DAY, DUE + 13 * DAY]
 
 
 async def test_a_copy_does_not_open_before_its_original(chat: Chats) -> None:
     grace = await chat("grace")
     await create(grace, "Exam", opens=DUE, due=DUE + 9 * DAY)
     await confirmed(grace, "copyassignment", assignment="A1", title="Early", due=DUE + DAY)
-    assert (await grace.lms.assignment("A2")).rules.opens == DUE
+    assert (await grace.lms.get(Assignment, "A2")).rules.opens == DUE
     past = grace.command("copyassignment").arg("opens").parse("2026-01-01")
     await confirmed(grace, "copyassignment", assignment="A1", title="Now", due=DUE, opens=past)
-    assert (await grace.lms.assignment("A3")).has_opened
+    assert (await grace.lms.get(Assignment, "A3")).has_opened
 
 
 @pytest.mark.parametrize(
@@ -262,7 +273,7 @@ async def test_a_card_says_what_a_new_due_date_does_to_peer_reviews(
     grace = await chat("grace")
     await create(grace, "Essay", reviews=2, reviewsuntil=until and DUE + until * DAY)
     assert line in (await confirmed(grace, "changeassignment", assignment="A1", field="due", value=due))[0]
-    assert (await grace.lms.assignment("A1")).rules.reviews_until == (end and DUE + end * DAY)
+    assert (await grace.lms.get(Assignment, "A1")).rules.reviews_until == (end and DUE + end * DAY)
 
 
 async def test_a_course_file_can_name_the_groups_of_the_course(chat: Chats) -> None:

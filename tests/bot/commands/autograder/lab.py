@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from uuid import uuid4
 
-from bot.client import AutograderSettings, LmsClient, RunLimits
+from bot.client import AutograderSettings, LmsClient, NewAutograder, RunLimits
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from tests.lms_cluster.course_files import zipped
@@ -19,4 +19,4 @@ def case(name: str, *, passes: bool = False, points: int = 1, **fields: object) 
 async def add_tests(instructor: LmsClient, assignment_id: str, **settings) -> None:
     tests = await instructor.upload("tests.zip", "application/zip", zipped({"test_sort.py": "pass"}))
     new = AutograderSettings(tests=tests, limits=RunLimits(), **settings)
-    await instructor.set_autograder(str(uuid4()), assignment_id, new)
+    await instructor.post(str(uuid4()), NewAutograder(assignment_id=assignment_id, settings=new))

@@ -10,7 +10,16 @@ from uuid import uuid4
 import pytest
 
 from bot import client
-from bot.client import AssignmentRules, Event, Exercise, RubricLine
+from bot.client import (
+    Assignment,
+    AssignmentRules,
+    Autograder,
+    Event,
+    Exercise,
+    Grade,
+    NewAutograder,
+    RubricLine,
+)
 from bot.commands.assignments.extensions import preview_extension
 from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
@@ -173,7 +182,7 @@ async def test_waiting_work_is_tested_once_the_exit_status_counts(
     assert "Count the exit status" in labels(await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED))
     assert "a command that reports" in (await lab.grace.run("tests", assignment="A1")).text.plain
     await lab.grace.run("tests", assignment="A1", kind=client.TestKind.SCRIPT)
-    tests = await lab.grace.lms.autograder("A1")
+    tests = await lab.grace.lms.get(Autograder, "A1")
     assert (tests.waiting, tests.failed, tests.lacks_report) == (1, 0, False)
 
 
@@ -185,7 +194,7 @@ async def test_counting_the_exit_status_keeps_the_steps_of_github_classroom(lab:
     told = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
     assert told.buttons[0][0].data == "tests:A1:kind=classroom"
     await lab.grace.run("tests", assignment="A1", kind=client.TestKind.CLASSROOM)
-    tests = await lab.grace.lms.autograder("A1")
+    tests = await lab.grace.lms.get(Autograder, "A1")
     assert (tests.waiting, tests.failed, tests.lacks_report) == (1, 0, False)
 
 
@@ -250,7 +259,7 @@ async def test_a_grader_gives_only_the_criteria_that_the_tests_do_not_fill(lab: 
         typed = question.keep(answer)
     assert await ask(lab.grace, {"submission": "S1", "points": parse_marks(typed)}) is None
     await lab.grace.run("gradenext", submission="S1", text=typed)
-    grade = await lab.grace.lms.grade("S1")
+    grade = await lab.grace.lms.get(Grade, "S1")
     assert ([each.earned for each in grade.rubric], grade.by_tests) == ([300, 150, 200], True)
 
 
@@ -261,7 +270,7 @@ async def test_the_only_criterion_by_hand_is_saved_with_its_feedback(lab: Lab) -
     await lab.ada.run("submit", assignment="A2", text="pass")
     await lab.report(case("easy", passes=True))
     await lab.grace.run("gradenext", submission="S1", text="a:1 Long lines.")
-    grade = await lab.grace.lms.grade("S1")
+    grade = await lab.grace.lms.get(Grade, "S1")
     assert ([each.earned for each in grade.rubric], grade.feedback) == ([600, 100], "Long lines. (a −1)")
 
 
@@ -307,7 +316,7 @@ async def test_a_result_does_not_wait_for_the_end_of_quiet_hours_if_the_user_is_
 
 async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_them(lab: Lab) -> None:
     grace = lab.grace
-    tests = (await grace.lms.autograder("A1")).settings.tests
+    tests = (await grace.lms.get(Autograder, "A1")).settings.tests
     solution = (grace.attach("sort.py", b"pass"),)
     await grace.run("tests", assignment="none", action="try", archive=tests, files=solution, seconds=7)
     hidden = case("zebra", passes=True, visibility=lms.TEST_VISIBILITY_AFTER_DUE_DATE)
@@ -316,23 +325,23 @@ async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_t
     assert told.endswith("not see 1 test.\nA student would see: 1 of 1 test passes\n• easy · Passed")
     await grace.run("tests", assignment="A1", trial="V1")
     await grace.run("copyassignment", assignment="A1", title="Again", due=grace.calendar.now() + timedelta(9))
-    settings = (await grace.lms.autograder("A2")).settings
+    settings = (await grace.lms.get(Autograder, "A2")).settings
     assert (settings.tests, settings.limits.seconds) == (tests, 7)
     assert "Score for all points: 2" in (await grace.run("tests", assignment="A2")).text.plain
     await lab.ada.run("submit", assignment="A2", text="pass")
     assert (await lab.runner.claim()).settings.full_score == 2_000_000
     await grace.run("tests", assignment="A2", full_score=1_000_000)
     await grace.run("tests", assignment="A2", files=(grace.attach("test_other.py", b"pass"),))
-    settings = (await grace.lms.autograder("A2")).settings
+    settings = (await grace.lms.get(Autograder, "A2")).settings
     assert (settings.limits.seconds, settings.full_score) == (7, 0)
 
 
 async def set_exercise(lab: Lab) -> None:
     tree = {"test_sort.py": "def test(): pass", "src/sort.py": "", "solution/sort.py": "x"}
     tests = await lab.grace.lms.upload("repository.zip", "application/zip", zipped(tree))
-    old = (await lab.grace.lms.autograder("A1")).settings
+    old = (await lab.grace.lms.get(Autograder, "A1")).settings
     new = replace(old, tests=tests, exercise=Exercise(), hand_in="sort.py, notes.txt")
-    await lab.grace.lms.set_autograder(str(uuid4()), "A1", new)
+    await lab.grace.lms.post(str(uuid4()), NewAutograder(assignment_id="A1", settings=new))
 
 
 async def test_an_exercise_is_checked_before_work_is_tested(lab: Lab) -> None:
@@ -348,7 +357,7 @@ async def test_an_exercise_is_checked_before_work_is_tested(lab: Lab) -> None:
         assert warnings.pop(run.setup_check) in told.text.plain
         assert "Should these tests count?" in told.text.plain
     assert (await lab.runner.claim()).text == "pass"
-    assert not (await lab.grace.lms.autograder("A1")).full_score
+    assert not (await lab.grace.lms.get(Autograder, "A1")).full_score
     overview = await lab.grace.run("tests", assignment="A1")
     assert overview.text.plain.count("until you decide") == 2
     reply = await lab.grace.run("tests", assignment="A1", action="accept")
@@ -357,11 +366,11 @@ async def test_an_exercise_is_checked_before_work_is_tested(lab: Lab) -> None:
 
 async def test_stored_tests_stay_as_they_are_and_an_old_client_cannot_drop_an_exercise(lab: Lab) -> None:
     await lab.grace.run("tests", assignment="A1", seconds=5)
-    assert (await lab.grace.lms.autograder("A1")).settings.exercise is None
+    assert (await lab.grace.lms.get(Autograder, "A1")).settings.exercise is None
     await set_exercise(lab)
-    settings = replace((await lab.grace.lms.autograder("A1")).settings, runs_per_day=3)
-    saved = await lab.grace.lms.set_autograder(
-        str(uuid4()), "A1", replace(settings, exercise=None, hand_in="")
+    settings = replace((await lab.grace.lms.get(Autograder, "A1")).settings, runs_per_day=3)
+    saved = await lab.grace.lms.post(
+        str(uuid4()), NewAutograder(assignment_id="A1", settings=replace(settings, exercise=None, hand_in=""))
     )
     assert saved.item.settings == settings
 
@@ -371,7 +380,7 @@ async def test_the_card_for_handing_in_names_missing_and_moved_files(lab: Lab, m
     await set_exercise(lab)
     lab.ada.contents["work"] = content = zipped({"a/b/Sort (2).py": ""})
     file = FileRef(handle="work", name="work.zip", media_type="application/zip", size=len(content))
-    assert await hand_in_lines(lab.ada, await lab.ada.lms.assignment("A1"), [file], "") == [
+    assert await hand_in_lines(lab.ada, await lab.ada.lms.get(Assignment, "A1"), [file], "") == [
         "Warning: notes.txt is missing, and the tests need it.",
         "a/b/Sort (2).py is tested as src/sort.py.",
     ]
@@ -379,7 +388,7 @@ async def test_the_card_for_handing_in_names_missing_and_moved_files(lab: Lab, m
 
 async def test_notebooks_need_an_environment_with_their_tool(lab: Lab) -> None:
     settings = replace(
-        (await lab.grace.lms.autograder("A1")).settings, exercise=Exercise(kind=client.TestKind.OTTER)
+        (await lab.grace.lms.get(Autograder, "A1")).settings, exercise=Exercise(kind=client.TestKind.OTTER)
     )
     existing = [client.TestEnvironment(id="notebooks", description="Python, otter")]
     assert unfit_environment(settings, existing) == "The tests need otter, which is installed in: notebooks"
@@ -387,7 +396,7 @@ async def test_notebooks_need_an_environment_with_their_tool(lab: Lab) -> None:
 
 
 async def test_the_card_says_how_the_steps_of_github_classroom_count(lab: Lab) -> None:
-    settings = (await lab.grace.lms.autograder("A1")).settings
+    settings = (await lab.grace.lms.get(Autograder, "A1")).settings
     for kind, words in (
         ("PYTEST", "kind=classroom"),
         ("JUNIT", "part of the points"),
@@ -423,7 +432,7 @@ async def test_releases_and_extensions_ask_after_shown_tests(lab: Lab, clock) ->
 
 
 async def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights(lab: Lab) -> None:
-    old = (await lab.grace.lms.autograder("A1")).settings
+    old = (await lab.grace.lms.get(Autograder, "A1")).settings
     assert "even with @weight" in (await lab.grace.run("tests", assignment="A1")).text.plain
     assert "even with @weight" in setup_lines(old)[0]
     assert "@weight" not in str(setup_lines(replace(old, exercise=Exercise(kind=client.TestKind.PYTEST))))

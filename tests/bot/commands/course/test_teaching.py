@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewTeaching
 from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
@@ -94,7 +94,7 @@ async def test_only_administrators_can_use_it(speaker: Speaker, client: LmsClien
     assert (await speaker.say("/teach")).text.plain == "Only administrators can use /teach."
     token = (await client.login(username, PEOPLE[username].password)).token
     with pytest.raises(LmsError) as refused:
-        await client.as_user(token).start_teaching("r" * 32)
+        await client.as_user(token).post("r" * 32, NewTeaching())
     assert refused.value.reason == "WRONG_ROLE"
     assert not (await client.as_user(token).account()).administers
 

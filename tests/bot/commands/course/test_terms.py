@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.arguments.people import named_users
-from bot.client import LmsClient, LmsError, team_change
+from bot.client import LmsClient, LmsError, NewDisabling, NewUser, team_change
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.confirmation import Card
@@ -119,8 +119,10 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
     await assign(grace, "Clocks")
     await client.as_user(grace.token).set_teams("ada-and-linus", team_change("A1", [["ada", "linus"]], None))
     await start(grace, await card(grace, calendar, "2027-04-12"))
-    await client.as_user(root.token).add_user("new-student", "barbara", "Barbara", "student", "")
-    await client.as_user(root.token).set_disabled("keep-out-ada", "ada", True)
+    await client.as_user(root.token).post(
+        "new-student", NewUser(username="barbara", display_name="Barbara", role="student", password="")
+    )
+    await client.as_user(root.token).post("keep-out-ada", NewDisabling(username="ada", disabled=True))
     grace.show_term(1, "")
     assert "Without a partner: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
     assert "Ada: " in (await grace.run("progress", student="ada")).text.plain

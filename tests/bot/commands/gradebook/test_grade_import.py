@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LatePolicy, LmsClient, LmsError
+from bot.client import Grade, LatePolicy, LmsClient, LmsError, NewDisabling, NewName
 from bot.commands.gradebook import grade_import, grade_requests
 from bot.commands.grading.rubric_input import Marks
 from bot.content.tables import csv_files
@@ -50,7 +50,7 @@ async def take(chat: Chat, content: bytes, basis: str) -> str:
 
 
 async def points(client: LmsClient, grace: Chat) -> dict[str, tuple[int, int]]:
-    grades = await client.as_user(grace.token).grades()
+    grades = await client.as_user(grace.token).get_all(Grade)
     return {grade.id: (grade.points, grade.version) for grade in grades}
 
 
@@ -84,10 +84,12 @@ async def test_another_file_than_the_one_checked_is_not_imported(grace: Chat, cl
 async def test_a_file_with_an_old_username_gives_the_grade_to_its_owner(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await client.as_user((await chat("root")).token).rename("rename-ada", "ada", "lovelace")
+    await client.as_user((await chat("root")).token).post(
+        "rename-ada", NewName(username="ada", new_username="lovelace")
+    )
     card = await card_of(grace, BOTH)
     await take(grace, BOTH, card.prepared)
-    assert {each.student: each.points for each in await client.as_user(grace.token).grades()} == {
+    assert {each.student: each.points for each in await client.as_user(grace.token).get_all(Grade)} == {
         "lovelace": 8,
         "linus": 7,
     }
@@ -110,7 +112,7 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
         in shown
     )
     await take(grace, content, card.prepared)
-    grades = await client.as_user(grace.token).grades()
+    grades = await client.as_user(grace.token).get_all(Grade)
     assert [(each.student, each.earned, each.excused, each.recorded) for each in grades] == [
         ("ada", 850, False, False),
         ("linus", 0, True, False),
@@ -386,7 +388,7 @@ async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_bef
     card = await card_of(grace, changed)
     assert "Ada, Clocks · Changed · 8 / 10\nFeedback: “Look at page 3.”" in card.reply.text.plain
     await take(grace, changed, card.prepared)
-    grade = await client.as_user(grace.token).grade("S1")
+    grade = await client.as_user(grace.token).get(Grade, "S1")
     assert (grade.points, grade.feedback, grade.version) == (8, "Look at page 3.", 2)
 
 
@@ -441,7 +443,9 @@ async def test_rows_of_who_was_disabled_since_are_passed_over_and_named(
 ) -> None:
     await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     made_before = await exported(grace, "csv")
-    await client.as_user((await chat("root")).token).set_disabled("keep-linus-out", "linus", True)
+    await client.as_user((await chat("root")).token).post(
+        "keep-linus-out", NewDisabling(username="linus", disabled=True)
+    )
     assert "Linus" not in (await grace.run("gradebook")).text.plain
     shown = (await card_of(grace, made_before.replace(b"ada,,8", b"ada,,9"))).reply.text.plain
     assert "0 new, 1 changed, 0 unchanged" in shown

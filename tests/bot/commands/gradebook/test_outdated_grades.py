@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import Event, LatePolicy
+from bot.client import Event, Grade, LatePolicy
 from bot.commands.gradebook.outdated_grades import grades_outdated
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.routing import Notice
@@ -34,10 +34,10 @@ async def test_one_tap_corrects_the_penalty_that_an_earlier_release_has_left(
         await grace.run("grade", submission="S1", points=Marks(900))
         await grace.run("extend", assignment=assignment, student="ada", due=due + 2 * DAY)
     assert "Correct the scores?" in (await grace.card("correctgrades")).text.plain
-    assert (await grace.lms.grade("S1")).score_hundredths == 800
+    assert (await grace.lms.get(Grade, "S1")).score_hundredths == 800
     assert await grace.preview("correctgrades")({"count": 1}) is None
     assert "Corrected" in (await grace.run("correctgrades", count=1)).text.plain
-    assert (await grace.lms.grade("S1")).score_hundredths == 900
+    assert (await grace.lms.get(Grade, "S1")).score_hundredths == 900
 
 
 def test_instructors_are_also_told_of_work_without_a_grade() -> None:

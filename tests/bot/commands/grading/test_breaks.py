@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
+from bot.client import Grade
 from tests.bot.commands.grading.test_comments import Course
 from tests.bot.everybody import conversations
 
@@ -34,7 +35,7 @@ async def test_the_part_is_resumed_and_the_whole_asks_about_unread_parts(course:
     assert "Not graded yet: clarity." in whole
     assert "nobody has graded them: clarity." in await course.say("[Save 17 / 20]")
     await course.say("[Confirm]", "[Save 20 / 20]")
-    assert [grade.earned for grade in await course.lms().grades("A2")] == [1700, 2000]
+    assert [grade.earned for grade in await course.lms().get_all(Grade, assignment_id="A2")] == [1700, 2000]
 
 
 async def test_chosen_sections_are_resumed_until_they_are_graded_or_replaced(course: Course) -> None:

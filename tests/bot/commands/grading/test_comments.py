@@ -11,13 +11,17 @@ import pytest
 import pytest_asyncio
 
 from bot.client import (
+    Assignment,
     AssignmentContent,
     AssignmentRules,
+    Comment,
+    Grade,
     ListSlice,
     LmsClient,
     LmsError,
     MarkPlace,
     NewMaterial,
+    NewRegion,
     PieceKey,
     QuizQuestion,
     RubricLine,
@@ -54,10 +58,10 @@ class Course:
         return " ".join([*reply.text.plain.split(), *(f"[{each}]" for each in labels(reply))])
 
     async def points(self, by: str = "grace") -> list[float]:
-        return [each.earned / 100 for each in await self.lms(by).grades("A1")]
+        return [each.earned / 100 for each in await self.lms(by).get_all(Grade, assignment_id="A1")]
 
     async def comments(self) -> list[str]:
-        return [comment_line(each) for each in await self.lms().comments("A1")]
+        return [comment_line(each) for each in await self.lms().get_all(Comment, assignment_id="A1")]
 
 
 @pytest_asyncio.fixture
@@ -191,7 +195,7 @@ async def test_sentences_name_a_comment_without_quotes(course: Course, sentence:
 async def test_points_of_criteria_are_no_adjustment_beside_comments_without_points(course: Course) -> None:
     for comment in ("C1", "C2"):
         await course.say(f"/deductions A1 comment={comment} points=0", "yes")
-    version = (await course.lms().grade("S1")).version
+    version = (await course.lms().get(Grade, "S1")).version
     await course.say(f"/grade S1 proof:9,style:7 replaces=v{version}")
     await course.say("/release S1", "yes")
     for line in ("/grades A1", "/grades", "/news"):
@@ -214,7 +218,7 @@ async def test_typed_points_of_a_criterion_are_no_adjustment_beside_deductions(c
 
 async def test_a_grade_shows_each_part_once_whatever_has_changed_it(course: Course) -> None:
     await course.say("/grade S1 proof:11,style:7 replaces=v1 Tasty.")
-    sent_back = (await course.lms().grade("S1")).feedback.replace("Tasty", "Crisp")
+    sent_back = (await course.lms().get(Grade, "S1")).feedback.replace("Tasty", "Crisp")
     marks = "Comment 1 · proof −2 No base case • Comment 2 · style −1 No steam for the crust"
     for shown in (
         await course.say(f"/feedback S1 replaces=v2 {sent_back}"),
@@ -246,7 +250,7 @@ async def test_a_regrade_request_points_at_a_deduction(course: Course) -> None:
 async def test_only_the_student_reads_a_question_about_a_deduction(course: Course) -> None:
     grace, ada, linus = map(course.lms, ("grace", "ada", "linus"))
     page = await grace.upload("bread.md", "text/markdown", PAGE.encode())
-    await grace.add_material("bread-page", NewMaterial(title="Bread", file=page))
+    await grace.post("bread-page", NewMaterial(title="Bread", file=page))
     await course.say("/grades A1", "[No steam]", "[Ask the tutor]", by="ada")
     await course.everybody.hears("ada", "Steam keeps it soft")
     await course.say("/ask tutor deduction=A1/C1", by="ada")
@@ -310,7 +314,7 @@ async def test_a_regrade_shows_the_score_after_the_penalty_whatever_its_criteria
     course: Course,
 ) -> None:
     await course.say("/newassignment Peer 10 +1h late=50%/day rubric=feedback:5,answer:5 Do.", "yes")
-    rules = (await course.lms().assignment("A2")).rules
+    rules = (await course.lms().get(Assignment, "A2")).rules
     overdue = AssignmentContent("Peer", "Do.", 10, NOW - timedelta(hours=1), rules)
     await course.lms().change_assignment("to-the-past", assignment_change("A2", 0, overdue))
     await course.lms("ada").submit("hand-in-late", "A2", "Late.", ())
@@ -321,7 +325,7 @@ async def test_a_regrade_shows_the_score_after_the_penalty_whatever_its_criteria
     assert "Peer: 6 / 10" in await course.say("Feedback: -1 Vague.")
     assert "Ada gets 1 / 10." in await course.say("answer: Better.")
     await course.say("[and close]")
-    assert (await course.lms("ada").grade("S3")).score_hundredths == 100
+    assert (await course.lms("ada").get(Grade, "S3")).score_hundredths == 100
 
 
 async def test_a_request_that_somebody_else_has_open_does_not_show_a_hidden_name(course: Course) -> None:
@@ -335,7 +339,7 @@ async def test_grade_it_takes_personal_feedback_unless_the_grade_has_comments(co
     await course.lms("edsger").submit("hand-it-in", "A1", "A loaf.", ())
     assert "sounds like a deduction" in await course.say("/submissions S3", "[Grade it]", "3 off for the gap")
     await course.say("10 One gap.", "8 Well done, Edsger.")
-    grade = await course.lms().grade("S3")
+    grade = await course.lms().get(Grade, "S3")
     assert (grade.earned, grade.feedback) == (1800, "One gap.\n\nWell done, Edsger.")
     assert len(await course.comments()) == 3
     assert "✓ −2 proof: No base case" in await course.say("/submissions S1", "[Change the grade]")
@@ -390,7 +394,10 @@ async def test_a_second_attempt_needs_permission_and_gets_the_comments_without_i
     await course.say("/submissions S1", "[Allow another attempt]", "yes")
     paper = await course.lms("ada").upload("ada.pdf", "application/pdf", pdf(["Ada"]))
     await course.lms("ada").submit("hand-in-again", "A1", "", [paper])
-    await course.lms().set_region("the-name-field", "A1", "", MarkPlace(page=1, width=9000, height=2000))
+    await course.lms().post(
+        "the-name-field",
+        NewRegion(assignment_id="A1", criterion="", place=MarkPlace(page=1, width=9000, height=2000)),
+    )
     await course.everybody.say("grace", "/gradenext A1 names=hidden")
     assert [file.name for each in course.everybody.told("grace") for file in each.files] == ["S3.pdf"]
     assert "[Save 17 / 20]" in await course.say("[Take it over]")

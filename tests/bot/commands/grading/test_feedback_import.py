@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from bot.client import File, LmsClient, LmsError, team_change
+from bot.client import File, Grade, LmsClient, LmsError, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.content.tables import csv_files
 from bot.content.tables.workbooks import write_workbook
@@ -67,7 +67,7 @@ async def import_(chat: Chat, files: dict[str, Any], basis: str = "") -> Reply:
 
 
 async def attached(client: LmsClient, grace: Chat) -> dict[str, list[str]]:
-    grades = await client.as_user(grace.token).grades()
+    grades = await client.as_user(grace.token).get_all(Grade)
     return {grade.id: [file.name for file in grade.files] for grade in grades}
 
 
@@ -104,7 +104,7 @@ async def test_points_in_the_sheet_are_the_grade_that_feedback_needs(grace: Chat
     assert "Linus, Clocks · New · 7 / 10" in card.reply.text.plain
     reply = await import_(grace, files)
     assert "Imported 1 grade" in reply.text.plain
-    grade = await client.as_user(grace.token).grade("S2")
+    grade = await client.as_user(grace.token).get(Grade, "S2")
     assert (grade.points, grade.feedback, [file.name for file in grade.files]) == (7, "Fine", ["remarks.pdf"])
 
 
@@ -115,7 +115,7 @@ async def test_an_archive_that_is_sent_again_changes_nothing(grace: Chat, client
     values = {"files": (grace.attach("back.zip", packed(files)),), PREPARED: card.prepared}
     again = await grace.run_again("importfeedback", **values)
     assert again.text.plain.startswith("Attached 1 feedback file")
-    assert (await client.as_user(grace.token).grade("S1")).version == 2
+    assert (await client.as_user(grace.token).get(Grade, "S1")).version == 2
     with pytest.raises(BadFiles, match="1 file is attached already"):
         await card_of(grace, files)
 
@@ -151,7 +151,7 @@ async def test_an_interrupted_import_is_completed_by_a_retry(
     assert again.text.plain.startswith("Attached 2 feedback files for 2 students")
     assert ("a.pdf" in uploaded, "b.pdf" in uploaded) == (False, True)
     assert await attached(client, grace) == {"S1": ["a.pdf"], "S2": ["b.pdf"]}
-    assert (await client.as_user(grace.token).grade("S1")).version == 2
+    assert (await client.as_user(grace.token).get(Grade, "S1")).version == 2
 
 
 async def test_files_that_match_no_newest_attempt_are_skipped_with_the_reason(
@@ -234,7 +234,7 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
     card = await card_of(grace, files)
     assert "Linus, Clocks · New · 7 / 10" in card.reply.text.plain
     await import_(grace, files, card.prepared)
-    assert (await client.as_user(grace.token).grade("S2")).earned == 700
+    assert (await client.as_user(grace.token).get(Grade, "S2")).earned == 700
 
 
 async def test_work_that_was_handed_in_since_the_card_keeps_all_out_and_is_named_on_the_next(
@@ -280,8 +280,8 @@ async def test_a_sheet_that_comes_back_neither_doubles_nor_drops_comments(grace:
     files["A1-grades.csv"] = files["A1-grades.csv"].replace(b",8,2,", b",9,2,").replace(b"Fine.", b"Good.")
     assert "Feedback: “Good.” instead of “Fine.”" in (await card_of(grace, files)).reply.text.plain
     await import_(grace, files)
-    assert (await grace.lms.grade("S2")).feedback == f"{line}\nAdjustment (+1)\nGood."
+    assert (await grace.lms.get(Grade, "S2")).feedback == f"{line}\nAdjustment (+1)\nGood."
     files = await downloaded(grace)
     files["A1-grades.csv"] = files["A1-grades.csv"].replace(b",9,3,", b",8,3,")
     await import_(grace, files)
-    assert (await grace.lms.grade("S2")).feedback == f"{line}\nGood."
+    assert (await grace.lms.get(Grade, "S2")).feedback == f"{line}\nGood."

@@ -7,8 +7,9 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsClient, LmsError, team_change
+from bot.client import Grade, LmsClient, LmsError, Submission, team_change
 from bot.commands.grading.rubric_input import Marks
+from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
@@ -39,7 +40,7 @@ async def test_the_same_act_repeated_is_the_same_success(
     grace, _ = graders
     first = await grace.run("grade", submission="S1", points=Marks(500))
     assert await grace.run_again("grade", submission="S1", points=Marks(500)) == first
-    assert (await client.as_user(grace.token).grade("S1")).version == 1
+    assert (await client.as_user(grace.token).get(Grade, "S1")).version == 1
 
 
 async def test_a_saved_grade_is_never_called_unsaved_because_a_later_read_fails(
@@ -49,8 +50,8 @@ async def test_a_saved_grade_is_never_called_unsaved_because_a_later_read_fails(
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
 
     grace, _ = graders
-    monkeypatch.setattr(client, "submissions_part", no_quorum)
-    monkeypatch.setattr(client, "grades_of", no_quorum)
+    intercept(monkeypatch, "get_part", Submission, no_quorum)
+    intercept(monkeypatch, "get_for", Grade, no_quorum)
     reply = await grace.run("grade", submission="S1", points=Marks(500))
     assert reply.saved
     assert labels(reply)[0] == "Release it to Ada"

@@ -8,7 +8,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.client import LmsError
+from bot.client import LmsError, Material, NewMaterialVersion, NewWeekPublication, Scheduled
+from bot.client.weeks import week_id
 from bot.commands.materials.week_files import Addition, add_files
 from bot.content.files.caption_names import captions_by_recording
 from bot.settings.materials import content_of
@@ -36,7 +37,8 @@ async def upload(chat: Chat, *names: str, **values: object) -> str:
 
 async def files_of(chat: Chat, words: str = "") -> list[tuple[str, str | None]]:
     return [
-        (each.file.name, each.captions and each.captions.name) for each in await chat.lms.materials(words)
+        (each.file.name, each.captions and each.captions.name)
+        for each in await chat.lms.get_all(Material, words=words)
     ]
 
 
@@ -69,7 +71,7 @@ async def test_either_file_may_come_first_and_both_are_withdrawn(chat: Chats, me
     for names in messages:
         await upload(grace, *names)
     assert await files_of(ada) == await files_of(ada, "herons") == [("talk.mp4", "talk.vtt")]
-    (material,) = await ada.lms.materials()
+    (material,) = await ada.lms.get_all(Material)
     assert (await ada.lms.download(material.id, material.captions.sha256))[1] == ZOOM.encode()
     assert "at 1:10" in str((await ada.run("materials", which="herons")).text)
     await check_export(grace)
@@ -89,11 +91,11 @@ async def test_captions_wait_with_their_recording(chat: Chats, messages: list, w
             await add_files(grace, Addition(1, range(len(names))), attached(grace, *names))
         else:
             await upload(grace, *names, at=LATER if "talk.mp4" in names else None)
-    (waiting,) = await grace.lms.scheduled()
+    (waiting,) = await grace.lms.get_all(Scheduled)
     assert (waiting.material.file.name, waiting.material.captions.name) == ("talk.mp4", "talk.vtt")
     assert not await files_of(ada)
     if with_week:
-        await grace.lms.publish_week(request_id(), 1)
+        await grace.lms.post(request_id(), NewWeekPublication(week_id=week_id(1), now=True))
         assert await files_of(ada, "herons") == [("talk.mp4", "talk.vtt")]
     else:
         assert waiting.at == LATER
@@ -105,13 +107,15 @@ async def test_an_earlier_recording_publishes_no_scheduled_captions(chat: Chats,
     await upload(grace, "talk.vtt", at=LATER)
     await upload(grace, "talk.mp4", at=at)
     assert not await files_of(await chat("ada"), "herons")
-    assert ("talk.vtt", LATER) in [(each.material.file.name, each.at) for each in await grace.lms.scheduled()]
+    assert ("talk.vtt", LATER) in [
+        (each.material.file.name, each.at) for each in await grace.lms.get_all(Scheduled)
+    ]
 
 
 async def test_only_the_same_recording_keeps_its_captions(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await upload(grace, "talk.mp4", "talk.vtt")
-    (old,) = await ada.lms.materials()
+    (old,) = await ada.lms.get_all(Material)
     await upload(grace, "talk.mp4", replaces=old.id, title="Birds")
     assert await files_of(ada, "herons") == [("talk.mp4", "talk.vtt")]
     assert "The old captions" in await upload(grace, "cut.mp4", replaces=old.id)
@@ -134,12 +138,15 @@ async def test_a_colleague_adds_captions_but_no_file_of_somebody_else(chat: Chat
     grace, colleague, ada = await chat("grace"), await chat("alan"), await chat("ada")
     await upload(grace, "talk.mp4")
     await upload(colleague, "talk.vtt")
-    (material,) = await ada.lms.materials("herons")
+    (material,) = await ada.lms.get_all(Material, words="herons")
     private = await ada.lms.upload("own.vtt", "text/vtt", b"My work.")
     for captions in (private, material.file):
         with pytest.raises(LmsError, check=lambda error: "captions" in error.violations):
-            await grace.lms.replace_material(
-                request_id(), material.id, replace(content_of(material), captions=captions)
+            await grace.lms.post(
+                request_id(),
+                NewMaterialVersion(
+                    material_id=material.id, material=replace(content_of(material), captions=captions)
+                ),
             )
 
 
@@ -166,7 +173,7 @@ async def test_synced_captions_never_replace_an_uploaded_recording(
     await upload(grace, "talk.mp4", title="Birds")
     await synced(grace, corrected, *([] if is_synced_first else ["same talk.en.vtt"]))
     assert await files_of(grace) == await files_of(grace, "egrets") == [("talk.mp4", "talk.en.vtt")]
-    assert (await grace.lms.material("M1")).title == "Birds"
+    assert (await grace.lms.get(Material, "M1")).title == "Birds"
     await grace.run("withdrawmaterial", material="M1", captions=True)
     await synced(grace, corrected)
     assert await files_of(grace) == [("talk.mp4", None)]

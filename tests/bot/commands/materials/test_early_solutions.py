@@ -8,7 +8,15 @@ from functools import partial
 
 import pytest
 
-from bot.client import NewMaterial
+from bot.client import (
+    Material,
+    NewExtension,
+    NewMaterial,
+    NewMaterialVersion,
+    NewScheduleChange,
+    NewScheduledMaterial,
+    Scheduled,
+)
 from bot.content.course_folder.plan import carry_out
 from bot.core.context import using
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
@@ -44,7 +52,7 @@ async def material(grace: Chat, title: str = TITLE) -> NewMaterial:
 
 
 async def titles(grace: Chat) -> list[str]:
-    return [each.title for each in await grace.lms.materials()]
+    return [each.title for each in await grace.lms.get_all(Material)]
 
 
 async def asked(write: Write, digest: int | None = None) -> Preview:
@@ -63,14 +71,14 @@ async def test_every_write_names_those_who_can_hand_in_and_needs_a_yes(
     grace: Chat, clock: Clock, classroom: SoloClassroom, way: str
 ) -> None:
     lms, new, soon = grace.lms, await material(grace), clock() + timedelta(hours=1)
-    await lms.add_material(request_id(), await material(grace, "Notes"))
+    await lms.post(request_id(), await material(grace, "Notes"))
     with using(CONSENT, Consent(keeps_scores=True)):
-        await lms.schedule_material(request_id(), clock() + timedelta(2), new)
+        await lms.post(request_id(), NewScheduledMaterial(at=clock() + timedelta(2), material=new))
     write: Write = {
-        "upload": lambda id_: lms.add_material(id_, new),
-        "replace": lambda id_: lms.replace_material(id_, "M1", new),
-        "schedule": lambda id_: lms.schedule_material(id_, soon, new),
-        "move": lambda id_: lms.change_schedule(id_, "P1", soon),
+        "upload": lambda id_: lms.post(id_, new),
+        "replace": lambda id_: lms.post(id_, NewMaterialVersion(material_id="M1", material=new)),
+        "schedule": lambda id_: lms.post(id_, NewScheduledMaterial(at=soon, material=new)),
+        "move": lambda id_: lms.post(id_, NewScheduleChange(scheduled_id="P1", at=soon)),
     }[way]
     shown = await asked(write)
     assert "Ada" in str(shown.effects[-1].text)
@@ -86,9 +94,14 @@ async def test_every_write_names_those_who_can_hand_in_and_needs_a_yes(
 async def test_a_yes_does_not_cover_a_later_extension(
     grace: Chat, clock: Clock, classroom: SoloClassroom
 ) -> None:
-    write = partial(grace.lms.schedule_material, at=clock() + timedelta(1), content=await material(grace))
+    write = partial(
+        grace.lms.post,
+        request=NewScheduledMaterial(at=clock() + timedelta(1), material=await material(grace)),
+    )
     await agree(write, await asked(write))
-    await grace.lms.extend(request_id(), "A1", "ada", clock() + timedelta(5))
+    await grace.lms.post(
+        request_id(), NewExtension(assignment_id="A1", student="ada", due=clock() + timedelta(5))
+    )
     clock.time += timedelta(hours=25)
     classroom.run_scheduled()
     assert await titles(grace) == []
@@ -97,11 +110,15 @@ async def test_a_yes_does_not_cover_a_later_extension(
 async def test_during_an_upgrade_a_hold_is_shown_and_reported_and_can_be_ended(
     upgrading: None, grace: Chat, clock: Clock, classroom: SoloClassroom
 ) -> None:
-    await grace.lms.schedule_material(request_id(), clock() + timedelta(1), await material(grace))
+    await grace.lms.post(
+        request_id(), NewScheduledMaterial(at=clock() + timedelta(1), material=await material(grace))
+    )
     clock.time += timedelta(hours=25)
-    assert (await grace.lms.scheduled_item("P1")).awaited_id == "A1"
+    assert (await grace.lms.get(Scheduled, "P1")).awaited_id == "A1"
     await eventually(lambda: SOLUTION_WAITS in classroom.problems())
-    write = partial(grace.lms.change_schedule, scheduled_id="P1", at=clock().replace(year=2000))
+    write = partial(
+        grace.lms.post, request=NewScheduleChange(scheduled_id="P1", at=clock().replace(year=2000))
+    )
     await agree(write, await asked(write))
     await eventually(lambda: classroom.kinds["publish_scheduled"] == 1)
     assert await titles(grace) == [TITLE]
@@ -110,12 +127,12 @@ async def test_during_an_upgrade_a_hold_is_shown_and_reported_and_can_be_ended(
 async def test_a_client_that_cannot_ask_publishes_at_once_but_agrees_to_nothing_later(
     grace: Chat, clock: Clock, classroom: SoloClassroom
 ) -> None:
-    await grace.lms.add_material(request_id(), new := await material(grace))
-    await grace.lms.schedule_material(request_id(), clock() + timedelta(1), new)
+    await grace.lms.post(request_id(), (new := await material(grace)))
+    await grace.lms.post(request_id(), NewScheduledMaterial(at=clock() + timedelta(1), material=new))
     clock.time += timedelta(hours=25)
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE]
-    await grace.lms.change_schedule(request_id(), "P1", clock())
+    await grace.lms.post(request_id(), NewScheduleChange(scheduled_id="P1", at=clock()))
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE, TITLE]
 

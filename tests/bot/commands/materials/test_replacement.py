@@ -25,7 +25,7 @@ async def published(grace: Chat, title: str, **values: object) -> str:
 async def replaced(grace: Chat, client: LmsClient, material: str, **values: object) -> Material:
     file = grace.attach("corrected.md", b"The answer is 43.")
     await grace.run("upload", notify=False, file=(file,), replaces=material, **values)
-    return await client.as_user(grace.token).material(material)
+    return await client.as_user(grace.token).get(Material, material)
 
 
 async def test_a_corrected_solution_stays_hidden_from_the_tutor(chat: Chats, client: LmsClient) -> None:
@@ -57,7 +57,7 @@ async def test_it_waits_until_all_nodes_know_the_request(
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
     with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await replaced(grace, client, material)
-    assert (await client.as_user(grace.token).material(material)).text.endswith("The answer is 42.")
+    assert (await client.as_user(grace.token).get(Material, material)).text.endswith("The answer is 42.")
 
 
 async def test_the_card_of_a_withdrawal_names_other_materials_with_the_file(chat: Chats) -> None:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.client import ListSlice, NewMaterial
+from bot.client import ListSlice, NewMaterial, NewReply, NewThread, SearchHit, ThreadAudience
 from bot.client.long_work import long_work
 from bot.core.bad_values import BadValue
 from bot.core.messages import Reply
@@ -36,7 +36,7 @@ async def test_stored_sheets_are_indexed_and_a_hit_opens_with_its_page(classroom
     classroom.start_indexing_sheets()
 
     async def is_indexed() -> bool:
-        return (await ada.lms.search("reeds", ListSlice(0, 1))).total == 2
+        return (await ada.lms.get_part(SearchHit, ListSlice(0, 1), words="reeds")).total == 2
 
     await eventually(is_indexed)
     hits = await ada.run("materials", which="herons")
@@ -53,10 +53,14 @@ async def test_a_hit_in_a_long_text_or_thread_opens_the_part_that_has_it(client,
     filler = "".join(f"Pond number {number} has many ducks.\n\n" for number in range(200))
     await course.publish("birds.md", f"{filler}The heron nests in reeds.\n\n{filler}", "Birds")
     grace = await course.of("grace")
-    thread = (await grace.start_thread("the-thread", "Which birds have you seen?")).item
+    thread = (
+        await grace.post(
+            "the-thread", NewThread(text="Which birds have you seen?", audience=ThreadAudience.CLASS)
+        )
+    ).item
     for number in range(20):
         text = "The heron nests here." if number == 9 else f"Duck {number}."
-        await grace.reply_in_thread(f"the-reply-{number}", thread, text)
+        await grace.post(f"the-reply-{number}", NewReply(thread_id=thread, text=text))
     hits = await ada.run("materials", which="heron")
     for row in (0, 1):
         assert "The heron nests" in (await opened(ada, hits, row)).text.plain
@@ -67,7 +71,7 @@ async def test_a_hit_in_a_recording_opens_at_its_second(chat) -> None:
     cues = b"WEBVTT\n\n00:00.000 --> 00:05.000\nWelcome.\n\n01:10.000 --> 01:15.000\nA heron wades.\n"
     video = await grace.lms.upload("birds.mp4", "video/mp4", b"A video.")
     captions = await grace.lms.upload("birds.vtt", "text/vtt", cues)
-    await grace.lms.add_material("recording", NewMaterial(title="Birds", file=video, captions=captions))
+    await grace.lms.post("recording", NewMaterial(title="Birds", file=video, captions=captions))
     hits = await ada.run("materials", which="heron")
     reply = await opened(ada, hits, 0)
     assert reply.place.address == "materials/M1/t70"

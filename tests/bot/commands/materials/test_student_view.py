@@ -9,9 +9,11 @@ from hashlib import sha256
 import pytest
 
 from bot.client import (
+    Assignment,
     AssignmentContent,
     AssignmentRules,
     LmsError,
+    Material,
     NewMaterial,
     QuizQuestion,
     assignment_change,
@@ -46,7 +48,7 @@ async def test_a_material_reaches_students_as_the_preview_showed_it(chat: Chats,
         assert view.text.plain.endswith("How fast?")
         assert [each.content for each in view.files] == [b"How fast? "]
     assert "sheet.tex, 10 bytes" in views[-1].text.plain
-    assert not await ada.lms.materials("zebra")
+    assert not await ada.lms.get_all(Material, words="zebra")
     assert (await grace.lms.download("M1"))[1] == SHEET
 
 
@@ -70,7 +72,7 @@ async def test_an_assignment_is_filtered_but_not_the_work_for_it(chat: Chats, cl
     for view in (preview, await ada.run("assignments", assignment="A1")):
         assert view.text.plain.endswith("Why?")
         assert [each.content for each in view.files] == [long_start + b"How fast? "]
-    assert "zebra" not in repr(await ada.lms.assignments())
+    assert "zebra" not in repr(await ada.lms.get_all(Assignment))
     await ada.lms.submit("submission", "A1", "", [await ada.lms.upload("sheet.tex", "", SHEET)])
     assert (await ada.lms.download("S1"))[1] == SHEET
 
@@ -78,14 +80,14 @@ async def test_an_assignment_is_filtered_but_not_the_work_for_it(chat: Chats, cl
 async def test_a_file_without_hidden_parts_has_the_listed_digest(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = [await grace.lms.upload("sheet.tex", "", text) for text in (b"How far?", SHEET)]
-    await grace.lms.add_material("material", NewMaterial(title="Speed", file=files[0]))
+    await grace.lms.post("material", NewMaterial(title="Speed", file=files[0]))
     due = clock() + timedelta(days=2)
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
     content = AssignmentContent("Speed", "", 5, due, AssignmentRules(files=tuple(files)))
     await grace.lms.change_assignment("add-files", assignment_change("A1", 0, content))
-    plain, filtered = (await ada.lms.assignment("A1")).rules.files
+    plain, filtered = (await ada.lms.get(Assignment, "A1")).rules.files
     assert plain.sha256 == sha256(b"How far?").hexdigest()
-    assert (await ada.lms.material("M1")).file == plain
+    assert (await ada.lms.get(Material, "M1")).file == plain
     for item_id in ("M1", "A1"):
         assert await ada.lms.download(item_id, plain.sha256) == (plain, b"How far?")
     assert await ada.lms.download("A1", filtered.sha256) == (filtered, b"How fast? ")
@@ -102,10 +104,10 @@ async def test_a_digest_works_on_every_node_and_before_the_file_is_filtered(
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due, AssignmentRules(files=tuple(files)))
     with monkeypatch.context() as patch:
         patch.setattr(StudentFiles, "_filter_soon", lambda *_: None)
-        waiting = (await ada.lms.assignment("A1")).rules.files
+        waiting = (await ada.lms.get(Assignment, "A1")).rules.files
     assert [file.size for file in waiting] == [0, 0]
     assert {file.sha256 for file in waiting}.isdisjoint(file.sha256 for file in files)
-    for listed in (waiting, (await ada.lms.assignment("A1")).rules.files):
+    for listed in (waiting, (await ada.lms.get(Assignment, "A1")).rules.files):
         async with SoloClassroom(clock, state=classroom.state()) as other:
             there = other.client.as_user(ada.token)
             contents = [(await there.download("A1", file.sha256))[1] for file in listed]
@@ -125,7 +127,7 @@ async def test_only_a_file_from_before_the_upgrade_keeps_the_digest_of_its_origi
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due, AssignmentRules(files=(old, new)))
     async with SoloClassroom(clock, state=classroom.state()) as restored:
         for there in (ada.lms, restored.client.as_user(ada.token)):
-            kept, own = (await there.assignment("A1")).rules.files
+            kept, own = (await there.get(Assignment, "A1")).rules.files
             assert kept == old
             assert (await there.download("A1", old.sha256))[1] == b"How fast? "
             assert await there.download("A1", own.sha256) == (own, b"Well. How fast? ")
@@ -137,8 +139,8 @@ async def test_a_file_that_cannot_be_checked_stays_with_the_staff(chat: Chats) -
     grace, ada = await chat("grace"), await chat("ada")
     broken = grace.attach("lab.ipynb", b'{"cells": [{"cell_type": "code", "source": "zebra"')
     assert "Students cannot download it" in (await grace.run("upload", file=(broken,))).text.plain
-    listed = (await ada.lms.material("M1")).file
-    assert (listed.size, listed.sha256 == (await grace.lms.material("M1")).file.sha256) == (0, False)
+    listed = (await ada.lms.get(Material, "M1")).file
+    assert (listed.size, listed.sha256 == (await grace.lms.get(Material, "M1")).file.sha256) == (0, False)
     with pytest.raises(LmsError, match="An instructor has to replace it"):
         await ada.lms.download("M1", listed.sha256)
 

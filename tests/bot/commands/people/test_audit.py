@@ -9,7 +9,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, NewReveal, NewUser
 from bot.commands.grading.rubric_input import Marks
 from bot.core.chat_state import Session
 from bot.core.i18n import using_language
@@ -74,7 +74,9 @@ async def test_an_operators_acts_are_found_as_a_persons_are(
 ) -> None:
     """Beside those of somebody whose user name that is."""
     root = await chat("root")
-    await client.as_user(root.token).add_user("r" * 32, "operator", "Olga Perator", "student", "")
+    await client.as_user(root.token).post(
+        "r" * 32, NewUser(username="operator", display_name="Olga Perator", role="student", password="")
+    )
     await let_an_operator_reset(root, classroom, client)
     assert told_by(await root.run("audit", of="operator")) == [
         "Audit log of operator",
@@ -124,7 +126,9 @@ async def test_where_no_button_holds_the_next_page_it_is_said_how_to_get_there(
     chat: Chats, client: LmsClient, clock: Clock
 ) -> None:
     root, long_name = await chat("root"), "n" * 32
-    await client.as_user(root.token).add_user("r" * 32, long_name, "Long", "student", "")
+    await client.as_user(root.token).post(
+        "r" * 32, NewUser(username=long_name, display_name="Long", role="student", password="")
+    )
     for number in range(9):
         await root.run("disable" if number % 2 else "enable", username=long_name)
     since = clock() - timedelta(days=1)
@@ -143,7 +147,7 @@ async def test_actions_are_translated_and_what_somebody_wrote_is_not(chat: Chats
     root, ada = await chat("root"), await chat("ada")
     await Released(client.as_user(ada.token)).ask_staff("request-1", "Why is a quorum odd?")
     await root.run("disable", username="ada")
-    await client.as_user(root.token).reveal("request-2", "Q1", "disabled")
+    await client.as_user(root.token).post("request-2", NewReveal(query_id="Q1", reason="disabled"))
     with using_language("de"):
         lines = told_by(await root.run("audit", of="root"))
     assert lines[1:3] == [

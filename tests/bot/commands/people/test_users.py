@@ -7,11 +7,12 @@ from typing import NoReturn
 
 import pytest
 
-from bot.client import LmsClient, LmsError, RosterRow
+from bot.client import LmsClient, LmsError, NewDisabling, NewLinkCodes, NewUser, RosterRow, User
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
 from bot.core.declarations.registry import Registry
 from bot.core.messages import Reply, Role
+from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 
 pytestmark = pytest.mark.slow
@@ -81,7 +82,7 @@ async def test_whoever_gets_no_link_because_there_are_too_many_is_not_forgotten(
             for n in range(1_000)
         ]
         await client.as_user(root.token).import_roster(f"roster-from-{first}", rows)
-    await client.as_user(root.token).set_disabled("disable-the-last", "s1999", True)
+    await client.as_user(root.token).post("disable-the-last", NewDisabling(username="s1999", disabled=True))
     made = await root.run("linkcode", who=("newcomers",))
     assert "Repeat the command for the others." in made.text.plain
     assert labels(made) == ["Everyone who cannot sign in yet"]
@@ -94,7 +95,7 @@ async def test_who_was_added_stays_added_when_no_link_can_be_made(
     chat: Chats, client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     root = await chat("root")
-    monkeypatch.setattr(client, "make_links", refusing("UNAVAILABLE", "NO_QUORUM"))
+    intercept(monkeypatch, "post", NewLinkCodes, refusing("UNAVAILABLE", "NO_QUORUM"))
     new = {"username": "dora", "display_name": "Dora Dahl", "role": "student", "password": ""}
     reply = await root.run("adduser", **new)
     assert reply.saved
@@ -192,7 +193,7 @@ async def test_who_is_known_stays_what_they_are_in_a_roster_without_roles(
     root = await chat("root")
     reply = await roster(root, "username,name", "grace,Grace Hopper", "dora,Dora Dahl")
     assert "1 new, 1 changed" in reply.text.plain
-    roles = {user.username: user.role for user in await client.as_user(root.token).users()}
+    roles = {user.username: user.role for user in await client.as_user(root.token).get_all(User)}
     assert (roles["grace"], roles["dora"]) == ("instructor", "student")
 
 
@@ -209,11 +210,11 @@ async def test_the_card_counts_and_the_import_keeps_to_it(chat: Chats, client: L
     assert "1 new, 1 changed?" in card.text.plain
     assert "1 user is unchanged." in card.text.plain
     with pytest.raises(LmsError):
-        await client.as_user(root.token).user("dora")
+        await client.as_user(root.token).get(User, "dora")
     reply = await root.run("importusers", file=(file,))
     assert reply.saved
     assert labels(reply) == ["Invite the class", "Create sign-in links", "Users"]
-    assert (await client.as_user(root.token).user("ada")).display_name == "Ada Lovelace"
+    assert (await client.as_user(root.token).get(User, "ada")).display_name == "Ada Lovelace"
 
 
 async def test_what_the_classroom_has_against_a_row_is_told_by_its_line(chat: Chats) -> None:
@@ -232,7 +233,9 @@ async def test_a_card_that_is_shown_again_counts_again(chat: Chats, client: LmsC
     root = await chat("root")
     file = root.attach("roster.csv", b"username,name\ndora,Dora\nemil,Emil\n")
     first = await root.card("importusers", file=(file,))
-    await client.as_user(root.token).add_user("r" * 32, "dora", "Dora", "student", "")
+    await client.as_user(root.token).post(
+        "r" * 32, NewUser(username="dora", display_name="Dora", role="student", password="")
+    )
     again = await root.card("importusers", file=(file,))
     assert [shown.text.plain.splitlines()[0] for shown in (first, again)] == [
         "Import 2 new users?",

@@ -72,7 +72,7 @@ def opened(
         await grace.run("upload", title="Clocks", notify=False, file=(file,))
         await ada.run("ask", to=Recipient.TUTOR, question="Why do clocks drift?")
         client: LmsClient = classroom.client
-        whole: Material = await client.as_user(ada.token).material("M1")
+        whole: Material = await client.as_user(ada.token).get(Material, "M1")
         assert whole.text == text
         return await ada.run("source", question="Q1", number=None)
 

@@ -9,7 +9,7 @@ from itertools import product
 import pytest
 import pytest_asyncio
 
-from bot.client import Answer, Citation, LmsClient, Recipient
+from bot.client import Answer, Citation, LmsClient, NewAnnouncement, NewExtension, Recipient
 from bot.client.types import from_message
 from bot.commands.questions.answers import answer_text
 from bot.core.dates import Calendar
@@ -41,8 +41,10 @@ async def ada(chat: Chats, client: LmsClient, clock: Clock) -> Chat:
     grace, ada = await chat("grace"), await chat("ada")
     due = clock() + timedelta(days=7)
     await client.as_user(grace.token).add_assignment("request-1", "Elections", "Why an odd number?", 20, due)
-    await client.as_user(grace.token).extend("request-2", "A1", "ada", due + timedelta(days=2))
-    await client.as_user(grace.token).announce("request-3", f"Welcome! {HOURS}")
+    await client.as_user(grace.token).post(
+        "request-2", NewExtension(assignment_id="A1", student="ada", due=due + timedelta(days=2))
+    )
+    await client.as_user(grace.token).post("request-3", NewAnnouncement(text=f"Welcome! {HOURS}"))
     return ada
 
 

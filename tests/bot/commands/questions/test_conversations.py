@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, NewMaterial
+from bot.client import LmsClient, NewMaterial, Submission
 from bot.core.messages import NOTIFICATION_MARK
 from bot.replies import code_check
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
@@ -29,7 +29,7 @@ async def instructor(everybody: Conversations) -> LmsClient:
 async def ask_about_sourdough(everybody: Conversations) -> None:
     await everybody.sign_in("ada", "grace")
     alan = await instructor(everybody)
-    await alan.add_material(
+    await alan.post(
         "bread-page",
         NewMaterial(title="Bread", file=await alan.upload("bread.md", "text/markdown", PAGE.encode())),
     )
@@ -141,7 +141,7 @@ async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_student
     async with conversations(tmp_path, real_tutor) as everybody:
         alan = await instructor(everybody)
         file = await alan.upload("ovens.md", "text/markdown", page.encode())
-        await alan.add_material("oven-page", NewMaterial(title="Ovens", file=file))
+        await alan.post("oven-page", NewMaterial(title="Ovens", file=file))
         await everybody.sign_in("ada")
         await everybody.say("ada", "/ask tutor is a clay kiln heated with coal or with peat")
         assert f"This may help:\nOvens\n{paragraph}" in last_reply(everybody, "ada")
@@ -164,9 +164,9 @@ async def test_only_code_can_be_handed_in_from_the_tutors_reply(tmp_path: Path, 
         if text == CODE:
             await everybody.press("ada", "Hand in this code")
             assert "Hand in Loaves" in last_reply(everybody, "ada")
-            assert not await alan.submissions()
+            assert not await alan.get_all(Submission)
             await everybody.press("ada", "Hand in")
-            assert (await alan.submission("S1")).text == CODE
+            assert (await alan.get(Submission, "S1")).text == CODE
 
 
 async def test_the_bot_says_what_is_missing_instead_of_quoting(

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import AssignmentRules
+from bot.client import AssignmentRules, NewExtension, NewMaterialWithdrawal
 from lms_cluster.classroom.questions.explanations import explaining_for
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
@@ -107,7 +107,7 @@ async def test_hints_last_from_the_opening_until_the_last_deadline_of_anybody(tm
         dates = AssignmentRules(opens=days[1], cutoff=days[3])
         await alan.add_assignment("set-loaves", "Loaves", INSTRUCTIONS, 10, days[2], rules=dates)
         assert days_with_hints() == [1, 2, 3]
-        await alan.extend("extend-linus", "A1", "linus", days[5])
+        await alan.post("extend-linus", NewExtension(assignment_id="A1", student="linus", due=days[5]))
         assert days_with_hints() == [1, 2, 3, 4, 5]
         for line in ("/changeassignment A1 cutoff=none late=10%/day", "/latedays 1"):
             await everybody.say("grace", line)
@@ -123,7 +123,7 @@ async def test_a_prompt_has_no_feedback_and_nothing_that_the_student_may_not_rea
         await alan.add_assignment("set-rolls", "Rolls", "SECRET rolls.", 10, DUE, rules=later)
         await ada.submit("ada-submits", "A1", "A SECRET loaf.", ())
         await alan.put_grade("grade-ada", "S1", 7, FEEDBACK, 0, release=True)
-        await alan.withdraw_material("withdraw-bread", "M1")
+        await alan.post("withdraw-bread", NewMaterialWithdrawal(material_id="M1"))
         model.asked.clear()
         model.reply = "Think about it."
         await reply(everybody, "/ask tutor tell me more about sourdough")

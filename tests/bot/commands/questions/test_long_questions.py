@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.client import FaqEntry, Thread
 from tests.bot.commands.questions.test_conversations import (
     ask_about_sourdough,
     instructor,
@@ -34,7 +35,7 @@ async def test_every_command_stores_it_whole_and_lists_and_notifications_stay_sh
         assert [thread.posts[0].text for thread in await alan.threads(10)] == 3 * [LONG_QUESTION]
         await everybody.say("grace", "/rephrase Q1 Why does my -> Why does this")
         await everybody.say("grace", "yes")
-        assert (await alan.faq_entry("Q1")).question == LONG_QUESTION.replace("does my", "does this")
+        assert (await alan.get(FaqEntry, "Q1")).question == LONG_QUESTION.replace("does my", "does this")
 
 
 async def test_a_student_replies_with_it_and_the_notifications_stay_short(tmp_path: Path) -> None:
@@ -48,7 +49,7 @@ async def test_a_student_replies_with_it_and_the_notifications_stay_short(tmp_pa
         headlines = {"Q1": "has a follow-up", "Q2": "adds to a personal message", "Q3": "has replied"}
         for thread_id, headline in headlines.items():
             await everybody.say("ada", f"/followup {thread_id} {LONG_QUESTION}")
-            assert (await alan.thread(thread_id)).posts[-1].text == LONG_QUESTION
+            assert (await alan.get(Thread, thread_id)).posts[-1].text == LONG_QUESTION
             await everybody.hears("grace", headline)
         await everybody.say("grace", "/inbox")
         assert max(len(reply.text.plain) for reply in everybody.told("grace")) < 2_500
@@ -75,11 +76,11 @@ async def test_the_tutor_answers_a_pasted_one_and_the_staff_get_all_of_it(
         assert "brown outside" in last_reply(everybody, "linus")
         await everybody.say("linus", '/followup Q2 ""')
         await everybody.hears("grace", "asks for an instructor")
-        assert (await (await instructor(everybody)).thread("Q2")).posts[0].text == question
+        assert (await (await instructor(everybody)).get(Thread, "Q2")).posts[0].text == question
 
 
 async def test_a_script_sends_it(tmp_path: Path) -> None:
     line = " ".join(LONG_QUESTION.split())
     async with conversations(tmp_path) as everybody:
         await pipe_as_ada(everybody, tmp_path, f"/ask instructor {line}")
-        assert (await (await instructor(everybody)).thread("Q1")).posts[0].text == line
+        assert (await (await instructor(everybody)).get(Thread, "Q1")).posts[0].text == line

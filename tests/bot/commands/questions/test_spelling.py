@@ -80,7 +80,7 @@ async def ada(
     file = await classroom.client.as_user(grace).upload(
         "clocks.md", "text/markdown", b"A Lamport clock counts events."
     )
-    await classroom.client.as_user(grace).add_material("material-1", NewMaterial(title="Clocks", file=file))
+    await classroom.client.as_user(grace).post("material-1", NewMaterial(title="Clocks", file=file))
     talk = Talk(classroom, registry, tmp_path)
     await talk.say("/login ada")
     await talk.say(PEOPLE["ada"].password)

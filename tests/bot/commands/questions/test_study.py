@@ -11,7 +11,16 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
-from bot.client import AssignmentRules, ListSlice, NewMaterial, Study, TutorPolicy
+from bot.client import (
+    AssignmentRules,
+    ListSlice,
+    NewMaterial,
+    NewMaterialVersion,
+    NewTutoring,
+    Sheet,
+    Study,
+    TutorPolicy,
+)
 from tests.bot.commands.questions.test_conversations import instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
@@ -29,7 +38,7 @@ async def room(tmp_path: Path) -> AsyncIterator[Conversations]:
         alan = await instructor(everybody)
         for title, topic, text in (("Dough", "Week 3", LESSON), ("Ovens", "Week 4", OVENS)):
             file = await alan.upload(f"{title}.md", "text/markdown", text.encode())
-            await alan.add_material(f"publish-{title}", NewMaterial(title=title, topic=topic, file=file))
+            await alan.post(f"publish-{title}", NewMaterial(title=title, topic=topic, file=file))
         await everybody.sign_in("ada", "grace")
         yield everybody
 
@@ -74,7 +83,7 @@ async def test_a_step_cannot_continue_the_question_of_a_classmate(room: Conversa
 
 async def test_a_tutor_that_only_hints_quotes_nothing_for_an_earlier_button(room: Conversations) -> None:
     await reply(room, QUESTION)
-    await (await instructor(room)).set_tutoring("only-hints", TutorPolicy.HINT)
+    await (await instructor(room)).post("only-hints", NewTutoring(policy=TutorPolicy.HINT))
     text = await reply(room, "[Show an example]") + await reply(room, "summarise week 3")
     assert [each in text for each in ("Worked example", "Kneading", "Ann", "is the")] == [1, 1, 0, 0]
 
@@ -140,7 +149,10 @@ async def test_help_reads_no_solution_no_exam_and_no_sheet_that_has_not_opened(r
     await attach(room, "Midterm", "exam.md", "Braid a zopf.", on_paper=True)
     await index_sheets(room, 4)
     ada = room.classroom.client.as_user(room.classroom.open_session("ada"))
-    sheets = [await ada.search_sheet(f"A{number}", "braid zopf", "1") for number in range(1, 6)]
+    sheets = [
+        await ada.get_first(Sheet, subject_id=f"A{number}", words="braid zopf", task="1")
+        for number in range(1, 6)
+    ]
     assert ("Knead" in repr(sheets), "zopf" in repr(sheets)) == (True, False)
     assert "Corrected spelling" not in await reply(room, "/ask tutor what is hydrotion")
     assert "Corrected spelling" in await reply(room, "/ask tutor what is hydrition")
@@ -159,7 +171,10 @@ async def test_a_button_finds_its_example_in_a_replaced_material(room: Conversat
     await reply(room, QUESTION)
     alan, longer = await instructor(room), LESSON.replace("## Gluten", "Rye is dark. " * 90 + "\n\n## Gluten")
     file = await alan.upload("Dough.md", "text/markdown", longer.encode())
-    await alan.replace_material("replace-dough", "M1", NewMaterial(title="Dough", file=file, silent=True))
+    await alan.post(
+        "replace-dough",
+        NewMaterialVersion(material_id="M1", material=NewMaterial(title="Dough", file=file, silent=True)),
+    )
     assert "Ann mixes" in await reply(room, "[Show an example]")
 
 
@@ -223,7 +238,7 @@ async def test_unsure_notes_wait_for_a_tap_if_the_message_may_be_about_handing_i
     alan = await instructor(room)
     notes = b"# Models\n\nAn open model of a bakery lets flour in and bread out."
     file = await alan.upload("Models.md", "text/markdown", notes)
-    await alan.add_material("publish-models", NewMaterial(title="Models", file=file))
+    await alan.post("publish-models", NewMaterial(title="Models", file=file))
     text = await reply(room, "/ask tutor the TA says she cant open my model, how do i share it")
     assert ("Is this about handing in?" in text, "bakery" in text) == (True, False)
     assert "bakery" in await reply(room, "[No, show the closest notes]")

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 import pytest
 import pytest_asyncio
 
+from bot.client import Quiz
 from bot.client.connection import post_request
 from tests.bot.commands.quizzes.test_undecided_texts import close, lms, said
 from tests.cards.course import mid_term
@@ -31,7 +32,7 @@ async def publish(course, questions=POOL[:9], **settings):
 
 
 async def take(course):
-    for question in (await lms(course, "ada").quiz("A8")).questions:
+    for question in (await lms(course, "ada").get(Quiz, "A8")).questions:
         assert question.text in await said(course, "ada: /quiz A8")
         if question.essay:
             result = await said(course, f"ada: Two majorities overlap in {question.text}. | [Save my answer]")

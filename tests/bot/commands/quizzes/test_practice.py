@@ -37,7 +37,7 @@ async def room(tmp_path: Path) -> AsyncIterator[Conversations]:
         alan = await instructor(everybody)
         for title, name in (("Below", "04-groundwater.md"), ("Moisture", "02-water-in-the-soil.md")):
             file = await alan.upload(name, "text/markdown", (MATERIALS / name).read_bytes())
-            await alan.add_material(f"publish-{title}", NewMaterial(title=title, file=file))
+            await alan.post(f"publish-{title}", NewMaterial(title=title, file=file))
         await everybody.sign_in("ada")
         yield everybody
 
@@ -54,7 +54,7 @@ def asked(text: str) -> str:
 
 async def answer_rightly(room: Conversations) -> str:
     alan, shown = await instructor(room), asked(last_reply(room, "ada"))
-    one, other = await alan.material("M1"), await alan.material("M2")
+    one, other = await alan.get(Material, "M1"), await alan.get(Material, "M2")
     questions = (each.question for each in (*exercises_of(one, [other]), *exercises_of(other, [one])))
     question = next(each for each in questions if all(part in shown for part in (each.text, *each.choices)))
     return await reply(room, "abcd"[question.right[0]])

@@ -9,6 +9,7 @@ from datetime import timedelta
 import pytest
 import pytest_asyncio
 
+from bot.client import Quiz, Submission
 from bot.core.engine import Engine
 from bot.core.parsing.stated_passwords import without_stated_passwords
 from lms_cluster.node.replication import Proposer
@@ -41,7 +42,7 @@ async def stored(chat):
     lms = (await chat("ada")).lms
 
     async def read():
-        quiz = await lms.quiz("A1")
+        quiz = await lms.get(Quiz, "A1")
         return [each.text for each in quiz.answers], [each.text for each in quiz.drafts]
 
     return read
@@ -103,7 +104,7 @@ async def test_an_essay_that_waited_for_the_bot_reaches_the_instructors(ada, clo
     for text in (FIRST, SECOND):
         (reply,) = as_shown(await ada.hear(replace(ada.incoming(text), sent_at=CLOSES.timestamp() - 60)))
         assert "your instructors have what you wrote" in reply
-    assert f"{FIRST}\n\n{SECOND}" in (await (await chat("grace")).lms.submission("S2")).text
+    assert f"{FIRST}\n\n{SECOND}" in (await (await chat("grace")).lms.get(Submission, "S2")).text
     assert not classroom.kinds["ask"]
     await ada.say("Why can there not be two leaders?")
     assert classroom.kinds["ask"] == 1
@@ -292,7 +293,7 @@ async def test_the_first_answer_after_the_due_date_needs_consent(ada, chat, cloc
     clock.time = CLOSES + timedelta(minutes=5)
     await ada.say("2")
     lms = (await chat("ada")).lms
-    assert len((await lms.quiz("A2")).answers) == 1
+    assert len((await lms.get(Quiz, "A2")).answers) == 1
     await ada.press("Save, and make the quiz late")
     await ada.say("3")
-    assert [each.number for each in (await lms.quiz("A2")).answers] == ["1", "2", "3"]
+    assert [each.number for each in (await lms.get(Quiz, "A2")).answers] == ["1", "2", "3"]

@@ -8,11 +8,12 @@ from hashlib import sha256
 import pytest
 import pytest_asyncio
 
-from bot.client import LmsClient, LmsError
+from bot.client import Grade, LmsClient, LmsError, Quiz, Submission, User
 from bot.core.conversation import REPEATABLE_MAX
 from bot.core.dispatch.moves import after_move
 from bot.core.messages import Moment, View
 from lms_cluster.node.replication import Proposer
+from tests.bot.client.intercepting import intercept
 from tests.cards.course import FILES, mid_term
 
 pytestmark = pytest.mark.slow
@@ -46,7 +47,7 @@ def close(course):
 
 
 async def drafts(course):
-    return [(each.question, each.text) for each in (await lms(course, "ada").quiz("A8")).drafts]
+    return [(each.question, each.text) for each in (await lms(course, "ada").get(Quiz, "A8")).drafts]
 
 
 DOUBTS = [(f"{FIRST} | {NEW_SESSION} | ", SECOND), (f"{NEW_SESSION} | ", SECOND), ("", MORE_TIME)]
@@ -59,14 +60,14 @@ async def test_staff_learn_of_a_text_and_it_keeps_its_time_until_the_press(cours
     use = course.button("ada", USE)
     await course.play("ada: /grades")
     close(course)
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert (NOTE in work.text, work.held) == (True, FIRST not in before)
     assert text not in repr(course.rows())
     (zeros,) = [each for each in (await said(course, "grace: /missing A8")).split("\n") if "nothing" in each]
     assert "Ada" not in zeros
     await course.press("ada", use)
     await course.play("grace: /submissions accept=S7")
-    work = await lms(course, "grace").submission("S8")
+    work = await lms(course, "grace").get(Submission, "S8")
     assert (text in work.text, FIRST in work.text, work.late) == (True, FIRST in before, False)
 
 
@@ -83,7 +84,7 @@ async def test_an_undecided_message_costs_no_attempt_and_no_answer_after_an_exte
     await course.play(f"ada: /quiz Quorum | {FIRST} | [Save my answer] | {MORE_TIME}")
     close(course)
     await course.play(f"ada: [{USE}]")
-    text = (await lms(course, "grace").submission("S8")).text
+    text = (await lms(course, "grace").get(Submission, "S8")).text
     assert (FIRST in text, MORE_TIME in text) == (True, True)
 
 
@@ -99,7 +100,7 @@ async def test_texts_keep_their_order_and_are_not_late_after_the_due_date(course
         assert "too long" not in (await course.press("ada", use))[0].text.plain
     await course.play("clock: 9000")
     close(course)
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert ("\n\n".join(texts) in work.text, NOTE in work.text, work.late) == (True, False, False)
 
 
@@ -196,7 +197,7 @@ async def test_a_student_who_has_begun_is_offered_no_zero_before_the_nodes_close
     card = await said(course, f"ada: {sent}\nclock: 5\ngrace: /missing A8")
     assert ("have begun the quiz: Ada." in card, card.count("Ada")) == (True, 1)
     await course.play("grace: [Give 0 points]")
-    without_grade = await lms(course, "grace").students_without_work("A8")
+    without_grade = await lms(course, "grace").get_all(User, enabled_role="student", without_work="A8")
     assert [each.username for each in without_grade] == ["ada"]
 
 
@@ -205,7 +206,7 @@ async def test_a_short_answer_between_backticks_keeps_its_time_too(course, monke
     await course.play('grace: short.txt /newquiz Short "2026-11-05 12:30" | [Confirm]')
     await course.play("grace: /changeassignment A9 cutoff 2026-11-08 | [Confirm]")
     await course.play(f"clock: 5\nada: /quiz Short\nada.2: `most servers`\nclock: 40\nada.2: [{USE}]")
-    (draft,) = (await lms(course, "ada").quiz("A9")).drafts
+    (draft,) = (await lms(course, "ada").get(Quiz, "A9")).drafts
     assert (draft.text, draft.late) == ("most servers", False)
 
 
@@ -239,7 +240,7 @@ async def test_a_held_text_leaves_the_same_note_whatever_the_reason(course, why)
     assert sha256(HELD[why].encode()).hexdigest() not in stored
     assert course.store.load("ada").token.encode() not in course.classroom.state()
     close(course)
-    assert NOTE in (await lms(course, "grace").submission("S6")).text
+    assert NOTE in (await lms(course, "grace").get(Submission, "S6")).text
     assert "Ada" not in await zeros(course)
 
 
@@ -249,7 +250,7 @@ async def test_a_held_text_keeps_its_time(course, why):
     go_on = await hold(course, why, HELD[why])
     await course.play("clock: 30")
     await course.press("ada", go_on)
-    (draft,) = (await lms(course, "ada").quiz("A8")).drafts
+    (draft,) = (await lms(course, "ada").get(Quiz, "A8")).drafts
     assert (draft.text, draft.late) == (HELD[why], False)
 
 
@@ -265,7 +266,7 @@ async def test_a_text_that_never_reached_the_nodes_is_no_zero_and_can_be_sent_ag
     close(course)
     assert "Ada" not in await zeros(course)
     await course.play(f"ada.2: /quiz Quorum | [Send a missing] | {FIRST} | [Send a missing] | {SECOND}")
-    work = await lms(course, "grace").submission("S7")
+    work = await lms(course, "grace").get(Submission, "S7")
     assert (FIRST in work.text, SECOND in work.text, AGAIN in work.text, work.held) == (True,) * 4
 
 
@@ -277,7 +278,7 @@ async def test_staff_can_give_a_zero_to_a_student_who_only_looked(course):
 
 async def test_a_fragment_does_not_reach_the_tutor_after_an_outage_or_the_end_of_a_session(course):
     with pytest.MonkeyPatch.context() as outage:
-        outage.setattr(LmsClient, "quiz", unavailable)
+        intercept(outage, "get", Quiz, unavailable)
         await course.play("ada.2: Why one leader?")
     await course.play("ada.2: [Try again]")
     assert course.button("ada.2", USE)
@@ -335,7 +336,7 @@ async def test_a_button_that_has_lost_its_text_asks_for_it_and_staff_decide(cour
     await course.play(f"{chat}: {MORE_TIME} | [{USE}]")
     grace = lms(course, "grace")
     await course.play("grace: /submissions accept=S7")
-    work = await grace.submission("S8")
+    work = await grace.get(Submission, "S8")
     assert (MORE_TIME in work.text, AGAIN in work.text, work.late, work.graded) == (True, True, False, False)
     assert (FIRST in work.text) == (FIRST in begun)
 
@@ -347,7 +348,7 @@ async def test_a_text_that_is_sent_again_before_the_cut_off_is_marked_and_not_la
     await course.play(f"ada: {SECOND}\nclock: 9000")
     assert course.button("ada", "Save, and make the quiz late")
     close(course)
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert (f"due date:] {SECOND}" in work.text, NOTE in work.text, work.late) == (True, True, False)
 
 
@@ -355,7 +356,7 @@ async def test_a_text_that_is_sent_again_before_the_cut_off_is_marked_and_not_la
 async def test_a_message_with_a_stated_password_is_replaced_in_the_chat(course, monkeypatch, why):
     text = f"{SECOND} My password is ••• btw"
     if why == "outage":
-        monkeypatch.setattr(LmsClient, "quiz", unavailable)
+        intercept(monkeypatch, "get", Quiz, unavailable)
     await hold(course, why, text.replace("•••", "hunter2xyz"))
     assert len(course.place.deleted) == 1
     assert text in [reply.text.plain for _, reply in course.place.said]
@@ -394,13 +395,13 @@ async def test_staff_can_accept_the_time_of_an_answer_that_an_outage_has_made_la
     close(course)
     assert "Sent in time" in await said(course, "ada: /quiz Short")
     assert "1 submission was sent earlier" in await said(course, "grace: /pending")
-    assert (await lms(course, "grace").submission("S6")).late
+    assert (await lms(course, "grace").get(Submission, "S6")).late
     await course.play(
         "grace: /submissions accept=S6 | [Confirm]"
         if then != "hello there"
         else "grace: /submissions accept=S6"
     )
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert ("most servers" in work.text, work.late) == (True, False)
     assert "due date:] hello" in work.text or "Short, 10 / 10" in await said(course, "ada: /quiz Short")
 
@@ -410,7 +411,7 @@ async def test_a_late_answer_does_not_get_the_time_of_a_delayed_one(course):
     sent_at = course.clock().timestamp() + 30
     await course.play(f"clock: 60\nada.2: /quiz A8 question=2/1 {SECOND}\nclock: 5")
     await course._send("ada", text=f"/quiz A8 question=1/1 {FIRST}", sent_at=sent_at)
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert (work.late, work.if_accepted) == (True, None)
 
 
@@ -429,7 +430,7 @@ async def test_a_final_answer_with_a_password_becomes_a_draft_without_it(course,
         await course._send("ada", text=text, reply_to=course.place.ids[-1], message="7")
     else:
         await course._send("ada", text=f"/quiz A9 question=1/1 {text}", message="7")
-    (draft,) = (await lms(course, "ada").quiz("A9")).drafts
+    (draft,) = (await lms(course, "ada").get(Quiz, "A9")).drafts
     assert (draft.text[-6:], len(course.place.deleted)) == ("is •••", deleted + 1)
     assert text[-10:] not in repr((course.place.said, course.store.load("ada"), course.rows()))
 
@@ -446,7 +447,7 @@ async def test_an_unfinished_attempt_that_is_better_at_its_time_of_sending_is_no
     await course._send("ada", text="2", sent_at=sent_at)
     await course.play("clock: 9000")
     close(course)
-    work = await lms(course, "grace").submission("S7")
+    work = await lms(course, "grace").get(Submission, "S7")
     assert (work.held_unfinished, work.if_accepted.late) == (True, False)
 
 
@@ -460,7 +461,7 @@ async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zer
     await course.play("linus: /ask instructor Is the upgrade over?\nclock: 60")
     assert "0 points" not in await said(course, "grace: /missing A9")
     await course.play(then)
-    work = await lms(course, "grace").submission("S6")
+    work = await lms(course, "grace").get(Submission, "S6")
     assert (FIRST in work.text, work.held) == (True, True)
 
 
@@ -474,9 +475,9 @@ async def test_staff_are_asked_before_a_grade_is_released_while_a_fuller_text_wa
     await course.play(f"ada: [{USE}]\ngrace: /grade S6 3")
     card = (await course.play(f"grace: {release}"))[-1]
     assert (card.text.plain.count("nobody has accepted"), card.refused) == (1, False)
-    assert not (await lms(course, "grace").grade("S6")).released
+    assert not (await lms(course, "grace").get(Grade, "S6")).released
     await course.press("grace", card.buttons[0][0])
-    assert (await lms(course, "grace").grade("S6")).released
+    assert (await lms(course, "grace").get(Grade, "S6")).released
 
 
 @pytest.mark.parametrize(("key", "words"), [("= 4", "4"), ("- 3\n* 4", "/quiz A9 question=2/1 b")])
@@ -501,7 +502,7 @@ async def test_an_answer_that_arrives_while_a_new_unit_is_confirmed_brings_the_c
     assert "another unit" not in await said(course, "grace: s.txt /changequiz Sums")
     await course.play("ada: /quiz Sums | 50")
     assert "Question 1 gets another unit" in await said(course, "grace: [Confirm]")
-    assert (await lms(course, "grace").quiz("A9")).questions[0].unit == "ms"
+    assert (await lms(course, "grace").get(Quiz, "A9")).questions[0].unit == "ms"
 
 
 async def test_a_delayed_letter_means_the_choice_that_the_student_saw(course, monkeypatch):
@@ -539,7 +540,7 @@ async def delayed_past_change(course, monkeypatch, new: bytes, answers) -> list[
 @pytest.mark.parametrize("answers", DELAYED)
 async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, answers):
     await delayed_past_change(course, monkeypatch, b"New?\n= 2 m\n\n" + EARLIER_QUIZ, answers)
-    text = (await lms(course, "grace").submission("S9")).text
+    text = (await lms(course, "grace").get(Submission, "S9")).text
     assert text.startswith("1. –")
     assert all(each in text for each in ("2. you", "3. 5 km", "4. Name?\nBo", "5. 1"))
 
@@ -548,8 +549,8 @@ async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, 
 async def test_delayed_answers_that_fit_no_question_reach_the_instructors(course, monkeypatch, answers):
     replies = await delayed_past_change(course, monkeypatch, b"Far?\n= 5000 m\n\nTown?\n= Rome", answers)
     assert all("Your instructors have the whole answer" in each for each in replies)
-    (held,) = await lms(course, "grace").submissions("A9", sent_earlier=True)
-    text = (await lms(course, "grace").submission(held.id)).text
+    (held,) = await lms(course, "grace").get_all(Submission, assignment_id="A9", sent_earlier=True)
+    text = (await lms(course, "grace").get(Submission, held.id)).text
     for question, words in (("b) you", "b)"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
         assert (text.count(question), f"Answer: {words}" in text) == (1, True)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.client import LmsClient, Receipt
+from bot.client import Grade, LmsClient, Receipt
 from bot.replies import button, card, saved_card
 from protos import lms_pb2
 
@@ -34,4 +34,4 @@ async def test_a_list_of_twenty_thousand_is_read_to_its_end(monkeypatch: pytest.
         return lms_pb2.GetResponse(items=items, next_page_token=str(first + 100) if first < 19_900 else "")
 
     monkeypatch.setattr(LmsClient, "_get", get)
-    assert [int(each.id) for each in await LmsClient({"n1": ""}).grades()] == list(range(20_000))
+    assert [int(each.id) for each in await LmsClient({"n1": ""}).get_all(Grade)] == list(range(20_000))

@@ -13,7 +13,16 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.adapters.sync_directory import add_arguments, run_sync
-from bot.client import LmsError, NewMaterial, connection, long_work
+from bot.client import (
+    Assignment,
+    CourseRules,
+    LmsError,
+    Material,
+    NewMaterial,
+    Scheduled,
+    connection,
+    long_work,
+)
 from bot.config import Config, ConfigError
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.declarations.confirmation import Card
@@ -114,7 +123,7 @@ async def sync(chat: Chat, files: Files) -> str:
 
 
 async def titles(chat: Chat) -> list[str]:
-    return [f"{each.id} {each.title}" for each in await chat.lms.materials()]
+    return [f"{each.id} {each.title}" for each in await chat.lms.get_all(Material)]
 
 
 async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: Clock) -> None:
@@ -123,7 +132,7 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
     assert await titles(ada) == []
     await sync(grace, TERM)
     assert await titles(ada) == ["M1 Input"]
-    first, quiz, second = [await grace.lms.assignment(id_) for id_ in ("A1", "A2", "A3")]
+    first, quiz, second = [await grace.lms.get(Assignment, id_) for id_ in ("A1", "A2", "A3")]
     assert (first.title, first.instructions, first.points) == ("Greeting", "Print a name.", 10)
     assert (await ada.lms.download("A1"))[1] == b"print()"
     assert (quiz.title, quiz.maximum, quiz.rules.attempts_max) == ("Week 2: quiz", 50, 1)
@@ -136,7 +145,7 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
 
     assert (second.rules.best_attempt, second.rules.late_days_max) == (True, 0)
     assert (first.rules.final_grade, second.rules.final_grade) == (False, True)
-    assert (await ada.lms.course_rules()).late_days.days == 5
+    assert (await ada.lms.get_only(CourseRules)).late_days.days == 5
 
     exported = (await grace.run("sync", export=True)).files[0].content
     shown, basis = await plan(grace, exported)
@@ -161,8 +170,8 @@ async def test_edited_renamed_and_moved_files_stay_the_same_items(chat: Chats) -
     assert "Change (5):" in shown
     assert "1 submission is now late." in shown
     assert await titles(ada) == ["M1 Input"]
-    assert (await ada.lms.assignment("A1")).title == "Hello"
-    assert len(await grace.lms.scheduled()) == 4
+    assert (await ada.lms.get(Assignment, "A1")).title == "Hello"
+    assert len(await grace.lms.get_all(Scheduled)) == 4
 
 
 async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> None:
@@ -173,7 +182,7 @@ async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> 
     assert await titles(ada) == ["M1 Input", "M2 welcome"]
     await confirm(grace, grace.bases["Withdraw 9 items"])
     assert await titles(ada) == ["M2 welcome"]
-    assert await ada.lms.assignments() == await grace.lms.scheduled() == []
+    assert await ada.lms.get_all(Assignment) == await grace.lms.get_all(Scheduled) == []
 
 
 async def test_a_card_that_is_outdated_changes_nothing(chat: Chats) -> None:
@@ -197,8 +206,10 @@ async def test_the_next_term_changes_one_line(chat: Chats, clock: Clock) -> None
     await grace.run("newterm", **values, basis=shown.prepared)
     shown = await sync(grace, TERM | {"course.toml": SETTINGS.replace("2026-11-02", "2027-03-22")})
     assert "Hide until their dates" in shown
-    assert [each.id for each in await grace.lms.assignments()] == ["A5", "A6", "A7", "A8"]
-    assert {grace.calendar.absolute(each.at) for each in await grace.lms.scheduled() if each.material} == {
+    assert [each.id for each in await grace.lms.get_all(Assignment)] == ["A5", "A6", "A7", "A8"]
+    assert {
+        grace.calendar.absolute(each.at) for each in await grace.lms.get_all(Scheduled) if each.material
+    } == {
         "Mon 22 Mar 2027 08:00 CET",
         "Mon 29 Mar 2027 08:00 CEST",
     }
@@ -232,11 +243,11 @@ async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_fla
         _, shown = await run("c", flag)
         assert "without --withdraw" in shown
         assert "Nothing to change." not in shown
-    assert not (await grace.lms.material("M1")).withdrawn
+    assert not (await grace.lms.get(Material, "M1")).withdrawn
     assert "is not in the folder is withdrawn: 1." in (await run("c", "--yes", "--withdraw"))[1]
-    assert (await grace.lms.material("M1")).withdrawn
+    assert (await grace.lms.get(Material, "M1")).withdrawn
 
-    await grace.lms.add_material(
+    await grace.lms.post(
         "in-the-chat", NewMaterial(title="d", file=await grace.lms.upload("d.md", "text/plain", b"Old."))
     )
     (tmp_path / "c" / "d.md").write_text("New.")
@@ -248,14 +259,14 @@ async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_fla
     assert (await run("c", "--yes", "--answer", "same d.md"))[0] == 0
     assert (await grace.lms.download("M2"))[1] == b"New."
 
-    await grace.lms.add_material(
+    await grace.lms.post(
         "also-in-the-chat",
         NewMaterial(title="e", file=await grace.lms.upload("e.md", "text/plain", b"Mine.")),
     )
     _, shown = await run("c", "--yes", "--withdraw")
     assert "is withdrawn: 1, including 1 made in the chat." in shown
     assert "stay" not in shown
-    assert (await grace.lms.material("M3")).withdrawn
+    assert (await grace.lms.get(Material, "M3")).withdrawn
 
 
 async def test_a_changed_score_is_listed_once_before_and_once_after(
@@ -285,7 +296,7 @@ async def test_the_regrade_window_is_set_and_removed(chat: Chats) -> None:
     for days in (7, 0):
         files = {"course.toml": f"start = 2026-11-02\nregrade_days = {days}\n"}
         assert "Regrade window" in await sync(grace, files)
-        assert (await grace.lms.course_rules()).regrade_days == days
+        assert (await grace.lms.get_only(CourseRules)).regrade_days == days
 
 
 async def test_a_sync_is_completed_although_each_write_is_first_unconfirmed(

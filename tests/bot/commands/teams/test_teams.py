@@ -9,7 +9,7 @@ from datetime import timedelta
 import pytest
 from openpyxl import Workbook
 
-from bot.client import LatePolicy, LmsError
+from bot.client import LatePolicy, LmsError, Team
 from bot.commands.grading.team_grades import parse_versions
 from bot.content.tables.csv_files import BadSheet
 from bot.core.bad_values import BadFiles, BadValue
@@ -190,10 +190,10 @@ async def test_the_card_says_which_work_counts_for_those_who_have_handed_in_alon
     await hand_in(linus, assignment)
     shown = await set_teams(chat, assignment, "ada edsger linus")
     assert "Ada's Clocks counts for Ada\nLinus's Clocks counts for Edsger and Linus" in shown
-    (team,) = await linus.lms.teams(assignment)
+    (team,) = await linus.lms.get_all(Team, assignment_id=assignment)
     assert [member.separate_submission_id for member in team.members] == ["", "", "S2"]
     await hand_in(ada, assignment)
-    (team,) = await linus.lms.teams(assignment)
+    (team,) = await linus.lms.get_all(Team, assignment_id=assignment)
     assert not any(member.separate_submission_id for member in team.members)
 
 

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import expect
 
-from bot.client import Presence, RosterRow
+from bot.client import Lecture, Presence, RosterRow
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
 
@@ -40,7 +40,7 @@ async def test_the_ticks_of_a_large_class_outlast_an_outage_a_reload_and_a_colle
     await expect(status).to_contain_text("211 of 213 present Saved")
     await expect(grace.page.locator(".banner")).to_contain_text("Somebody else has changed Zoë Z001")
     await grace.screenshot("attendance-conflict")
-    lecture = await (await Course(site.client).of("grace")).lecture("D1")
+    lecture = await (await Course(site.client).of("grace")).get(Lecture, "D1")
     missing = {
         seat.student: seat.presence for seat in lecture.attendees if seat.presence is not Presence.PRESENT
     }

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import Locator, Route, expect
 
-from bot.client import RubricLine
+from bot.client import Grade, NewRegrade, Regrade, RubricLine
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab
 from tests.bot.web.documents import SORT, Course
@@ -190,7 +190,7 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
 
     grace, ada = await course.of("grace"), await course.of("ada")
     await grace.release(uuid4().hex, "A1")
-    await ada.request_regrade(uuid4().hex, "A1", "It is on page 2.")
+    await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason="It is on page 2."))
     await tab.send("/gradenext request=R1")
     await tab.desk_shows("S1")
     await expect(tab.page.locator(".desk-request")).to_contain_text("It is on page 2.")
@@ -199,8 +199,8 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
     await tab.check_screen("desk-regrade")
     await tab.button("Release 20 / 20 and answer").click()
     await expect(tab.page.locator(".desk-end")).to_be_visible()
-    assert [each.points for each in await ada.grades("A1")] == [20]
-    assert (await ada.regrade("R1")).messages[-1].text == "You are right."
+    assert [each.points for each in await ada.get_all(Grade, assignment_id="A1")] == [20]
+    assert (await ada.get(Regrade, "R1")).messages[-1].text == "You are right."
 
 
 async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_reload(site: Site) -> None:

@@ -9,7 +9,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import expect
 
-from bot.client import AssignmentRules, QuizQuestion
+from bot.client import AssignmentRules, GradedWork, NewQuizAnswer, QuizQuestion
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
@@ -65,12 +65,15 @@ async def two_papers(site: Site, viewer: str) -> Course:
     )
     for student in ("ada", "linus"):
         for question in (0, 1):
-            await (await course.of(student)).answer_quiz(uuid4().hex, "A1", 1, question, text="Herons fly.")
+            await (await course.of(student)).post(
+                uuid4().hex,
+                NewQuizAnswer(assignment_id="A1", attempt=1, question=question, text="Herons fly."),
+            )
     return course
 
 
 async def saved_parts(course: Course) -> list[list[int]]:
-    graded = await (await course.of("grace")).graded_work("A1")
+    graded = await (await course.of("grace")).get_all(GradedWork, assignment_id="A1")
     return [[part.earned // 100 for part in work.parts if part.name] for work in graded]
 
 

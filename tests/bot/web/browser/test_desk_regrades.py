@@ -7,6 +7,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import expect
 
+from bot.client import NewDisabling, NewRegrade, NewStaffMessage
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.test_desk import RUBRIC, keys, pile
 from tests.bot.web.browser.test_desk_decisions import saved_parts
@@ -31,7 +32,9 @@ async def test_a_regrade_changes_the_total_or_one_question(site: Site, width: in
     await total.press("Control+Enter")
     await tab.desk_shows("S2")
     await (await course.of("grace")).release(uuid4().hex, "A1")
-    await (await course.of("ada")).request_regrade(uuid4().hex, "A1", "It is on page 2.")
+    await (await course.of("ada")).post(
+        uuid4().hex, NewRegrade(assignment_id="A1", reason="It is on page 2.")
+    )
 
     await tab.send("/gradenext request=R1")
     await tab.desk_shows("S1")
@@ -62,9 +65,9 @@ async def test_the_desk_and_a_thread_say_that_a_disabled_student_reads_no_reply(
     await tab.page.locator("#desk-total").press("Control+Enter")
     await tab.desk_shows("S2")
     await grace.release(uuid4().hex, "A1")
-    await ada.request_regrade(uuid4().hex, "A1", "It is on page 2.")
-    await grace.message_students(uuid4().hex, ["ada"], "Please come by.")
-    await (await course.of("root")).set_disabled(uuid4().hex, "ada", True)
+    await ada.post(uuid4().hex, NewRegrade(assignment_id="A1", reason="It is on page 2."))
+    await grace.post(uuid4().hex, NewStaffMessage(usernames=["ada"], text="Please come by."))
+    await (await course.of("root")).post(uuid4().hex, NewDisabling(username="ada", disabled=True))
     tab = await site.open("grace", fragment="#questions/Q1", viewport={"width": 390, "height": 768})
     await expect(tab.view.locator(".post-form")).to_contain_text("will not read your reply")
     await tab.screenshot("thread-disabled")

@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import expect
 
-from bot.client import AssignmentRules, ImportedGrade
+from bot.client import Assignment, AssignmentRules, ImportedGrade
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.documents import Course, in_days
 from tests.solo.classroom import seated
@@ -42,5 +42,5 @@ async def test_eight_assignments_need_two_cards(browser, tmp_path) -> None:
             await grace.press("Release all draft grades", "Release 24 grades?")
             await grace.screenshot("term-release")
             await grace.press("Release", "Released 24 grades")
-            assert [each.title for each in await staff.assignments() if each.drafts] == ["Sheet 9"]
+            assert [each.title for each in await staff.get_all(Assignment) if each.drafts] == ["Sheet 9"]
             await grace.screenshot("term-released")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from bot.client import ListSlice
+from bot.client import ListSlice, NewDisabling, User
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -13,8 +13,8 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 async def test_one_press_lets_the_administrator_teach(site) -> None:
     root = site.client.as_user((await site.client.login("root", PEOPLE["root"].password)).token)
-    for user in (await root.enabled_users("instructor", ListSlice(0, 20))).items:
-        await root.set_disabled(f"disable-{user.username}", user.username, disabled=True)
+    for user in (await root.get_part(User, ListSlice(0, 20), enabled_role="instructor")).items:
+        await root.post(f"disable-{user.username}", NewDisabling(username=user.username, disabled=True))
     tab = await site.open("root")
     bar = tab.page.get_by_role("navigation")
     await bar.get_by_role("link", name="Overview").click()

@@ -7,6 +7,7 @@ import re
 import pytest
 from playwright.async_api import expect
 
+from bot.client import Quiz
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.browser.test_sessions import kept_by
 
@@ -152,7 +153,7 @@ async def test_the_questions_of_a_quiz_are_corrected_in_a_form(site) -> None:
     await grace.screenshot("form-change-quiz-phone")
     await grace.press("Continue", "Confirm")
     await grace.press("Confirm", "Changed Roles")
-    quiz = await site.client.as_user(site.classroom.open_session("grace")).quiz("A1")
+    quiz = await site.client.as_user(site.classroom.open_session("grace")).get(Quiz, "A1")
     assert [each.texts or each.choices for each in quiz.questions] == [("leader",), ("one", "two")]
 
 

@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import Locator, expect
 
-from bot.client import ImportedGrade, RosterRow
+from bot.client import Grade, ImportedGrade, RosterRow
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course, in_days
 
@@ -179,7 +179,7 @@ async def test_a_typed_score_respects_a_colleague_and_can_go_to_the_team(site) -
     await grace.button("Same for the team").click()
     await grace.button("Save").click()
     await shows(grace, "6*", "", "6*")
-    grades = await (await Course(site.client).of("grace")).grades()
+    grades = await (await Course(site.client).of("grace")).get_all(Grade)
     assert [(each.marks[0].comment.text, each.adjustment) for each in grades] == 2 * [
         ("One heron too few.", -100)
     ]

@@ -8,6 +8,7 @@ import wave
 import pytest
 from playwright.async_api import Locator, expect
 
+from bot.client import Assignment, Material
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.web.browser.conftest import Site
@@ -129,9 +130,12 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     await tab.page.keyboard.press("Escape")
     await card.get_by_role("button", name="Held 1").click()
     await expect(card.get_by_role("checkbox")).to_have_count(1)
-    assert not await ada.materials()
+    assert not await ada.get_all(Material)
     await tab.press("Confirm", "Made 5 changes.")
-    assert (len(await ada.materials()), [each.points for each in await ada.assignments()]) == (4, [20])
+    assert (len(await ada.get_all(Material)), [each.points for each in await ada.get_all(Assignment)]) == (
+        4,
+        [20],
+    )
 
 
 async def test_a_grader_gets_past_endless_formulas_and_marks_a_line_in_an_archive(site: Site) -> None:

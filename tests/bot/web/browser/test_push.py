@@ -14,6 +14,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
+from bot.client import NewAnnouncement
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX
 from tests.push_service import push_service
@@ -106,13 +107,13 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
 
     await page.goto("about:blank")
     grace = site.client.as_user(site.classroom.open_session("grace"))
-    await grace.announce(str(uuid4()), "We meet in room 4.")
+    await grace.post(str(uuid4()), NewAnnouncement(text="We meet in room 4."))
     (device,) = service.devices
     await deliver(page, await asyncio.wait_for(device.messages.get(), SECONDS_MAX))
     assert await eventually(lambda: worker.evaluate(_SHOWN)) == ["An announcement"]
 
     device.status = 410
-    await grace.announce(str(uuid4()), "Bring a pen.")
+    await grace.post(str(uuid4()), NewAnnouncement(text="Bring a pen."))
     await applied("record_pushes", 2)
     await page.goto(tab.url)
     await applied("set_push_subscription", 2)

@@ -7,6 +7,7 @@ from hashlib import sha256
 import pytest
 from playwright.async_api import Route, expect
 
+from bot.client import Announcement
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import SORT, Course
@@ -54,7 +55,7 @@ async def connect(tab: Tab) -> None:
 
 
 async def announced(site: Site) -> list[str]:
-    found = await site.client.as_user(site.classroom.open_session("alan")).announcements()
+    found = await site.client.as_user(site.classroom.open_session("alan")).get_all(Announcement)
     return [each.text for each in sorted(found, key=lambda each: each.id)]
 
 

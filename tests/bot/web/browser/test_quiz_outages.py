@@ -11,6 +11,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
+from bot.client import Assignment, NewExtension, Quiz, Submission
 from lms_cluster.classroom.quizzes import late_answers
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
@@ -102,14 +103,14 @@ async def check_outcome(site, ada: Tab) -> str:
     await expect(ada.replies("Your instructors have them")).to_have_count(1)
     async with asyncio.timeout(SECONDS_MAX):
         while True:
-            (held,) = await staff.submissions("A1", sent_earlier=True)
-            if TEXTS[4] in (await staff.submission(held.id)).text:
+            (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+            if TEXTS[4] in (await staff.get(Submission, held.id)).text:
                 break
             await asyncio.sleep(0.1)
     await expect(ada.replies("Your instructors have them")).to_have_count(1)
     await expect(ada.replies("Some answers arrived")).to_have_count(0)
-    (counted,) = await staff.submissions("A1")
-    counted, held = await staff.submission(counted.id), await staff.submission(held.id)
+    (counted,) = await staff.get_all(Submission, assignment_id="A1")
+    counted, held = await staff.get(Submission, counted.id), await staff.get(Submission, held.id)
     assert "First thought" in counted.text
     assert all(text in held.text and text not in counted.text for text in (*TEXTS.values(), "4711", "3. two"))
     assert not [each for each in ("First thought", "Half a") if each in held.text]
@@ -122,7 +123,7 @@ async def check_outcome(site, ada: Tab) -> str:
     shown = "\n".join(grace.texts)
     assert f"{held.submitted_at:%H:%M} UTC, and counts only if an instructor accepts it" in shown
     reply = await grace.say(f"/submissions accept={held.id}")
-    assert (await staff.submissions("A1"))[-1].sent_accepted, text_of(reply)
+    assert (await staff.get_all(Submission, assignment_id="A1"))[-1].sent_accepted, text_of(reply)
     return shown
 
 
@@ -243,7 +244,7 @@ class Outage:
 
     async def begin(self) -> None:
         page = self.ada.page
-        self.late_from = (await self.staff.assignment("A1")).late_from
+        self.late_from = (await self.staff.get(Assignment, "A1")).late_from
         await page.context.clock.set_system_time(datetime.now(UTC) - self.SLOW)
         await page.reload()
         await expect(field(self.ada, 0).get_by_role("textbox")).to_be_editable()
@@ -274,13 +275,15 @@ class Outage:
 
     async def extend(self, minutes: int) -> None:
         due = self.late_from + timedelta(minutes=minutes - 1)
-        await self.staff.extend(f"extension-by-{minutes}-minutes", "A1", "ada", due)
+        await self.staff.post(
+            f"extension-by-{minutes}-minutes", NewExtension(assignment_id="A1", student="ada", due=due)
+        )
 
     async def held(self) -> list[tuple[bool, str]]:
         """For each version: whether it would be late, and the added words of both essays."""
         for place in (0, 4):
             await expect(field(self.ada, place).get_by_role("status")).to_contain_text(KEPT)
-        found = await self.staff.submissions("A1", sent_earlier=True)
+        found = await self.staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
         return [(each.if_accepted.late, "".join(re.findall(r"@(\w)", each.text))) for each in found]
 
 
@@ -318,27 +321,27 @@ async def test_extensions_count_although_the_page_has_not_heard_of_them(site) ->
         await expect(field(ada, place).get_by_role("status")).to_contain_text("Saved")
     await ada.button("Hand in").click()
     await ada.press("Hand in now", "Receipt")
-    (counted,) = await outage.staff.submissions("A1")
+    (counted,) = await outage.staff.get_all(Submission, assignment_id="A1")
     assert (counted.late, counted.text.count("@a @b @c @d @e")) == (False, 2)
 
 
 async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(site) -> None:
     ada, chat = await begun(site, "cutoff=+3d"), await site.other("ada")
     student = site.client.as_user(site.classroom.open_session("ada"))
-    before = await student.quiz("A1")
+    before = await student.get(Quiz, "A1")
     await close(site, ada)
     await expect(ada.button("Change my answers anyway")).to_be_in_viewport()
     await expect(field(ada, 2).get_by_label("two")).to_be_disabled()
     await expect(field(ada, 0).get_by_role("textbox")).not_to_be_editable()
     await ada.check_screen("quiz-past-due-phone")
     await chat.say(f"/quiz A1 question=3/1 replaces={before.revisions[2]} b")
-    assert (await student.quiz("A1")).answers == before.answers
+    assert (await student.get(Quiz, "A1")).answers == before.answers
     assert "Saved: two" in text_of(await chat.press("Save, and make the quiz late"))
     await ada.button("Change my answers anyway").click()
     await field(ada, 3).get_by_role("textbox").fill("4711")
     await ada.box.focus()
     await expect(field(ada, 3).get_by_role("status")).to_contain_text("Saved")
-    assert (await student.quiz("A1")).answers[-1].late
+    assert (await student.get(Quiz, "A1")).answers[-1].late
     await ada.page.reload()
     await expect(field(ada, 2).get_by_label("two")).to_be_enabled()
 
@@ -385,6 +388,6 @@ async def test_an_offline_answer_to_a_removed_question_reaches_the_instructor(si
         outcome = "Your instructors have the whole answer" if place in {2, 4} else KEPT
         await expect(field(ada, place).get_by_role("status")).to_contain_text(outcome)
     staff = site.client.as_user(site.classroom.open_session("grace"))
-    (held,) = await staff.submissions("A1", sent_earlier=True)
-    text = (await staff.submission(held.id)).text
+    (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+    text = (await staff.get(Submission, held.id)).text
     assert all(each in text for each in ("Answer: b)", "b) two", f"Answer: {TEXTS[4].strip()}"))

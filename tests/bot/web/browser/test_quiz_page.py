@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
+from bot.client import Quiz
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.client import text_of
 
@@ -154,5 +155,5 @@ async def test_a_quiz_and_an_unsent_answer_of_0_6_0_continue(site) -> None:
     await page.get_by_label("two").check()
     await ada.page.evaluate(RESUME_SAVE_OF_0_6_0)
     await expect(page.locator(".quiz-saved")).to_have_count(2)
-    stored = await site.client.as_user(site.classroom.open_session("ada")).quiz("A1")
+    stored = await site.client.as_user(site.classroom.open_session("ada")).get(Quiz, "A1")
     assert [each.choices or each.text for each in stored.answers] == [(1,), "Typed before"]

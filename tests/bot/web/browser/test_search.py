@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
-from bot.client import ListSlice
+from bot.client import ListSlice, NewAnnouncement, NewReply, NewThread, SearchHit, ThreadAudience
 from bot.client.long_work import long_work
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
@@ -29,13 +29,19 @@ async def test_a_hit_shows_its_passage_and_opens_at_its_page_or_post(site) -> No
     ponds = "".join(f"## Pond {number}\n\nIt has ducks.\n\n" for number in range(30))
     await course.publish("notes.md", f"{ponds}## Food\n\nA **grey** heron eats fish.", "Notes")
     grace = await course.of("grace")
-    await grace.announce("the-news", "We watch herons on Friday. <b>Bring boots.</b>")
-    thread = (await grace.start_thread("the-thread", "Which birds have you seen?")).item
+    await grace.post("the-news", NewAnnouncement(text="We watch herons on Friday. <b>Bring boots.</b>"))
+    thread = (
+        await grace.post(
+            "the-thread", NewThread(text="Which birds have you seen?", audience=ThreadAudience.CLASS)
+        )
+    ).item
     for number in range(12):
-        await grace.reply_in_thread(f"the-reply-{number}", thread, "One heron." if number == 9 else "A swan.")
+        await grace.post(
+            f"the-reply-{number}", NewReply(thread_id=thread, text="One heron." if number == 9 else "A swan.")
+        )
 
     async def is_indexed() -> bool:
-        return (await grace.search("reeds", ListSlice(0, 1))).total == 2
+        return (await grace.get_part(SearchHit, ListSlice(0, 1), words="reeds")).total == 2
 
     site.classroom.start_indexing_sheets()
     await eventually(is_indexed)

@@ -10,6 +10,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
+from bot.client import Submission, TimedAttempt
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE
@@ -44,7 +45,7 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
     await ada.page.context.clock.set_system_time(datetime.now(UTC) - slow)
 
     async def skip_to_end(seconds: int) -> None:
-        (attempt,) = await staff.timed_attempts()
+        (attempt,) = await staff.get_all(TimedAttempt)
         ahead = site.ahead[0] + timedelta(milliseconds=attempt.left_ms, seconds=seconds)
         # The device goes first: a page that has already got the server's new time would jump twice.
         await ada.page.context.clock.set_system_time(datetime.now(UTC) + ahead - slow)
@@ -96,7 +97,7 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
     site.classroom.run_scheduled()
     await ada.shows("This attempt is handed in")
     await ada.screenshot("timed-ended-phone")
-    (counted,) = await staff.submissions("A1")
-    (listed,) = await staff.submissions("A1", sent_earlier=True)
-    assert "Two majorities" in (await staff.submission(counted.id)).text
-    assert "Any two majorities" in (await staff.submission(listed.id)).text
+    (counted,) = await staff.get_all(Submission, assignment_id="A1")
+    (listed,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+    assert "Two majorities" in (await staff.get(Submission, counted.id)).text
+    assert "Any two majorities" in (await staff.get(Submission, listed.id)).text

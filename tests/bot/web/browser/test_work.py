@@ -10,7 +10,7 @@ from PIL import Image
 from playwright.async_api import Locator, expect
 
 from bot.arguments.places import parse_place
-from bot.client import Comment, Deduction, MarkPlace
+from bot.client import Comment, Deduction, MarkPlace, Submission
 from bot.client.grading_queue import PieceKey
 from tests.bot.test_commented_pdf import words_in
 from tests.bot.web.browser.conftest import Site
@@ -60,7 +60,7 @@ async def test_a_place_is_the_same_spot_under_any_rotation_crop_and_zoom(site: S
     course = Course(site.client)
     files = {"scan.pdf": scan(), "a.jpg": photo(), "b.webp": photo("WEBP")}
     work = await course.hand_in("ada", await course.assign(), files)
-    stored = {file.name: file.sha256 for file in (await (await course.of("ada")).submission(work)).files}
+    stored = {file.name: file.sha256 for file in (await (await course.of("ada")).get(Submission, work)).files}
     tab = await mounted(site, {"item": work}, viewport={"width": 600, "height": 500})
     spots = [("scan.pdf", page, spot) for page, spot in enumerate(SPOTS_OF_SCAN, 1)]
     # The last file comes first, so that nothing below a place changes its size.
@@ -137,7 +137,7 @@ async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines
     course = Course(site.client)
     work = await course.hand_in("ada", await course.assign(), {"herons.docx": report()})
     grace, key = await course.of("grace"), PieceKey(work)
-    sha256 = (await grace.submission(work)).files[0].sha256
+    sha256 = (await grace.get(Submission, work)).files[0].sha256
     earlier = {
         "id": "C2",
         "label": "2",
@@ -156,7 +156,7 @@ async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines
     await tab.screenshot("work-word-text")
 
     await grace.claim(str(uuid4()), key)
-    place = parse_place("page 2", await grace.submission(work))
+    place = parse_place("page 2", await grace.get(Submission, work))
     piece = await grace.put_mark(str(uuid4()), key, "", Comment(text="Where?"), [place])
     await grace.grade_piece(str(uuid4()), key, piece.earned)
     content = await (await site.other("grace")).download(
@@ -207,7 +207,7 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
     course = Course(site.client)
     task, grace = await course.assign(), await course.of("grace")
     work = await course.hand_in("ada", task, {"scan.pdf": scan(), "notes.md": "# Plan\n\nSort it."})
-    pages, notes = (file.sha256 for file in (await grace.submission(work)).files)
+    pages, notes = (file.sha256 for file in (await grace.get(Submission, work)).files)
 
     async def comment(text: str, version: int | None, **place) -> None:
         key, new = PieceKey(work, version=version), Comment(text=text, deductions=(Deduction(amount=200),))

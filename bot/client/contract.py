@@ -1,0 +1,32 @@
+"""The place of each generated class in the contract: its field in PostRequest, or its Kind."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Generic, TypeVar
+
+from protos import lms_pb2
+
+Result_co = TypeVar("Result_co", covariant=True)
+
+_MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
+
+POST_FIELDS: Mapping[str, Any] = {
+    each.message_type.name: each
+    for each in _MESSAGES["PostRequest"].fields
+    if each.GetOptions().HasExtension(lms_pb2.result)
+}
+"""The descriptors of the fields of PostRequest, by the name of their request."""
+
+KINDS: Mapping[str, lms_pb2.Kind.ValueType] = {
+    each.message_type.name: lms_pb2.Kind.Value(f"KIND_{each.name.upper()}")
+    for each in _MESSAGES["Item"].fields
+    if f"KIND_{each.name.upper()}" in vars(lms_pb2)
+}
+"""By the name of the value. A Kind is named like the field of Item that has its values."""
+
+
+class Post(Generic[Result_co]):
+    """The base of the requests for `LmsClient.post`. Its parameter is the type of the receipt's item."""
+
+    __slots__ = ()
