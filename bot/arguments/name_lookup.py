@@ -25,7 +25,7 @@ from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
-from protos.shared.person_names import Match, candidates, people_called, person_fit
+from protos.shared.person_names import Match, people_called, person_fits
 
 NAME_WORDS_MAX = 10
 AND = re.compile(r" (?:and|und|&) ")
@@ -197,11 +197,8 @@ class NameLookup:
             found = await chat.lms.get_all(User, words=username)
             users = {each.username: each for each in found if _is_among(each, people)}
         names = {name: each.display_name for name, each in users.items()}
-        labels = {
-            each: user_label(users[each])
-            for each in sorted(candidates(username, names))
-            if person_fit(username, each, names[each]) >= Fit.WORDS
-        }
+        fits = person_fits(username, names)
+        labels = {each: user_label(users[each]) for each in sorted(fits) if fits[each] >= Fit.WORDS}
         if len(labels) > 1:
             raise UnclearName(replace(_question(arg, username, labels), before=before, after=after))
 
@@ -271,11 +268,11 @@ class NameLookup:
         names = {username: each.display_name for username, each in (await self._everybody(people)).items()}
         longest = 1
         for count, run in enumerate(runs, start=1):
-            fits = {each: person_fit(run, each, names[each]) for each in candidates(run, names)}
+            fits = person_fits(run, names)
             if max(fits.values(), default=Fit.NONE) >= (Fit.ALL_WORDS if "," in run else Fit.WORDS):
                 longest = count
-            if count > 1 or any(fits.values()):  # the first word may be "Dr."
-                names = {each: names[each] for each in fits if fits[each]}
+            if count > 1 or fits:  # the first word may be "Dr."
+                names = {each: names[each] for each in fits}
         # Without a card, an unknown "Ann Smith" must not become Ann Lee and Bob Smith.
         return longest if self._command.always_confirms else max(longest, until_comma)
 

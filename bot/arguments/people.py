@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Literal
 
@@ -18,7 +17,7 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Role
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.person_names import spellings
+from protos.shared.person_names import closest_person
 
 
 def person_name(words: str) -> str:
@@ -88,12 +87,10 @@ def names_of_students(users: Iterable[User]) -> dict[str, str]:
 
 def unknown_student(names: Mapping[str, str], words: str) -> BadValue:
     """The error. It suggests the person whose user name or name is most like `words`, or is among them."""
-    known = {word: username for username, name in names.items() for word in (*spellings(name), username)}
-    closest = difflib.get_close_matches(words, known, n=1) or sorted(spellings(words) & known.keys())
     typed = phrases.shorten(words)
-    if not closest:
+    meant = closest_person(words, names)
+    if meant is None:
         return BadValue(_("There is no student {username}.", username=typed))
-    meant = known[closest[0]]
     return BadValue(_("There is no student {username}. Did you mean {meant}?", username=typed, meant=meant))
 
 

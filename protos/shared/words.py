@@ -88,6 +88,11 @@ def is_typo(typed: str, word: str) -> bool:
     return typed == word or word[same:] in one_edit_away(typed[same:], word[same : same + 1])
 
 
+def is_slip(typed: str, word: str) -> bool:
+    """Like `is_typo`, but a word of four letters may also have its last three in another order."""
+    return is_typo(typed, word) or (len(word) == 4 and typed[0] == word[0] and sorted(typed) == sorted(word))
+
+
 def words_of(listed: str) -> frozenset[str]:
     return frozenset(listed.split())
 
@@ -96,6 +101,19 @@ NEGATIONS = words_of("""
     not never dont doesnt didnt isnt arent wasnt werent hasnt havent wont shouldnt no nobody without except
     excluding unless nicht nie kein keine keinen niemand niemandem ohne ausser
 """)
+
+
+LINKING_WORDS = words_of(
+    "the this that my our his her their of on for and about "
+    "der die das dem den des mein meine meinen zu zum zur und von"
+)
+
+
+def content_words(text: str) -> list[str]:
+    """The folded words of a name or title, without articles, prepositions, and endings such as "'s"."""
+    text = re.sub(r"(?<=\d)(?:st|nd|rd|th)\b|['’]s\b", "", text)
+    text = re.sub(r"(?<=\w)-(?=(?:up|in|out)s?\b)", "", text)  # "write-up" is one noun
+    return [word.text for word in split(text) if word.text[0].isalnum() and word.text not in LINKING_WORDS]
 
 
 def number(word: str) -> int | None:

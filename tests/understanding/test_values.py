@@ -25,9 +25,10 @@ from bot.understanding.examples.slots import commands, slots_of_placeholders
 from bot.understanding.intents import Intent, Template, intents
 from bot.understanding.tags import GENERAL_TAGS, REFERENCES, Span
 from bot.understanding.values import Source, fill
-from bot.understanding.values.names import items_like, people_nicknamed, series_like
+from bot.understanding.values.names import items_like, series_like
 from bot.understanding.values.readers import READERS, meaning_of
 from protos.shared.names import Item
+from protos.shared.person_names import people_nicknamed
 from tests.understanding.course import Course
 
 pytestmark = pytest.mark.asyncio

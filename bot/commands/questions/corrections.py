@@ -41,7 +41,7 @@ from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
 from protos.limits import ANSWERS_MAX, POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import name_list
-from protos.shared.named_people import people_named_in
+from protos.shared.person_names import people_named_in
 
 CHOICES_MAX = 8
 NAMES_MAX = 5

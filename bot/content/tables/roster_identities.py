@@ -9,10 +9,10 @@ from bot.arguments.people import user_label
 from bot.client import RosterRow, User
 from bot.content.tables.csv_files import BadSheet, Problem
 from bot.content.tables.roster_files import Roster
-from bot.content.tables.student_rows import name_key
 from bot.core import phrases
 from bot.core.i18n import _
 from protos.limits import RENAMES_MAX
+from protos.shared.person_names import name_key
 from protos.texts import is_same_name, search_words
 
 

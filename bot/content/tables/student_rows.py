@@ -12,8 +12,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _
 from documents.tables import Row
-from protos.shared.name_search import Fit, fit, plain_words, whole_forms
-from protos.shared.person_names import people_called
+from protos.shared.person_names import FullNames
 
 LOST_ZEROS = N_(
     "Spreadsheets drop the leading zeros of student numbers. Format the column as text, and restore them."
@@ -38,10 +37,10 @@ class StudentRows:
         self._by_email = {
             each.email.lower(): each.username for each in students if owners[each.email.lower()] == 1
         }
-        self._by_name: dict[str, list[User]] = {}
-        for each in students:
-            for form in whole_forms(each.display_name):
-                self._by_name.setdefault(form, []).append(each)
+        self._full_names = FullNames(
+            {each.username: each.display_name for each in students},
+            {each.username for each in students if each.disabled},
+        )
 
     def cell(self, row: Row, meaning: str) -> str:
         """The cell, or an empty text without such a column. Brightspace writes "#" before user names."""
@@ -66,11 +65,7 @@ class StudentRows:
 
     def called(self, name: str) -> Sequence[str]:
         """The user names of the students with this name. "Diallo, Amara" is the same as "Amara Diallo"."""
-        forms = sorted(whole_forms(name[:NAME_CHARACTERS_READ]))
-        alike = [each for form in forms for each in self._by_name.get(form, ())]
-        alike = [each for each in alike if fit(name, each.display_name) >= Fit.ALL_WORDS]
-        alike = [each for each in alike if not each.disabled] or alike
-        return people_called(name, {each.username: each.display_name for each in alike}).usernames
+        return self._full_names.owners(name)
 
     def username(self, row: Row) -> str:
         """A user name from the table may belong to nobody. Raises BadValue if the student is not found."""
@@ -120,7 +115,3 @@ async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[st
     if all(each in known or each.partition("@")[0] in known for each in typed):
         return users
     return await lms.get_all(User)
-
-
-def name_key(name: str) -> tuple[str, ...]:
-    return tuple(sorted(plain_words(name)))

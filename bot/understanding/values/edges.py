@@ -17,7 +17,6 @@ from bot.core.parsing.date_phrases import weekday_of
 from bot.understanding.tags import EXCEPT, UNUSED, Span
 from bot.understanding.values.comparisons import with_comparison
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
-from bot.understanding.values.names import without_possessive
 from bot.understanding.values.number_words import NUMBER, POINTS, read_number, read_period
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe, is_in_title
 from bot.understanding.values.quotations import with_whole_quotations
@@ -26,7 +25,7 @@ from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
 from protos.shared.name_order import as_spoken
 from protos.shared.names_nouns import KINDS
-from protos.shared.person_names import people_called
+from protos.shared.person_names import people_called, without_possessive
 from protos.shared.words import NEGATIONS, folded
 
 SPANS_MAX = 40

@@ -25,6 +25,7 @@ from bot.understanding.values.weeks import week_number
 from protos.shared.name_search import called
 from protos.shared.names import Item, ids_meant, is_of_kind
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS
+from protos.shared.person_names import people_like
 from protos.shared.words import folded, split
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
@@ -251,7 +252,7 @@ def _of_person(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
     people = {entry.id: entry.person for entry in found if entry.person}
     if wanted:
         return [key for key, person in people.items() if any(called(name, {key: person}) for name in wanted)]
-    return [] if span.fixed else names.people_like(slot.typed(span), people)
+    return [] if span.fixed else people_like(slot.typed(span), people)
 
 
 def assignment_items(source: Source) -> list[Item]:

@@ -1,4 +1,4 @@
-"""Which names the words of a span fit: also shortened, mistyped, possessive or with a German noun."""
+"""Which titles and sections the words of a span fit: also shortened, mistyped or with a German noun."""
 
 from __future__ import annotations
 
@@ -13,31 +13,27 @@ from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
-from protos.shared.person_names import TITLES, people_called, spellings
-from protos.shared.words import is_typo, number, ordinal, split, stem, words_of
+from protos.shared.person_names import without_possessive
+from protos.shared.words import (
+    LINKING_WORDS,
+    content_words,
+    is_slip,
+    is_typo,
+    number,
+    ordinal,
+    split,
+    stem,
+    words_of,
+)
 
 Key = TypeVar("Key")
 
-_LINKS = words_of(
-    "the this that my our his her their of on for and about "
-    "der die das dem den des mein meine meinen zu zum zur und von"
-)
 _SECTION_NOUNS = words_of(
     "section sec group class cohort stream lot people folks students gruppe uebungsgruppe sektion kurs leute"
 )
 _ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4, "vi": 6, "vii": 7, "viii": 8}
 _COMMON_BEGINNING_MIN = 6
 _QUESTION_CHARACTERS_MAX = 200
-
-
-def without_possessive(typed: str) -> str:
-    return re.sub(r"['’`´]s?$", "", typed.strip(' "“”„@,:'), flags=re.IGNORECASE)
-
-
-def _words(text: str) -> list[str]:
-    text = re.sub(r"(?<=\d)(?:st|nd|rd|th)\b|['’]s\b", "", text)
-    text = re.sub(r"(?<=\w)-(?=(?:up|in|out)s?\b)", "", text)  # "write-up" is one noun
-    return [word.text for word in split(text) if word.text[0].isalnum() and word.text not in _LINKS]
 
 
 def _key(word: str) -> object:
@@ -59,11 +55,7 @@ def _resembles(typed: str, word: str) -> bool:
     is_compound = typed.startswith(word) and typed[len(word) :].removeprefix("s") in KINDS
     shared = len(commonprefix((typed, word)))  # noqa: RUF071  (they are no paths)
     is_other_form = shared >= max(_COMMON_BEGINNING_MIN, len(typed) - 3)
-    return word.startswith(typed) or _is_slip(typed, word) or is_compound or is_other_form
-
-
-def _is_slip(typed: str, word: str) -> bool:
-    return is_typo(typed, word) or (len(word) == 4 and typed[0] == word[0] and sorted(typed) == sorted(word))
+    return word.startswith(typed) or is_slip(typed, word) or is_compound or is_other_form
 
 
 def _shares_part(typed: str, word: str) -> bool:
@@ -81,7 +73,7 @@ def _abbreviated(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
         return []
     found = []
     for key, name in names.items():
-        own = _words(name)
+        own = content_words(name)
         label = next(("".join(own[:at]) for at, word in enumerate(own) if _is_same(words[1], word)), "")
         shorter, longer = sorted((words[0], label), key=len)
         if (
@@ -95,7 +87,7 @@ def _abbreviated(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
 
 def series_like(typed: str, titles: Mapping[Key, str]) -> list[Key]:
     """The titles that share the noun of "the last journal" or "all sheets", if several do."""
-    noun = "".join(_words(typed)[-1:])
+    noun = "".join(content_words(typed)[-1:])
     if len(noun) < 3 or number(noun) or noun in READINGS or KINDS.get(noun) in {"assignment", *QUIZZES}:
         return []
     found = _having([noun], titles, (_is_same,)) if " " in typed else []
@@ -108,7 +100,7 @@ def _having(
     tests: Sequence[Callable[[str, str], bool]] = (_is_same, _resembles),
 ) -> list[Key]:
     """The names that have all these words, as exactly as possible."""
-    known = {key: _words(name) for key, name in names.items()} if words else {}
+    known = {key: content_words(name) for key, name in names.items()} if words else {}
     for fits in tests:
         found = [
             key
@@ -121,22 +113,22 @@ def _having(
 
 
 def names_like(typed: str, names: Mapping[Key, str]) -> list[Key]:
-    return called(typed, names, Fit.ALL_WORDS) or _having(_words(typed), names)
+    return called(typed, names, Fit.ALL_WORDS) or _having(content_words(typed), names)
 
 
 def texts_about(typed: str, texts: Mapping[Key, str]) -> list[Key]:
     """The texts with the most of these words, and at least half of them."""
-    words = _words(typed)
+    words = content_words(typed)
     hits = [key for word in words for key in _having([word], texts)]
     most = max(map(hits.count, hits), default=0)
     return [key for key in texts if hits.count(key) == most] if most and 2 * most >= len(words) else []
 
 
 def _noun(word: str) -> str:
-    return word if word in KINDS else next((noun for noun in KINDS if _is_slip(word, noun)), word)
+    return word if word in KINDS else next((noun for noun in KINDS if is_slip(word, noun)), word)
 
 
-_SPELLING = Spelling(lambda word: word in _LINKS or word in KINDS, _resembles, _noun)
+_SPELLING = Spelling(lambda word: word in LINKING_WORDS or word in KINDS, _resembles, _noun)
 
 
 def items_like(typed: str, items: Sequence[Item]) -> list[str]:
@@ -145,7 +137,7 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
     if found := called(typed, titles, Fit.ALL_WORDS):
         return found
     typed = re.sub(r"\b(\w+?)(?:zes|s)(?= \d)", lambda plural: plural[int(plural[1].lower() in KINDS)], typed)
-    words, tokens = _words(typed), split(typed)
+    words, tokens = content_words(typed), split(typed)
     if numbered := next(find_numbered(typed, tokens, items, items, _SPELLING), None):
         # The second assignment is not that of week 2, and the second material is not homework 2.
         other_sorts = {"material"} if any(each.startswith("A") for each in titles) else {"assignment", "quiz"}
@@ -197,7 +189,7 @@ def named_as_by_tutor(question: str, assignments: Sequence[Item]) -> list[str] |
     if len(question) > _QUESTION_CHARACTERS_MAX:
         return None
     spelling = Spelling(
-        lambda word: word in KINDS or word in _LINKS or word in frequent_words(), _resembles, _noun
+        lambda word: word in KINDS or word in LINKING_WORDS or word in frequent_words(), _resembles, _noun
     )
     found = name_assignments(question, split(question), assignments, spelling)
     return list(found[0].ids) if len(found) == 1 else None
@@ -221,43 +213,9 @@ def _by_kind(typed: str, terms: Sequence[str], items: Sequence[Item]) -> list[st
     return list(dict.fromkeys(each for name in names for each in name.ids))
 
 
-def people_like(typed: str, names: Mapping[str, str]) -> list[str]:
-    """`names` are by username. "Ben" is any Ben, also if it is somebody's username."""
-    name = without_possessive(typed)
-    name = name.title() if name.isalpha() else name
-    for form, least in (name, Fit.WORDS), (name.removesuffix("s"), Fit.WORDS), (name, Fit.BEGINNING):
-        if (match := people_called(form, names)).fit >= least:
-            return list(match.usernames)
-    words = [word for word in _words(name) if word not in TITLES]
-
-    def has(full_name: str, word: str) -> bool:
-        return any(
-            word == own or _is_slip(word, own) or is_typo(word, f"{own}s") for own in spellings(full_name)
-        )
-
-    return [username for username, each in names.items() if words and all(has(each, word) for word in words)]
-
-
-def _sound(name: str) -> str:
-    return re.sub(r"(.)\1", r"\1", re.sub(r"(?<=[tk])h", "", name.replace("c", "k").replace("ph", "f")))
-
-
-def people_nicknamed(typed: str, names: Mapping[str, str]) -> list[str]:
-    """Those whose first name begins as the nickname does: "Ollie", "Tom", "Mike Smith"."""
-    nickname, *rest = _words(without_possessive(typed)) or [""]
-    root = re.sub(r"(?<=...)(?:ie|ey|[eiy])$", "", nickname)
-    if len(root) < 3:
-        return []
-    return [
-        username
-        for username, name in names.items()
-        if _sound("".join(_words(name)[:1])).startswith(_sound(root)) and spellings(name).issuperset(rest)
-    ]
-
-
 def sections_like(typed: str, sections: Collection[str]) -> list[str]:
     name = without_possessive(typed)
-    words, names = _words(name), {each: each for each in sections}
+    words, names = content_words(name), {each: each for each in sections}
     own = [word for word in words if not any(word == noun or is_typo(word, noun) for noun in _SECTION_NOUNS)]
     own = [re.sub("s?gruppe$", "", word) for word in own]
     return (

@@ -13,7 +13,7 @@ from bot.core.errors import unless_failed
 from bot.core.phrases import plain_points
 from bot.understanding.values.dates import days_since
 from bot.understanding.values.items import work_parts
-from bot.understanding.values.names import names_like, people_like
+from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import (
     POINTS,
     in_figures,
@@ -25,6 +25,7 @@ from bot.understanding.values.number_words import (
     written,
 )
 from bot.understanding.values.slot import Slot, records
+from protos.shared.person_names import people_like
 
 SHARES = {"full": "100%", "half": "50%"}
 _SIGN = re.compile(r"\b(?:(?P<plus>bonus)|(?P<minus>deduction|abzug)) (?:of|von) $", re.IGNORECASE)

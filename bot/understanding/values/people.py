@@ -19,7 +19,13 @@ from bot.understanding.values.number_words import read_number, read_positions, s
 from bot.understanding.values.slot import Job, Row, Slot
 from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit
-from protos.shared.person_names import people_called, people_fitting
+from protos.shared.person_names import (
+    people_called,
+    people_fitting,
+    people_like,
+    people_nicknamed,
+    without_possessive,
+)
 
 SELECTING = (*CONDITIONS, SECTION)
 TOP = "sort.count"
@@ -60,23 +66,23 @@ def people_in(slot: Slot, span: Span, *, or_typed: bool = False) -> list[str]:
         assistants = [user.username for user in slot.course.users if user.assistant]
         everybody = [each for each in _class(slot) if each in known] or assistants
         return {"me": [slot.chat.username], "all": everybody, "that": earlier or shown}.get(span.fixed, [])
-    found = names.people_like(typed, known)
+    found = people_like(typed, known)
     is_account = slot.arg.people and (slot.arg.people.in_full or slot.arg.people.among == "everybody")
     if not (found or is_account or typed.lower() in frequent_words()):
-        found = names.people_nicknamed(typed, known)
+        found = people_nicknamed(typed, known)
     if len(found) > 1 and typed.endswith("s") and people_called(typed, known).fit < Fit.WORDS:
-        name = names.without_possessive(typed)
+        name = without_possessive(typed)
         if name == typed and start_of_all(slot.job.source.text, span.start) is not None:
             return found
         typed = typed.removesuffix("s")  # the command would take "Hannahs" for Hannah Smith
-    return [names.without_possessive(typed)] if or_typed and len(found) != 1 else found
+    return [without_possessive(typed)] if or_typed and len(found) != 1 else found
 
 
 def _other(slot: Slot, shown: Sequence[str]) -> list[str]:
     """The other one of two who were shown, or who share a name."""
     known, chosen = full_names(slot), _listed(slot)
     words = [word for username in chosen for word in known.get(username, "").split()]
-    namesakes = {each for word in words for each in names.people_like(word, known)}
+    namesakes = {each for word in words for each in people_like(word, known)}
     others = set(shown).difference(chosen) or namesakes.difference(chosen)
     return list(others) if len(others) == 1 else []
 
@@ -248,7 +254,7 @@ async def keep_top(job: Job, row: Row) -> None:
 async def read_search(slot: Slot) -> list[str]:
     known, words = full_names(slot), []
     for span in slot.take("", "position"):
-        typed = names.without_possessive(slot.typed(span))
+        typed = without_possessive(slot.typed(span))
         if not (span.fixed or span.part) and people_fitting(typed, known):
             words.append(typed)
             continue

@@ -15,6 +15,7 @@ from bot.understanding.values.number_words import read_period, read_score
 from bot.understanding.values.people import SELECTING
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
+from protos.shared.person_names import people_like
 from protos.shared.words import folded
 
 NAMES = frozenset({Sort.PEOPLE, Sort.SECTION, Sort.ITEM})
@@ -59,7 +60,7 @@ class Probe:
             return set(titled(self.source, typed, meaning.letters))
         if meaning.sort in NAMES:
             users = course.users if meaning.sort is Sort.PEOPLE else ()
-            people = names.people_like(typed, {user.username: user.display_name for user in users})
+            people = people_like(typed, {user.username: user.display_name for user in users})
             return set(people or names.sections_like(typed, course.sections))
         if (meaning.unit or meaning.sort is Sort.DATE) and (period := read_period(typed)):
             return {period}

@@ -16,7 +16,7 @@ from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, NEW, OLD, UNUSED, Span
 from bot.understanding.values.catalog import TEXT_CHARACTERS_COMPARED, entries
 from bot.understanding.values.loose_dates import LooseDate
-from bot.understanding.values.names import series_like, without_possessive
+from bot.understanding.values.names import series_like
 from bot.understanding.values.number_words import start_of_all
 from bot.understanding.values.probes import NAMES, Probe, is_in_title
 from bot.understanding.values.readers import meaning_of
@@ -24,6 +24,7 @@ from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit, fit
 from protos.shared.names_nouns import PLURALS
+from protos.shared.person_names import without_possessive
 from protos.shared.words import NEGATIONS, folded, split, words_of
 
 WORDS_MAX = 60

@@ -10,7 +10,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.invitations.invitation import admission_of, invitation_of_requests
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, NewStudents
-from lms_cluster.classroom.invitations.matching import Fit, Match, Student, matcher_for
+from lms_cluster.classroom.invitations.matching import IntroductionMatch, Student, matcher_for
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
 from lms_cluster.classroom.people.arrivals import is_expected, is_former_student, is_unused
@@ -26,6 +26,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ExpireJoinRequests
 from protos.limits import JOIN_REQUESTS_MAX
+from protos.shared.person_names import Similarity
 from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import ProviderAccount, Session, User
@@ -81,7 +82,7 @@ def find_join_requests(search: Search) -> list[lms.Item]:
     return items
 
 
-def _needs_own_decision(request: lms.JoinRequest, match: Match, issuer: str) -> bool:
+def _needs_own_decision(request: lms.JoinRequest, match: IntroductionMatch, issuer: str) -> bool:
     """For a request from the provider, whose claim has opened no account. Anybody there can ask under a name
     of their choice. And students who came in another way press its button too: they need no second one."""
     if request.match != lms.JOIN_MATCH_NEW:
@@ -89,16 +90,16 @@ def _needs_own_decision(request: lms.JoinRequest, match: Match, issuer: str) -> 
     connected = ProviderAccount.select().where(
         ProviderAccount.user.in_(match.usernames), ProviderAccount.issuer == issuer
     )
-    return match.fit >= Fit.SIMILAR or connected.count() < len(match.usernames)
+    return match.fit >= Similarity.SIMILAR or connected.count() < len(match.usernames)
 
 
-def _names_one(match: Match, has_roster: bool) -> bool:
+def _names_one(match: IntroductionMatch, has_roster: bool) -> bool:
     """Whether the match identifies one student. Without a roster it must be exact, because a similar name is
     probably that of a classmate."""
-    return len(match.usernames) == 1 and match.fit >= (Fit.SIMILAR if has_roster else Fit.EXACT)
+    return len(match.usernames) == 1 and match.fit >= (Similarity.SIMILAR if has_roster else Similarity.EXACT)
 
 
-def _rivals(matches: Mapping[int, Match], has_roster: bool) -> dict[int, list[int]]:
+def _rivals(matches: Mapping[int, IntroductionMatch], has_roster: bool) -> dict[int, list[int]]:
     """Maps the number of each request to those of the first other requests that name the same student."""
     by_student = grouped(
         (match.usernames[0], number) for number, match in matches.items() if _names_one(match, has_roster)
@@ -110,16 +111,18 @@ def _rivals(matches: Mapping[int, Match], has_roster: bool) -> dict[int, list[in
     }
 
 
-def _verdict(match: Match, has_rivals: bool, unused: Set[str], has_roster: bool) -> lms.JoinMatch.ValueType:
+def _verdict(
+    match: IntroductionMatch, has_rivals: bool, unused: Set[str], has_roster: bool
+) -> lms.JoinMatch.ValueType:
     if not _names_one(match, has_roster):
-        if not has_roster and match.fit < Fit.EXACT:
+        if not has_roster and match.fit < Similarity.EXACT:
             return lms.JOIN_MATCH_NEW
         return lms.JOIN_MATCH_UNCLEAR if match.usernames else lms.JOIN_MATCH_UNKNOWN
     if match.usernames[0] not in unused:
         return lms.JOIN_MATCH_TAKEN
     if has_rivals:
         return lms.JOIN_MATCH_CONTESTED
-    return lms.JOIN_MATCH_EXACT if match.fit is Fit.EXACT else lms.JOIN_MATCH_SIMILAR
+    return lms.JOIN_MATCH_EXACT if match.fit is Similarity.EXACT else lms.JOIN_MATCH_SIMILAR
 
 
 def _usernames(condition: Expression) -> set[str]:

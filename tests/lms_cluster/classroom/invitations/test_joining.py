@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 import pytest
 
-from lms_cluster.classroom.invitations import join_requests, matching
+from lms_cluster.classroom.invitations import join_requests
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
@@ -15,6 +15,7 @@ from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, CreateSession, EndSession
+from protos.shared.person_names import similar_names
 from storage.state.models.invitations import JoinRequest
 from tests.lms_cluster.course import Course, at, token
 
@@ -237,7 +238,7 @@ def test_a_request_is_compared_once_and_with_few_students(course: Course) -> Non
     course.accepted("root", import_roster=lms.NewRoster(rows=rows))
     invite(course)
     ask(course, "phone", "Anna with very many more words than usual")
-    with patch.object(matching, "_rank", wraps=matching._rank) as rank:
+    with patch.object(similar_names, "_rank", wraps=similar_names._rank) as rank:
         for _ in range(3):
             assert verdicts(course) == {"J1": "UNCLEAR"}
     assert 0 < rank.call_count < 10

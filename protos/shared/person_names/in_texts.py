@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from protos.shared.person_names import NameWord, name_words, spellings
+from protos.shared.person_names.words import NameWord, name_words, spellings
 from protos.shared.stop_words import STOP_WORDS
 
 _WORD = re.compile(r"\w+")

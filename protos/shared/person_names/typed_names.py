@@ -6,20 +6,17 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from protos.shared.name_search import Fit, best, fit, has_accents, last_words, searched_text, word_spellings
-from protos.shared.text_caches import text_cache
-from protos.shared.words import words_of
+from protos.shared.name_search import Fit, best, fit, has_accents, last_words, searched_text
+from protos.shared.person_names.words import TITLES
 
-TITLES = words_of("dr prof professor mr mrs ms miss frau herr herrn")
 _TITLES_AT_START = re.compile(rf"(?:(?:{'|'.join(sorted(TITLES))})[. ]+)+", re.IGNORECASE)
 _INITIAL = re.compile(r"[a-z]\.?")
-
-NameWord = frozenset[str]
-"""The spellings of one word of a name: "muller" and "mueller". Two words match if they share a spelling."""
 
 
 @dataclass(frozen=True, slots=True)
 class Match:
+    """The people whom a typed name can mean, and how well it fits them."""
+
     usernames: Sequence[str]
     """The people who fit best."""
     fit: Fit
@@ -30,16 +27,6 @@ class Match:
     def is_sure(self) -> bool:
         """Whether something may be saved for this person before the user has seen who it is."""
         return len(self.usernames) == 1 and self.fit >= Fit.WORDS and not self.rivals
-
-
-@text_cache(16_384)
-def name_words(name: str) -> tuple[NameWord, ...]:
-    return tuple(word for word in word_spellings(name) if not word & TITLES)
-
-
-def spellings(name: str) -> frozenset[str]:
-    """Returns the spellings of all words of the name."""
-    return frozenset[str]().union(*name_words(name))
 
 
 def person_fit(typed: str, username: str, name: str, other_ids: Iterable[str] = ()) -> Fit:
@@ -72,9 +59,15 @@ def candidates(typed: str, names: Mapping[str, str]) -> set[str]:
     return found
 
 
+def person_fits(typed: str, names: Mapping[str, str]) -> dict[str, Fit]:
+    """How well the words fit each person whom they fit at all, by username."""
+    fits = ((each, person_fit(typed, each, names[each])) for each in candidates(typed, names))
+    return {username: found for username, found in fits if found}
+
+
 def people_fitting(typed: str, names: Mapping[str, str]) -> set[str]:
     """The usernames of all whom the words fit in any way, for the search of a list."""
-    return {each for each in candidates(typed, names) if person_fit(typed, each, names[each])}
+    return set(person_fits(typed, names))
 
 
 def people_called(
